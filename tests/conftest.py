@@ -65,7 +65,9 @@ def _every_practice_is_on(monkeypatch: pytest.MonkeyPatch) -> None:
     from mulin.core.practices import state  # noqa: PLC0415 - settings first
 
     monkeypatch.setattr(state, "SECONDS", float("inf"))
-    monkeypatch.setattr(state, "_read_switch_version", lambda: 0)  # other processes are heard only where a test says so
+    monkeypatch.setattr(
+        state, "_read_feature_switch_version", lambda: 0
+    )  # other processes are heard only where a test says so
     monkeypatch.setattr(state, "_memory", state._SwitchCache(version=0, until=float("inf")))
 
 

@@ -39,5 +39,5 @@ def read_call_list(worker: Viewer, now: datetime) -> list[tuple[str, str]]:
     """The names and words on a worker's list, sorted."""
     return sorted(
         (line.contact.name, line.words)
-        for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(worker)), worker, now)
+        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(worker)), worker, now)
     )

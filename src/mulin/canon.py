@@ -19,7 +19,7 @@ class NotCanonical(ValueError):  # noqa: N818 - named by what it is
     """The error for a value that has no canonical JSON form."""
 
 
-def _require_canonical(value: Any, path: str) -> None:
+def _require_canonical_json_value(value: Any, path: str) -> None:
     if value is None or isinstance(value, bool | int):
         return
     if isinstance(value, str):
@@ -32,14 +32,14 @@ def _require_canonical(value: Any, path: str) -> None:
         return
     if isinstance(value, list | tuple):
         for index, item in enumerate(value):
-            _require_canonical(item, f"{path}[{index}]")
+            _require_canonical_json_value(item, f"{path}[{index}]")
         return
     if isinstance(value, dict):
         for key, item in value.items():
             if not isinstance(key, str):
                 raise NotCanonical(f"{path}: key {key!r} is not a string")
-            _require_canonical(key, f"{path}.key")
-            _require_canonical(item, f"{path}.{key}")
+            _require_canonical_json_value(key, f"{path}.key")
+            _require_canonical_json_value(item, f"{path}.{key}")
         return
     raise NotCanonical(f"{path}: {type(value).__name__} has no canonical form")
 
@@ -66,7 +66,7 @@ def to_canonical_json(value: Any) -> str:
     Traceback (most recent call last):
     mulin.canon.NotCanonical: $.share: float has no canonical form
     """
-    _require_canonical(value, "$")
+    _require_canonical_json_value(value, "$")
     return encode_json_unchecked(value)
 
 

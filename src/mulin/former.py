@@ -26,14 +26,14 @@ def _wrap_queryset_as_list(make: Callable[..., Iterable[Any]]) -> Callable[..., 
     return wraps(make)(lambda *values, **shape: list(make(*values, **shape)))
 
 
-def _find_first_row(model: Any, *joins: str, **lookup: Any) -> Any:
+def _find_first_matching_model_row(model: Any, *joins: str, **lookup: Any) -> Any:
     return model.objects.select_related(*joins).filter(**lookup).order_by("pk").first()
 
 
 # Modules that are gone, and what stands in for the names that ARCHITECTURE.md taught.
 REMOVED: dict[str, dict[str, object]] = {
     "mulin.core.frozen": {"replace": dataclasses.replace},
-    "mulin.core.prepared": {"prepared": _wrap_queryset_as_list, "first": _find_first_row},
+    "mulin.core.prepared": {"prepared": _wrap_queryset_as_list, "first": _find_first_matching_model_row},
 }
 
 
@@ -52,7 +52,7 @@ class _FormerMethod:
         return getattr(owner if instance is None else instance, self.new)
 
 
-def _get_by_former_name(module: ModuleType, old: str) -> Any:
+def _get_attribute_by_former_name(module: ModuleType, old: str) -> Any:
     new = NAMES[module.__name__].get(old)
     if new is None:
         raise AttributeError(f"module {module.__name__!r} has no attribute {old!r}")
@@ -68,7 +68,7 @@ class _FormerNamesLoader(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         super().exec_module(module)
-        vars(module)["__getattr__"] = partial(_get_by_former_name, module)
+        vars(module)["__getattr__"] = partial(_get_attribute_by_former_name, module)
         for old, new in NAMES[module.__name__].items():
             owner, _dot, method = old.rpartition(".")
             if owner:

@@ -131,7 +131,7 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     )
     wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=judged, ask=world.property, **wording, **acting)
-    unit_actions.explain_cannot_be_done(
+    unit_actions.explain_why_matter_unsolvable(
         number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
     wang, li, worker = world.wang.uuid, world.li.uuid, signed_in("gh-worker", "worker", world.gh)

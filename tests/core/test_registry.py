@@ -69,7 +69,7 @@ def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
         (transition.guards, transition._guards, transition.register_guard),
         (pre_meeting_input.sources, pre_meeting_input._sources, pre_meeting_input.register),
         (pdf_response.sees_badly, pdf_response._large_print_checks, pdf_response.register_large_print_check),
-        (search.by_paper, search._number_lookups, search.register_number_lookup),
+        (search.by_paper, search._number_lookups, search.register_card_number_lookup),
         (search.by_phone, search._phone_lookups, search.register_phone_lookup),
         (entry_text.named_by, entry_text._name_lookups, entry_text.register_name_lookup),
     ],

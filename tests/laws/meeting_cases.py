@@ -14,8 +14,8 @@ from mulin.apps.governance.rules import compute_next_meeting_deadline
 from mulin.core.groups.office_holders import ServingMember
 from mulin.core.meetings.actions import deadlines
 from mulin.core.meetings.actions.eligibility import NoVote, require_eligible_voter
-from mulin.core.meetings.rules import AgendaItemState, Seat, compute_headcount_at, list_action_violations
-from mulin.core.meetings.rules.composition import list_roll_violations
+from mulin.core.meetings.rules import AgendaItemState, Seat, compute_headcount_at, list_meeting_action_violations
+from mulin.core.meetings.rules.composition import list_representative_roll_violations
 from mulin.core.meetings.rules.powers import list_obstacles_to_resolution
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.rules.state import RollLineState
@@ -36,7 +36,8 @@ def _roll(representatives, committee=0, affected=0):
 
 def _no(code, procedure, at=START, **facts):
     return code not in {
-        one.code for one in list_action_violations(procedure, meeting(procedure=procedure, **facts), "notice", at)
+        one.code
+        for one in list_meeting_action_violations(procedure, meeting(procedure=procedure, **facts), "notice", at)
     }
 
 
@@ -49,7 +50,7 @@ def short_notice(reason, procedure):
 
 
 def material_days(days, procedure):
-    return str(DAY - timedelta(days)) <= deadlines.compute_material_deadline(procedure, START)
+    return str(DAY - timedelta(days)) <= deadlines.compute_meeting_papers_deadline(procedure, START)
 
 
 def summary_days(days, procedure):
@@ -57,7 +58,7 @@ def summary_days(days, procedure):
 
 
 def posting_days(days, procedure):
-    return DAY + timedelta(days) >= deadlines.compute_posting_period_end(procedure, START)
+    return DAY + timedelta(days) >= deadlines.compute_resolution_posting_end(procedure, START)
 
 
 def speech_seconds(seconds, procedure):
@@ -114,11 +115,11 @@ def by_area(case, procedure):
 
 def representatives_share(count, procedure):
     """Beside 7 committee members."""
-    return not any(list_roll_violations(procedure, meeting(roll=_roll(count, 7), women=count)))
+    return not any(list_representative_roll_violations(procedure, meeting(roll=_roll(count, 7), women=count)))
 
 
 def women_share(women, procedure):
-    return not any(list_roll_violations(procedure, meeting(roll=_roll(41, 7), women=women)))
+    return not any(list_representative_roll_violations(procedure, meeting(roll=_roll(41, 7), women=women)))
 
 
 def representatives_least(count, procedure):
@@ -140,7 +141,9 @@ def _needed(procedure):
     ):
         return {
             one.way: one.needed
-            for one in queries.count_demand_support(Demand(pk=0, place=place, area=place, body="assembly"), DAY)
+            for one in queries.count_valid_demand_signatures(
+                Demand(pk=0, place=place, area=place, body="assembly"), DAY
+            )
         }
 
 

@@ -50,7 +50,7 @@ def list_in_time(days, code):
 
 
 def objects(days, code):
-    return passes(preparation.apply_list_objected, hung(days, code), {"on": str(TODAY)}, NOW)
+    return passes(preparation.apply_voter_list_objection, hung(days, code), {"on": str(TODAY)}, NOW)
 
 
 def ruling_in_time(days, code):

@@ -39,7 +39,7 @@ def noted(world: World, kind: str = "violence", by: Viewer = HELPER, key: str = 
 
 def counts(case: tuple[str, str], world: World) -> bool:
     try:
-        actions.record_report_made(
+        actions.record_report_to_authority(
             uuid=noted(world, case[0]).uuid, authority=case[1], at=NOON, text="值班的", by=HELPER, now=NOON
         )
     except Refusal:
@@ -79,10 +79,12 @@ def test_it_is_urgent_until_reported_and_then_stays_as_recorded(world: World) ->
     [task] = tasks.list_open_tasks(world.worker, now=NOON)
     assert (task.kind.urgent, task.due) == (True, to_local_date(NOON))
     with pytest.raises(Refusal, match="还没有到"):
-        actions.record_report_made(
+        actions.record_report_to_authority(
             uuid=row.uuid, authority="police", at=later(hours=1), text="张警官", by=world.worker, now=NOON
         )
-    actions.record_report_made(uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON)
+    actions.record_report_to_authority(
+        uuid=row.uuid, authority="police", at=NOON, text="张警官", by=world.worker, now=NOON
+    )
     assert not tasks.list_open_tasks(world.worker, now=NOON)
     with pytest.raises(Refusal, match="已经有人"):
         actions.dismiss_mandatory_report(uuid=row.uuid, text="记错了", by=world.colleague, now=NOON)

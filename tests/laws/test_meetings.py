@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.deliberation.paper.pre_meeting import describe_speaking_rules
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
-from mulin.core.meetings.rules.procedure_text import list_procedure_figures
+from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
 from mulin.core.meetings.rules.shipped_procedures import COUNCIL, DEFAULT_PROCEDURES
 from tests.laws import meeting_cases
 from tests.laws.rule import Rule
@@ -174,7 +174,7 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
     ]
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
     rows = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', client.get(f"/procedures/{code}/").text))
-    shown = {one.name: rows[one.title] for one in list_procedure_figures(procedure)}
+    shown = {one.name: rows[one.title] for one in list_procedure_rules_for_display(procedure)}
     for rule in rules:
         rule.check(procedure)
         rule.check_shown(shown[rule.name])

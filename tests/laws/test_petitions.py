@@ -19,7 +19,7 @@ from mulin.apps.voice.rules.petition import (
     DECLINED,
     EXTENDED,
     PetitionLimits,
-    fold_petition_entries,
+    compute_petition_state_from_entries,
 )
 from mulin.core import gate
 from mulin.core.access.models import Login
@@ -62,7 +62,7 @@ class Complaint:
 
     def send(self, verb: str, day: int, days: int = 0) -> Complaint:
         self.write(verb, day, days)
-        petitions.record_letter_served(
+        petitions.record_petition_letter_delivery(
             number=self.number, on=to_local_date(later(days=day)), way="hand", by=self.by, now=later(days=day)
         )
         return self
@@ -98,7 +98,7 @@ def reviewable(day: int, world: World) -> bool:
     complaint = Complaint(world).send(ACCEPTED, 0).send(ANSWERED, 10)
     return (
         to_local_date(later(days=10 + day))
-        <= fold_petition_entries(load_thread_entries(complaint.voice.thread)).review_by
+        <= compute_petition_state_from_entries(load_thread_entries(complaint.voice.thread)).review_by
     )
 
 
@@ -168,8 +168,8 @@ def test_local_limits_are_shorter_and_leave_earlier_complaints_alone(world: Worl
     earlier = Complaint(world)
     local = {"starts_on": to_local_date(NOON), "source": "省里的办法", "by": world.clerk, "now": NOON}
     with pytest.raises(Refusal, match="只能定得更短"):
-        petitions.set_petition_limits(limits=PetitionLimits(15, 61, 30), **local)
-    petitions.set_petition_limits(limits=PetitionLimits(15, 45, 30), **local)
+        petitions.set_petition_time_limits(limits=PetitionLimits(15, 61, 30), **local)
+    petitions.set_petition_time_limits(limits=PetitionLimits(15, 45, 30), **local)
     assert (earlier.send(ACCEPTED, 0).due(), Complaint(world).send(ACCEPTED, 0).due()) == ([60], [45])
 
 

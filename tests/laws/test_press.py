@@ -118,7 +118,9 @@ def test_nothing_is_printed_on_a_lapsed_permit_or_as_a_newspaper_it_is_not() -> 
     issue = laid(begun(world))
     for days, cause in ((2, "不能自称"), (3, "许可的情况变了")):
         with pytest.raises(Refusal, match=cause):
-            issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days))
+            issue_publishing.publish_newspaper_issue(
+                uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=days)
+            )
 
 
 def test_the_rule_whose_text_was_not_read_has_no_source() -> None:

@@ -46,7 +46,9 @@ def filled(kind: str, by: Viewer, year: int = 2026, **more: Any) -> Sheet:
 
 
 def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
-    actions.approve_or_return_sheet(uuid=row.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON)
+    actions.approve_or_return_compliance_sheet(
+        uuid=row.uuid, approved=True, note="", by=replace(world.clerk, ref=ref), now=NOON
+    )
 
 
 def tasks(viewer: Viewer) -> list[str]:

@@ -52,7 +52,7 @@ def passes(step: Callable[..., object], refusal: str, *first: object) -> Callabl
 
 def earn(world: World, pack: str = "") -> Holder:
     if pack:
-        rule_sets.adopt_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+        rule_sets.adopt_time_bank_rule_pack(pack=pack, starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     return Holder.objects.get()
 
@@ -67,7 +67,7 @@ def record(day: date, world: World) -> None:
 
 def plan_risky(insurance: str, world: World) -> None:
     said = HelpPlan("repairs", world.li, world.wang, later(hours=1), later(hours=2), risky=True, insurance=insurance)
-    helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def redeem(pack: str, age: int, world: World) -> None:
@@ -84,7 +84,7 @@ def give_to_grandparent(pack: str, world: World) -> None:
 
 
 def help_in_changning(hours: int, world: World) -> None:
-    rule_sets.adopt_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
+    rule_sets.adopt_time_bank_rule_pack(pack="changning", starts_on=date(2026, 3, 3), by=world.clerk, now=NOON)
     claims.approve_help(row=confirmed(world, hours), by=world.colleague, now=NOW)
 
 

@@ -93,7 +93,7 @@ def with_link(client: Client) -> None:
     _rows()
     unit = Group.objects.filter(answers=True).order_by("pk").first()
     assert unit is not None
-    client.get("/in/link/", {"t": actions.create_unit_link(unit, by=SYSTEM, now=timezone.now()).token})
+    client.get("/in/link/", {"t": actions.create_unit_sign_in_link(unit, by=SYSTEM, now=timezone.now()).token})
     assert OneTimeLink.objects.exists()
 
 

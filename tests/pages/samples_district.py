@@ -38,7 +38,7 @@ def streets() -> None:
     first.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
     keep(first)
     polling.store_poll_result(Street.objects.get(name=second.name), PollResult("refused"), now)
-    offers.store_card_offer(file=card_file(), now=now)
+    offers.store_working_method_card_offer(file=card_file(), now=now)
 
 
 def first_of(model: type[Model]) -> Callable[[], dict[str, Any]]:

@@ -36,7 +36,7 @@ def make_round(kind: str) -> Callable[[], dict[str, Any]]:
         if not Round.objects.filter(kind=kind).exists():
             terms = {"title": "寒潮探访", "due_on": to_local_date(now)}
             (made,) = rounds.create_visiting_rounds(kind=kind, people=people, by=SYSTEM, now=now, **terms)
-            rounds.record_stop_outcomes(
+            rounds.record_round_stop_outcomes(
                 stops=list(made.stops.order_by("pk")[:1]), outcome="skipped", by=SYSTEM, now=now
             )
         return {"uuid": Round.objects.get(kind=kind).uuid}

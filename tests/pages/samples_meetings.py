@@ -15,12 +15,12 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings.actions import (
     NewRollLine,
     add_agenda_item,
-    add_to_roll,
+    add_to_meeting_roll,
     call_meeting,
     close_meeting,
     create_meeting,
     invite_to_meeting,
-    record_item_result,
+    record_agenda_item_result,
     record_notice_posted,
     sign_in_attendee,
 )
@@ -61,7 +61,7 @@ def three_meetings() -> None:
             )
             sign_in_attendee(number=number, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
             sign_in_attendee(number=number, office=head, by=SYSTEM, now=now)
-    record_item_result(number=NUMBERS["held"], order=1, text="换声控灯，物业下周装。", by=SYSTEM, now=now)
+    record_agenda_item_result(number=NUMBERS["held"], order=1, text="换声控灯，物业下周装。", by=SYSTEM, now=now)
     close_meeting(number=NUMBERS["held"], summary="大家同意换灯。", by=SYSTEM, now=now)
 
 
@@ -73,7 +73,9 @@ def a_council_to_be_called() -> None:
     number = NUMBERS["council"] = opened.thread.number
     add_agenda_item(number=number, title="装几盏", by=SYSTEM, now=now)
     call_meeting(number=number, starts_at=now + timedelta(days=5), room="二楼", by=SYSTEM, now=now)
-    add_to_roll(number=number, lines=[NewRollLine("member", name=f"成员{n}") for n in range(3)], by=SYSTEM, now=now)
+    add_to_meeting_roll(
+        number=number, lines=[NewRollLine("member", name=f"成员{n}") for n in range(3)], by=SYSTEM, now=now
+    )
     invite_to_meeting(number=number, unit=committee, by=SYSTEM, now=now)
     record_notice_posted(number=number, posted_at=now, where="东门宣传栏", photo=photo(), by=SYSTEM, now=now)
 

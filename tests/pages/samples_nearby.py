@@ -11,7 +11,7 @@ from django.utils import timezone
 from PIL import Image
 
 from mulin.apps.nearby.actions import siting
-from mulin.apps.nearby.actions.errands import add_errand, add_facility_photo
+from mulin.apps.nearby.actions.errands import add_facility_errand, add_facility_photo
 from mulin.apps.nearby.actions.error_reports import report_facility_error
 from mulin.apps.nearby.actions.home_services import add_home_service
 from mulin.apps.nearby.actions.map_corrections import add_map_correction
@@ -40,7 +40,7 @@ def ways_and_facilities() -> None:
     in_use = {"survey": Survey.objects.latest("pk"), "features": json.dumps(found), "state": "ready", "data": ways}
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，街道.osm", added_at=now, **in_use)
     market = Facility.objects.get(need="market")
-    add_errand(facility=market, name="办菜篮子卡", papers="身份证\n一寸照片", by=SYSTEM, now=now)
+    add_facility_errand(facility=market, name="办菜篮子卡", papers="身份证\n一寸照片", by=SYSTEM, now=now)
     photo = BytesIO()
     Image.new("RGB", (80, 60), "tan").save(photo, "JPEG")
     add_facility_photo(facility=market, data=photo.getvalue(), caption="正门", by=SYSTEM, now=now)
@@ -77,14 +77,15 @@ def a_study() -> None:
         )  # fmt: skip
     search.index_people(Person.objects.filter(household=household))
     study = siting.request_siting_study(asked=SitingQuestion("clinic"), place=place, by=SYSTEM, now=now)
-    siting.compute_study(number=study.thread.number, now=now)
+    siting.compute_siting_study(number=study.thread.number, now=now)
     siting.request_siting_study(asked=SitingQuestion("clinic", 2), place=place, by=SYSTEM, now=now)
     spot = street_map.at(450)
     asked = RoomPlanQuestion(
         5000, (spot["lon_e7"], spot["lat_e7"]), tuple((code, WANTED) for code in ROOMS), "adult", source="问卷"
     )
-    siting.compute_study(
-        number=siting.request_room_plan(asked=asked, place=place, by=SYSTEM, now=now).thread.number, now=now
+    siting.compute_siting_study(
+        number=siting.request_community_centre_room_plan(asked=asked, place=place, by=SYSTEM, now=now).thread.number,
+        now=now,
     )
 
 

@@ -23,10 +23,10 @@ def two_issues() -> None:
     now = timezone.now()
     shape = IssueSettings(name="桂花报", day=to_local_date(now), pages=2)
     for place, out in (("BG/GH/", True), ("BG/", False)):
-        issue = issues.create_issue(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
-        issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=now)
+        issue = issues.create_newspaper_issue(place=Place.objects.get(path=place), shape=shape, by=SYSTEM, now=now)
+        issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=now)
         if out:
-            issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
+            issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=now)
 
 
 @world

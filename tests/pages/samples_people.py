@@ -7,7 +7,7 @@ from typing import Any
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, create_delegation, merge_people, record_consent, record_departure
-from mulin.core.people.actions.mark_kinds import propose_mark_kind
+from mulin.core.people.actions.mark_kinds import propose_resident_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
 from mulin.core.people.data_handovers import log_data_handover
@@ -118,7 +118,7 @@ def marks_due() -> dict[str, Any]:
 def proposed() -> dict[str, Any]:
     """A column of the community's own waits for approval."""
     said: dict[str, Any] = {"purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = MarkKind.objects.filter(name="空巢").first() or propose_mark_kind(
+    kind = MarkKind.objects.filter(name="空巢").first() or propose_resident_mark_kind(
         place=Place.objects.get(path="BG/GH/"), name="空巢", by=SYSTEM, now=NOON, **said
     )
     return {"uuid": kind.uuid}

@@ -31,12 +31,12 @@ NUMBERS: dict[str, str] = {}
 def cards() -> None:
     now, by = timezone.now(), Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
     gh, yx = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
-    first = working_methods.create_method(card=CARD, place=gh, by=by, now=now).thread.number
-    working_methods.publish_method(number=first, by=by, now=now)
-    second = working_methods.copy_method(number=first, place=yx, by=by, now=now).thread.number
+    first = working_methods.create_working_method(card=CARD, place=gh, by=by, now=now).thread.number
+    working_methods.publish_working_method(number=first, by=by, now=now)
+    second = working_methods.copy_working_method(number=first, place=yx, by=by, now=now).thread.number
     said = replace(CARD, title="党务公开三会", steps=(*CARD.steps[:2], "请能做主的人到场"), why="要有人当场答应")
-    working_methods.update_method(number=second, card=said, based_on=1, by=by, now=now)
-    working_methods.publish_method(number=second, by=by, now=now)
+    working_methods.update_working_method(number=second, card=said, based_on=1, by=by, now=now)
+    working_methods.publish_working_method(number=second, by=by, now=now)
     NUMBERS.update(first=first, second=second)
 
 

@@ -10,8 +10,8 @@ from django.utils import timezone
 import tests.pages.samples_meetings  # noqa: F401  its committee has a head
 from mulin.apps.deliberation.actions import (
     propose_motion,
+    record_meeting_remark,
     record_option_ballots,
-    record_remark,
     request_floor,
     second_motion,
     set_spending_options,
@@ -40,9 +40,9 @@ def three_rooms() -> None:
         number = ROOMS[which] = row.thread.number
         for order, title in enumerate(("北门装刷卡道闸", "东边绿地划车位"), 1):
             actions.add_agenda_item(number=number, title=title, **how)
-            actions.publish_item_material(number=number, order=order, text="两种报价", **how)
+            actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **how)
         actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
-        actions.add_to_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
+        actions.add_to_meeting_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
         actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
         if which == "before":
             continue
@@ -50,7 +50,7 @@ def three_rooms() -> None:
         seats = [actions.sign_in_attendee(person=one, **how).uuid for one in people]
         actions.open_meeting_sitting(**how)
         request_floor(item=1, seat=seats[2], side="against", **how)
-        record_remark(item=1, seat=seats[0], words="门口晚上没有灯", **how)
+        record_meeting_remark(item=1, seat=seats[0], words="门口晚上没有灯", **how)
         set_spending_options(
             item=1, money=800_000, options=[("道闸", 500_000), ("路灯", 400_000), ("坡道", 90_000)], **how
         )

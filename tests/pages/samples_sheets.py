@@ -11,7 +11,7 @@ from django.utils import timezone
 
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Collection, Fill
-from mulin.apps.sheets.queries.fills import open_stored_fill
+from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.gate import Viewer
@@ -45,7 +45,7 @@ def a_collection() -> dict[str, Any]:
     if not Collection.objects.exists():
         by, now = _find_viewer("office-1", as_office), timezone.now()
         fill = _start(COUNTS, "人口统计表", "BG/", by)
-        opened = open_stored_fill(fill, by, now)
+        opened = open_stored_form_file(fill, by, now)
         assert opened
         asked = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
         due = to_local_date(now) + timedelta(days=5)

@@ -38,7 +38,7 @@ def helps() -> None:
     def help_given(helper: Person, served: Person, days: int, steps: int) -> None:
         begun = now - timedelta(days=days)
         said = HelpPlan("visit", helper, served, begun, begun + HOUR)
-        row = helping.plan_help(plan=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
+        row = helping.schedule_help_session(plan=said, place_path="BG/GH/3/", by=one, now=begun - HOUR)
         if steps > 0:
             row = helping.record_help_given(row=row, began=begun, ended=begun + HOUR, by=one, now=begun + HOUR)
         if steps > 1:

@@ -74,7 +74,7 @@ def a_year_in_small() -> None:
             number=NUMBERS[which], what="周六前修好", due=due, by=made.unit, now=now, key=which
         )
     for form in Sheet.Form.values:
-        paper_forms.create_paper_sheets(form=form, place=made.gh, copies=1, by=made.worker, now=now)
+        paper_forms.create_coded_paper_forms(form=form, place=made.gh, copies=1, by=made.worker, now=now)
     alike = intake.record_voice(by=made.worker, now=now, words=SAID["waiting"], channel="counter", place=made.door)
     topic = Topic.objects.create(
         rank=1,
@@ -117,7 +117,9 @@ def a_year_in_small() -> None:
     assert learnt.right_share == "89.1 %"
     duty = {"category": "green", "starts_on": to_local_date(now), "source": "物业服务合同", "set_by": made.clerk.ref}
     Route.objects.create(place=made.gh, place_path=made.gh.path, unit=made.property, set_at=now, **duty)
-    unit_actions.request_call_to_speaker(number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now)
+    unit_actions.request_call_to_reporting_resident(
+        number=NUMBERS["running"], text="问她周六在不在家", by=made.unit, now=now
+    )
     unit_actions.deliver_commitment(
         number=NUMBERS["done"],
         commitment=Commitment.objects.get(matter__thread__number=NUMBERS["done"]).uuid,
@@ -153,7 +155,9 @@ def a_diary() -> None:
     entries.save_diary_entry(note=note, by=worker, now=now)
     wang = Person.objects.get(name="王桂芳")
     entries.tag_diary_entry(uuid=ENTRY, people=[str(wang.uuid)], household="", by=worker, now=now)
-    entries.create_voice_from_entry(uuid=ENTRY, words="灯不亮。", place=wang.place, person=wang, by=worker, now=now)
+    entries.create_voice_from_diary_entry(
+        uuid=ENTRY, words="灯不亮。", place=wang.place, person=wang, by=worker, now=now
+    )
 
     colleague = Login.objects.get(username="gh-colleague")
     theirs = replace(worker, ref=f"login:{colleague.uuid}", name="gh-colleague")

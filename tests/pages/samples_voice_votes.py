@@ -62,8 +62,11 @@ def seat(role, table=1):
 
 
 def sit(role, client: Client, table=1) -> None:
-    counting.unbind_seat_from_device(seat=seat(role, table))  # every sweep comes with a device of its own
-    assert client.post("/count/", {"code": counting.compute_seat_code(seat(role, table))}).status_code == 302
+    counting.unbind_counting_seat_from_device(seat=seat(role, table))  # every sweep comes with a device of its own
+    assert (
+        client.post("/count/", {"code": counting.compute_counting_seat_access_code(seat(role, table))}).status_code
+        == 302
+    )
 
 
 def as_voter(client: Client) -> None:

@@ -61,7 +61,7 @@ def stations() -> None:
         item=cart.item, person=wang, wish=reservations.RequestedPeriod(day, day), **how
     )
     reservations.approve_reservation(loan=promised, **how)
-    cataloguing.update_copy(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
+    cataloguing.update_copy_state_and_barcode(copy=cart, state="broken", barcode=cart.barcode, **how)  # a setback
     skills.publish_skill(person=li, called="老李", service="repairs", words="收音机不响了找我", agreed=True, **how)
 
 

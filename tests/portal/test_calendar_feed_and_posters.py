@@ -40,15 +40,15 @@ def test_every_change_raises_the_revision_also_within_one_second(world: World) -
 
     seen = [events()[0]]
     for change in (
-        lambda: dates.move_occasion(
+        lambda: dates.reschedule_activity_occasion(
             order=1, to=OccasionPlan(at(5, 14), at(5, 16), hall), why="老师有事", **course.how(1)
         ),
-        lambda: dates.move_occasion(
+        lambda: dates.reschedule_activity_occasion(
             order=1, to=OccasionPlan(at(5, 14), at(5, 15), hall), why="早点下课", **course.how(1)
         ),
         lambda: planning.update_activity(words=ActivityDescription("电脑课"), leader=None, **course.how(1)),
         rename_room,
-        lambda: dates.cancel_occasion(order=1, why="停电", **course.how(1)),
+        lambda: dates.cancel_activity_occasion(order=1, why="停电", **course.how(1)),
     ):
         change()
         seen += events()
@@ -82,7 +82,7 @@ def test_the_feed_holds_every_date_of_a_practice_and_the_parts_that_need_one(wor
 def test_a_part_that_goes_on_without_its_festival_is_in_the_feed(world: World) -> None:
     festival = Class(world.gh, kind="festival", words=ActivityDescription("睦邻节"))
     Class(world.gh, kind="stall", parent=festival.row, words=ActivityDescription("磨刀"))
-    dates.cancel_occasion(order=1, why="下雨", **festival.how(1))
+    dates.cancel_activity_occasion(order=1, why="下雨", **festival.how(1))
     assert {str(one["summary"]): one["status"] for one in events()} == {"睦邻节": "CANCELLED", "磨刀": "CONFIRMED"}
 
 
@@ -100,5 +100,5 @@ def test_poster_and_page_of_a_festival_say_which_part_needs_signing_up(world: Wo
     time_machine.move_to(at(2, 9))
     banquet.close()
     assert all("报名已经截止" in text for text in published())
-    dates.cancel_occasion(order=1, why="下雨", **banquet.how(2))
+    dates.cancel_activity_occasion(order=1, why="下雨", **banquet.how(2))
     assert all("不用报名" in text for text in published())

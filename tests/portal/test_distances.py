@@ -15,8 +15,8 @@ from django.urls import reverse
 from mulin.apps.care.models import Ask, Assessment, Contact, Helper, Pair, Visit
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.press.news import format_block_paragraphs
-from mulin.apps.press.queries.article_display import compute_live_figure
-from mulin.apps.press.queries.working_methods import list_shown_figures
+from mulin.apps.press.queries.article_display import compute_article_live_statistic
+from mulin.apps.press.queries.working_methods import list_statistics_with_caveats
 from mulin.apps.press.rules.blocks import LiveFigure
 from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling, yearly
 from mulin.apps.surveys.actions.answers import FilledForm
@@ -208,11 +208,11 @@ def test_every_figure_is_the_same_when_counted_again_and_reaches_page_rows_and_w
     quoted = LiveFigure("distance-answered", "BG/", "2026-03-01", "2026-03-31")
     spoiler = "没有立成事项的话（百分之几，到上个月底）"
     assert f"；{spoiler}：6；" in next(format_block_paragraphs(quoted))
-    assert (spoiler, 6) in [(str(title), number) for title, number in compute_live_figure(quoted).caveats]
+    assert (spoiler, 6) in [(str(title), number) for title, number in compute_article_live_statistic(quoted).caveats]
     asked = {"place": "BG/", "since": quoted.since, "until": quoted.until}
     assert f"{spoiler}：6<" in Client().get(reverse("figure", args=[quoted.figure]), asked).text
     card = SimpleNamespace(home="", place_path="BG/", card=SimpleNamespace(figures=[quoted.figure]))
-    assert (spoiler, "6") in [(str(one.title), one.value) for one in list_shown_figures(card, APRIL)]
+    assert (spoiler, "6") in [(str(one.title), one.value) for one in list_statistics_with_caveats(card, APRIL)]
 
     shown = page("respect")
     assert "80 位答了，50 位说“是”。另有 32 户抽到了，没有问到或者没有答。" in shown
@@ -360,7 +360,7 @@ def test_borrowers_who_were_forgotten_are_no_correction(world: World) -> None:
         borrowers.clear()
         keep(days=1)
         assert not Measured.objects.exclude(turn=0).exists()
-        assert not list(compute.list_recount_differences(start_of_day(APRIL) + timedelta(days=2)))
+        assert not list(compute.list_indicators_changed_by_recount(start_of_day(APRIL) + timedelta(days=2)))
 
 
 def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(world: World, probe, time_machine) -> None:

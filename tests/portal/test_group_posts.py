@@ -109,7 +109,7 @@ def test_a_draw_gives_codes_and_no_names_and_stands_before_the_notice(world: Wor
 def test_a_cancelled_activity_invites_nobody(world: World) -> None:
     course = Class(world.gh, seats=2)
     assert "报名：2 个名额" in read_posts(course.number)[0]
-    dates.cancel_occasion(order=1, why="老师病了", **course.how())
+    dates.cancel_activity_occasion(order=1, why="老师病了", **course.how())
     (text,) = read_posts(course.number)
     assert "这个活动不办了。" in text
     assert "报名" not in text

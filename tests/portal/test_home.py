@@ -17,7 +17,7 @@ from mulin.apps.voice.actions import evaluations, intake, unit_actions
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment
-from mulin.portal.home_outcomes import count_recent_verdicts
+from mulin.portal.home_outcomes import count_recent_matter_ratings
 from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
@@ -86,9 +86,13 @@ def test_words_and_photos_stand_there_only_while_she_agrees(world: World) -> Non
         return WORDS in card.text_content(), card.xpath(".//figcaption/text()")
 
     assert shown() == (False, [])
-    intake.set_words_public(number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5))
+    intake.set_voice_publication_consent(
+        number=slip.voice.thread.number, public=True, by=holder_of(slip), now=later(hours=5)
+    )
     assert shown() == (True, ["以前", "现在"])
-    intake.set_words_public(number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6))
+    intake.set_voice_publication_consent(
+        number=slip.voice.thread.number, public=False, by=holder_of(slip), now=later(hours=6)
+    )
     assert shown() == (False, [])
     assert find("/community/YX/", "solved") == []
 
@@ -97,7 +101,7 @@ def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
     slips = [complete(world, f"第{n}盏灯") for n in range(4)]
     for n, slip in enumerate(slips):
         judge(slip, solved=True, now=later(hours=4 + n))
-    intake.set_words_public(
+    intake.set_voice_publication_consent(
         number=slips[0].voice.thread.number, public=True, by=holder_of(slips[0]), now=later(hours=9)
     )
     with no_query_per_row():
@@ -110,13 +114,13 @@ def test_not_solved_counts_the_moment_she_says_it_and_until_it_is_solved(world: 
     judge(slip, solved=False, now=later(hours=4))
     assert "最近三十天：0 件解决了，1 件没有解决，0 件没有人评。" in words("/", "tally")
     assert "0 解决了 1 没有解决 0 等着评 1 在办" in words("/community/GH/", "tally")
-    assert count_recent_verdicts("BG/YX/", now=later(days=1))["unsolved"] == 0
-    assert [count_recent_verdicts("", now=later(days=days))["unsolved"] for days in (30, 31)] == [1, 0]
+    assert count_recent_matter_ratings("BG/YX/", now=later(days=1))["unsolved"] == 0
+    assert [count_recent_matter_ratings("", now=later(days=days))["unsolved"] for days in (30, 31)] == [1, 0]
 
     delivered(world, slip.voice.thread.number, by=world.worker, start=5)
-    assert count_recent_verdicts("", now=later(days=1)) == {"solved": 0, "unsolved": 1, "unjudged": 0}
+    assert count_recent_matter_ratings("", now=later(days=1)) == {"solved": 0, "unsolved": 1, "unjudged": 0}
     judge(slip, solved=True, now=later(hours=8))
-    assert count_recent_verdicts("", now=later(days=1)) == {"solved": 1, "unsolved": 0, "unjudged": 0}
+    assert count_recent_matter_ratings("", now=later(days=1)) == {"solved": 1, "unsolved": 0, "unjudged": 0}
 
 
 def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -62,9 +62,9 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     street_map.facility("pharmacy", "早关了的药店", 0, key="list", starts_on=day, ends_on=day)
     street_map.facility("canteen", "新食堂", 0, starts_on=day)
     assert [row.name for row in list_facility_changes(today - timedelta(days=9), today)] == ["新食堂"]
-    assert [piece.title for piece in news.list_nearby_pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))] == [
-        "家门口新登记一处"
-    ]
+    assert [
+        piece.title for piece in news.list_facility_news_pieces(NewsPeriod("BG/GH/", now - timedelta(days=9), now))
+    ] == ["家门口新登记一处"]
 
 
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from mulin.apps.timebank.actions import claims
 from mulin.core.groups import actions as groups
-from mulin.portal.my_year import build_yearly_summary
+from mulin.portal.my_year import build_resident_yearly_summary
 from tests.apps.timebank.test_earning import confirmed
 from tests.world import NOON, build, later
 
@@ -20,8 +20,8 @@ def test_her_year_is_what_was_written_down_about_her_and_about_nobody_else() -> 
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    hers, today = build_yearly_summary(world.li, later(days=5).date()), date(2026, 3, 7)
+    hers, today = build_resident_yearly_summary(world.li, later(days=5).date()), date(2026, 3, 7)
     assert hers["service"] == [("上门看望", 1, 120)]
     assert [row.group for row in hers["groups"]] == [team]
-    other = build_yearly_summary(world.wang, today)
+    other = build_resident_yearly_summary(world.wang, today)
     assert not any(other[part] for part in ("service", "groups", "duties", "party", "meetings", "homes"))

@@ -11,7 +11,7 @@ from django.test import Client
 from mulin.core.gate import Grant, Viewer
 from mulin.core.records import tasks
 from mulin.core.web import menu
-from mulin.portal.navigation import build_staff_menu, count_tasks_by_menu_entry, reverse_or_empty
+from mulin.portal.navigation import build_staff_menu, count_tasks_by_menu_entry, reverse_url_or_empty
 from tests import world
 from tests.browsers import signed_in
 
@@ -28,7 +28,7 @@ def titles(viewer: Viewer) -> dict[str, list[str]]:
 
 def test_every_entry_has_its_page_and_counts_kinds_that_exist() -> None:
     kinds = [kind.name for kind in tasks.list_task_types()]
-    assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_or_empty(entry.url_name)] == []
+    assert [entry.url_name for entry in menu.list_menu_entries() if not reverse_url_or_empty(entry.url_name)] == []
     starts = [start for entry in menu.list_menu_entries() for start in entry.tasks]
     assert [start for start in starts if not any(kind.startswith(start) for kind in kinds)] == []
 

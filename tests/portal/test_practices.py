@@ -33,7 +33,7 @@ from tests.core.access.sign_in_steps import sign_in
 from tests.queries import statements
 
 pytestmark = pytest.mark.django_db
-READ_VERSION = state._read_switch_version
+READ_VERSION = state._read_feature_switch_version
 
 
 @pytest.fixture
@@ -113,7 +113,7 @@ def test_a_secretary_switches_her_own_community_only(town: world.World) -> None:
 def test_another_process_sees_a_change_at_once_and_asks_only_then(
     town: world.World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(state, "_read_switch_version", READ_VERSION)
+    monkeypatch.setattr(state, "_read_feature_switch_version", READ_VERSION)
     state.get_feature_switches()
     with statements() as sent:
         assert state.get_feature_switches().is_on("care", "BG/GH/")

@@ -119,7 +119,7 @@ def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
     with pytest.raises(Unusable, match="mounted"):
         night(shelf, 0)
     [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
-    assert not status.is_set_mirrored(status.read_backup_settings(), copy.name)
+    assert not status.is_backup_set_in_all_mirrors(status.read_backup_settings(), copy.name)
     assert not (tmp_path / "safe").exists()
 
 

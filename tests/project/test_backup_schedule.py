@@ -33,11 +33,11 @@ def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest
 def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
     switched.setenv("MULIN_BACKUP", "off")
     schedule.register_backup_jobs()
-    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_schedule())
+    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_nightly_job_schedule())
     switched.setenv("MULIN_BACKUP", "on")
     schedule.register_backup_jobs()
     schedule.register_backup_jobs()
-    assert [kind for _hour, kind in nightly.list_schedule()].count(schedule.DRILL) == 1
+    assert [kind for _hour, kind in nightly.list_nightly_job_schedule()].count(schedule.DRILL) == 1
     for _ in range(2):
         nightly.queue_due_nightly_jobs(NIGHT)
     assert Job.objects.filter(kind=schedule.BACKUP).count() == 1

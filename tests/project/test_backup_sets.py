@@ -21,9 +21,9 @@ from mulin.project.backup import creation, manifest, status
 from mulin.project.backup.backup_folder import (
     BackupFolder,
     BackupRetention,
-    format_set_name,
-    select_keys_to_keep,
-    select_sets_to_keep,
+    format_backup_set_name,
+    select_backup_sets_to_keep,
+    select_keys_files_to_keep,
 )
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.snapshot import locate_postgres_tool
@@ -187,21 +187,21 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
     for day in range(70):
         now = night + timedelta(days=day)
         with shelf.lock_folder():
-            folder = shelf.sets / format_set_name(now)
+            folder = shelf.sets / format_backup_set_name(now)
             folder.mkdir()
             (folder / "manifest.json").touch()
-            (shelf.keys / f"{format_set_name(now)}.keys").touch()
+            (shelf.keys / f"{format_backup_set_name(now)}.keys").touch()
             shelf.prune_expired(rule, now)
         held[day] = {path.name for path in shelf.list_complete_sets()}
         oldest_keys = min(path.name for path in shelf.list_keys_files())
-        assert oldest_keys >= format_set_name(now - timedelta(days=2))
+        assert oldest_keys >= format_backup_set_name(now - timedelta(days=2))
         assert len(shelf.list_keys_files()) == min(2, day + 1)
     last = night + timedelta(days=69)
-    days = {format_set_name(last - timedelta(days=back)) for back in range(5)}
+    days = {format_backup_set_name(last - timedelta(days=back)) for back in range(5)}
     local = [(last - timedelta(days=back) + timedelta(hours=8)).date() for back in range(70)]
     monday = local[0] - timedelta(days=local[0].weekday())
     sundays = {
-        format_set_name(last - timedelta(days=back))
+        format_backup_set_name(last - timedelta(days=back))
         for back, day in enumerate(local)
         if day.weekday() == 6 and day >= monday - timedelta(weeks=3)
     }
@@ -212,15 +212,15 @@ def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
 def test_the_newest_stays_whatever_the_rule_says() -> None:
     old = datetime(2026, 1, 1, tzinfo=UTC)
     later = old + timedelta(days=900)
-    assert select_sets_to_keep([old], RULE, later) == select_keys_to_keep([old], RULE, later) == {old}
-    assert select_sets_to_keep([], RULE, later) == set()
+    assert select_backup_sets_to_keep([old], RULE, later) == select_keys_files_to_keep([old], RULE, later) == {old}
+    assert select_backup_sets_to_keep([], RULE, later) == set()
 
 
 def test_everything_of_today_stays() -> None:
     noon = datetime(2026, 3, 2, 4, tzinfo=UTC)
     hours = [noon - timedelta(hours=back) for back in range(6)]  # from seven in the morning in Shanghai
-    assert select_sets_to_keep(hours, BackupRetention(1, 0, 1), noon) == set(hours)
-    assert select_sets_to_keep(hours, BackupRetention(1, 0, 1), noon + timedelta(days=1)) == {noon}
+    assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon) == set(hours)
+    assert select_backup_sets_to_keep(hours, BackupRetention(1, 0, 1), noon + timedelta(days=1)) == {noon}
 
 
 @pytest.mark.parametrize("text", ["", "14", "14,8", "0,8,3", "14,8,0", "a,b,c", "14,8,3,1", "-1,2,3"])

@@ -11,7 +11,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.db import ConnectionHandler, OperationalError
 from psycopg.conninfo import conninfo_to_dict
 
-from mulin.project.backup.snapshot import build_connection_args, locate_postgres_tool
+from mulin.project.backup.snapshot import build_postgres_connection_args, locate_postgres_tool
 from mulin.project.moving import schemas
 from mulin.project.settings import build_database_settings
 
@@ -42,14 +42,14 @@ def test_only_a_list_of_hosts_asks_for_the_primary_by_default() -> None:
 def test_options_reach_django_and_the_backup_tools_but_the_password_is_in_no_command_line() -> None:
     query = "schema=a&sslmode=verify-full&sslrootcert=/my%20ca.pem&connect_timeout=3&options=-c%20work_mem%3D8MB"
     entry = build_database_settings(f"postgresql://app@db/mulin?{query}&password=hush")
-    for_tools = conninfo_to_dict(build_connection_args(entry)[0].removeprefix("--dbname="))
+    for_tools = conninfo_to_dict(build_postgres_connection_args(entry)[0].removeprefix("--dbname="))
     for options in (entry["OPTIONS"], for_tools):
         assert (
             options.items() >= {"sslmode": "verify-full", "sslrootcert": "/my ca.pem", "connect_timeout": "3"}.items()
         )
         assert options["options"].endswith("-c search_path=a -c work_mem=8MB")
     assert (entry["PASSWORD"], schemas.get_configured_schema(entry)) == ("hush", "a")
-    assert "hush" not in " ".join(build_connection_args(entry))
+    assert "hush" not in " ".join(build_postgres_connection_args(entry))
 
 
 @pytest.mark.parametrize(
@@ -86,7 +86,7 @@ def test_django_and_pg_dump_try_each_host_and_obey_the_options(
     joint = "&" if "?" in postgres_url else "?"
     entry = build_database_settings(f"{postgres_url}{joint}host={hosts}&target_session_attrs={wanted}")
     dump = subprocess.run(
-        [locate_postgres_tool("pg_dump"), "--schema-only", *build_connection_args(entry)],
+        [locate_postgres_tool("pg_dump"), "--schema-only", *build_postgres_connection_args(entry)],
         capture_output=True,
         check=False,
     )

@@ -94,7 +94,7 @@ def _live_through(town: world.World, her: Person, caplog: pytest.LogCaptureFixtu
         now=now,
     )
     unit_actions.make_commitment(number=number, what="装门", due=to_local_date(now), by=town.unit, now=now)
-    wanted = unit_actions.request_call_to_speaker(number=number, text="在家吗", by=town.unit, now=now)
+    wanted = unit_actions.request_call_to_reporting_resident(number=number, text="在家吗", by=town.unit, now=now)
     matters.record_call_outcome(request=wanted, outcome=WORDS["call"], by=town.worker, now=now)
     unit_actions.deliver_commitment(
         number=number,
@@ -169,9 +169,9 @@ def _goes_to_a_meeting(town: world.World, her: Person) -> None:
     )
     held, number = now + timedelta(days=5), meeting.thread.number
     meetings.add_agenda_item(number=number, title="狗", by=secretary, now=now)
-    meetings.add_to_roll(number=number, lines=[meetings.NewRollLine("resident", her)], by=secretary, now=now)
+    meetings.add_to_meeting_roll(number=number, lines=[meetings.NewRollLine("resident", her)], by=secretary, now=now)
     seat = sign_in_attendee(number=number, person=her, by=secretary, now=held).uuid
-    meetings.record_item_result(number=number, order=1, text="拴好", by=secretary, now=held)
+    meetings.record_agenda_item_result(number=number, order=1, text="拴好", by=secretary, now=held)
     meetings.close_meeting(number=number, summary="拴狗", by=secretary, now=held)
     meetings.post_minutes(number=number, text="都同意拴狗。", by=secretary, now=held)
     meetings.object_to_minutes(number=number, seat=seat, text=WORDS["objection"], by=secretary, now=held)

@@ -144,7 +144,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
         return run(command, env)
 
     monkeypatch.setattr(restore_drill, "_run_subprocess", watched)
-    assert status.find_latest_drill(shelf.root) is None
+    assert status.find_latest_restore_drill(shelf.root) is None
     made = creation.create_backup_set(shelf, RULE, now=timezone.now())
     now = timezone.now()
     done = restore_drill.run_restore_drill(shelf, now=now)
@@ -160,7 +160,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     assert done.name == made.folder.name
     assert (made.folder / "files/lessons/film.mp4").exists()
     assert unpacked == {"sound.mp3"}
-    kept = status.find_latest_drill(shelf.root)
+    kept = status.find_latest_restore_drill(shelf.root)
     assert kept is not None
     assert (kept.name, kept.at, kept.good, kept.checked) == (done.name, now, True, done.checked)
     data = made.folder / made.manifest.get_part("data").name
@@ -168,7 +168,7 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     failed = restore_drill.run_restore_drill(shelf, now=now)
     assert not failed.good
     assert "后面缺了" in " ".join(failed.wrong)
-    assert status.find_latest_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)
+    assert status.find_latest_restore_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)
     if connection.vendor == "postgresql":
         with connection.cursor() as cursor:
             cursor.execute("SELECT COUNT(*) FROM pg_database WHERE datname LIKE 'mulin_drill%%'")

@@ -23,7 +23,7 @@ from mulin.project import nightly
 from mulin.project.serving import peer_checks
 from mulin.project.storage_settings import build_storage_settings
 
-READ_VERSION = state._read_switch_version  # tests/conftest.py replaces it
+READ_VERSION = state._read_feature_switch_version  # tests/conftest.py replaces it
 STORE = {
     "MULIN_S3_ENDPOINT": "https://store.example.cn",
     "MULIN_S3_BUCKET": "mulin",
@@ -98,13 +98,13 @@ def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any
 @pytest.mark.parametrize("channel", ["mulin_cache", "mulin_practices"])
 def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(channel: str) -> None:
     connection.ensure_connection()
-    shared_cache._listen_on_connection(connections["default"])
+    shared_cache._start_cache_invalidation_listener(connections["default"])
     before = READ_VERSION()
     cache.set("calendar", "old")
     parameters = connection.get_connection_params()
     with psycopg.connect(**parameters) as other:
         other.execute("SELECT pg_notify(%s, 'calendar')", [channel])
     assert select([connection.connection.fileno()], [], [], 120)[0]
-    shared_cache.apply_pending_invalidations()
+    shared_cache.apply_pending_cache_invalidations()
     assert cache.get("calendar") == (None if channel == "mulin_cache" else "old")
     assert READ_VERSION() > before

@@ -92,7 +92,7 @@ def numbers(world: World) -> dict[str, str]:
     )
     due = to_local_date(now) + timedelta(days=2)
     unit_actions.make_commitment(number=said[1], what="换灯", due=due, by=world.unit, now=now)
-    unit_actions.request_call_to_speaker(number=said[1], text="在家吗", by=world.unit, now=now)
+    unit_actions.request_call_to_reporting_resident(number=said[1], text="在家吗", by=world.unit, now=now)
     return {"waiting": said[0], "running": said[1]}
 
 

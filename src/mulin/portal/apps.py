@@ -21,6 +21,6 @@ class PortalConfig(AppConfig):
         form_errors.install_plain_error_messages()
         distances.register_indicators()
         registry.register(*PRACTICES)
-        entry_text.register((actions.KIND,), actions.describe_switch_entry)
+        entry_text.register((actions.KIND,), actions.describe_feature_switch_entry)
         autodiscover_modules("menu")
         autodiscover_modules("typed_days")

@@ -61,7 +61,7 @@ class KeepArchivesForm(forms.Form):
         self.fields["names"].choices = [(name, name) for name in listed]  # type: ignore[attr-defined]
 
 
-def _describe_disposal_state(row: Appraisal) -> str:
+def _describe_archive_disposal_state(row: Appraisal) -> str:
     if row.agreed is None:
         return _("待审批")
     if not row.agreed:
@@ -96,7 +96,7 @@ def list_archive_classes(request: Request) -> HttpResponse:
             ),
             Column(gettext_lazy("日期"), lambda row: to_local_date(row.until), sort="until"),
             Column(gettext_lazy("件数"), "size", sort="size", numeric=True),
-            Column(gettext_lazy("状态"), _describe_disposal_state),
+            Column(gettext_lazy("状态"), _describe_archive_disposal_state),
         ]
         listing = replace(listing, rows=Appraisal.objects.defer("listed").order_by("-pk"), columns=columns)
     return serve_list(request, listing, "workbench/list_with_provisions.html", {"provisions": retention_laws.ARCHIVES})
@@ -128,7 +128,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
             "kept": kept,
             "period": retention.RetentionPeriod(kept, retention.find_retention_rule(name, on=to_local_date(now))),
             "count": count,
-            "first": sorted({archive_disposal.get_archive_label(row) for row in due[:MAX_PREVIEW_ROWS]}),
+            "first": sorted({archive_disposal.get_disposal_list_label(row) for row in due[:MAX_PREVIEW_ROWS]}),
         },
     )
     rest = (
@@ -147,7 +147,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
     return serve_record(request, record, {"ask": action}, next_step="ask")
 
 
-def _build_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
+def _build_archive_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
     who = get_public_actor_names([row.asked_by, row.decided_by])
     items = [
         TimelineItem(
@@ -169,7 +169,7 @@ def _build_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
 
 
 @declare_page_access(verb=archive_disposal.VERB, post=True)
-def show_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
+def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     """Show one archive disposal list; anybody but its author may approve or reject it."""
     row, by, now = get_object_or_404(Appraisal, uuid=uuid), request.viewer, timezone.now()
     listed, own = archive_disposal.list_disposal_labels(row), row.asked_by == by.ref
@@ -209,8 +209,8 @@ def show_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
             "row": row,
             "listed": listed,
             "own": own,
-            "state": _describe_disposal_state(row),
-            "history": _build_disposal_timeline(row),
+            "state": _describe_archive_disposal_state(row),
+            "history": _build_archive_disposal_timeline(row),
         },
     )
     return serve_record(request, record, actions, next_step="agree")

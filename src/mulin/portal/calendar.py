@@ -109,7 +109,7 @@ def _list_holidays_and_workdays(first: date, last: date) -> Iterator[CalendarEve
         yield CalendarEvent(row.day, _(row.name) if row.name else "", _("上班") if row.works else _("放假"))
 
 
-def _exclude_switched_off_events(found: list[CalendarEvent], within: str) -> list[CalendarEvent]:
+def _exclude_events_of_disabled_features(found: list[CalendarEvent], within: str) -> list[CalendarEvent]:
     switches = get_feature_switches()
     return [one for one in found if not one.url or switches.is_url_enabled(one.url, ANONYMOUS, within)]
 
@@ -170,7 +170,7 @@ def list_upcoming_events(now: datetime, *, within: str = "", above: bool = False
     # meetings have the first claim on the list, but there is always room for one activity
     found = sorted(found, key=_get_event_sort_key)[:FEW]
     found += [_activity_to_event(row) for row in on if row.ends > now][: max(1, FEW - len(found))]
-    return sorted(_exclude_switched_off_events(found, within), key=_get_event_sort_key)
+    return sorted(_exclude_events_of_disabled_features(found, within), key=_get_event_sort_key)
 
 
 def _parse_month_or_current(text: str, today: date) -> date:
@@ -198,7 +198,7 @@ def show_month_calendar(request: Request) -> HttpResponse:
 
     def render_month() -> SafeString:
         found = sorted(
-            _exclude_switched_off_events(
+            _exclude_events_of_disabled_features(
                 business + _list_activity_events(first, after, within, timezone.now()), within
             ),
             key=_get_event_sort_key,
@@ -221,14 +221,14 @@ def show_month_calendar(request: Request) -> HttpResponse:
     return render(request, "portal/calendar.html", context)
 
 
-def _build_survey_event(row: Survey) -> FeedEvent:
+def _build_survey_ical_event(row: Survey) -> FeedEvent:
     """Return a survey's last day as an all-day feed event."""
     one = _survey_to_event(row)
     summary = _("%(kind)s：%(title)s") % {"kind": one.kind, "title": one.title}
     return FeedEvent(number=row.thread.number, starts=one.day, summary=summary, location=one.where, path=one.url)
 
 
-def _build_election_event(row: Election) -> FeedEvent:
+def _build_election_ical_event(row: Election) -> FeedEvent:
     one, number = _election_to_event(row), row.thread.number
     return FeedEvent(
         number=number, starts=row.starts_at, summary=one.title, location=one.where, path=one.url, cancelled=one.off
@@ -244,10 +244,12 @@ def serve_calendar_feed(request: Request) -> HttpResponse:
         raise Http404
     home, within, since = place or find_subdistrict(), place.path if place else "", now - PAST_EVENTS_PERIOD
     events = [
-        *meetings.list_feed_events(since, within=within),
-        *map(_build_survey_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)),
-        *map(_build_election_event, elections.list_elections_between(since, start_of_day(LATEST_MONTH), within)),
-        *culture_calendar.list_feed_events(since, within=within),
+        *meetings.list_meeting_calendar_events(since, within=within),
+        *map(
+            _build_survey_ical_event, _list_surveys_closing_between(ANONYMOUS, to_local_date(since), date.max, within)
+        ),
+        *map(_build_election_ical_event, elections.list_elections_between(since, start_of_day(LATEST_MONTH), within)),
+        *culture_calendar.list_calendar_feed_events(since, within=within),
     ]
     switches = get_feature_switches()
     events = [event for event in events if switches.is_url_enabled(event.path, ANONYMOUS, within)]

@@ -26,7 +26,7 @@ from mulin.apps.press.models.issues import Issue
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.queries.branding import find_home_photo
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.cached_counts import count_closed_by_outcome
+from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
 from mulin.apps.voice.queries.matters import (
     ROW_FIELDS,
     MatterFilters,
@@ -47,10 +47,10 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Thread
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.calendar import list_upcoming_events
-from mulin.portal.home_outcomes import count_recent_verdicts, list_success_stories
+from mulin.portal.home_outcomes import count_recent_matter_ratings, list_success_stories
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
@@ -79,7 +79,7 @@ class PhoneContact:
     people: list[tuple[str, str]]
 
 
-def _list_groups_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
+def _list_organisations_with_phones(path: str, today: date) -> QuerySet[Group, Any]:
     held = Q(offices__starts_on__lte=today) & (Q(offices__ends_on=None) | Q(offices__ends_on__gte=today))
     rows = Group.objects.filter(place_path=path, ended_on=None, kind__in=CONTACT_GROUP_KINDS).exclude(phone="")
     rows = rows.annotate(held=FilteredRelation("offices", condition=held)).order_by("kind", "pk", "held__pk")
@@ -95,7 +95,7 @@ def list_public_phone_contacts(path: str, today: date) -> list[PhoneContact]:
     """List a place's public contacts, the committee first; those sharing a telephone are grouped."""
     found: dict[str, PhoneContact] = {}
     for (_pk, name, english, phone, hours), rows in groupby(
-        _list_groups_with_phones(path, today), key=lambda row: row[:5]
+        _list_organisations_with_phones(path, today), key=lambda row: row[:5]
     ):
         people = [
             (holder, _(office)) for *_rest, office, holder, left, merged in rows if holder and not (left or merged)
@@ -117,12 +117,12 @@ def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
     return Place.objects.filter(parent__path=path, kind__in=(PlaceKind.COMPOUND, PlaceKind.HAMLET)).order_by("path")
 
 
-def _list_running_matters(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
+def _list_public_matters_in_progress(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
     rows = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
     return slice_by_primary_keys(rows, 0, MAX_RUNNING_MATTERS).values_list(*ROW_FIELDS)
 
 
-def _list_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
+def _list_recent_public_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
     rows = Thread.objects.filter(
         public=True, kind__in=NEWS_THREAD_KINDS, place_path__below=within, changed_at__gte=since
     )
@@ -135,15 +135,15 @@ def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
     return rows.only("kind", "title", "title_en", "publish_at", "thread__number")[:MAX_SECTION_ROWS]
 
 
-def _query_latest_issue(*, within: str) -> QuerySet[Issue]:
+def _query_latest_newspaper_issue(*, within: str) -> QuerySet[Issue]:
     here = Q(place_path__below=within) | Q(place_path=within.partition("/")[0] + "/")
     rows = Issue.objects.filter(here, state=Issue.State.PRINTED).select_related("place").order_by("-day", "-pk")
     return rows.only("name", "number", "day", "place__code")[:1]
 
 
-def list_latest_printed_issue(within: str) -> list[Issue]:
+def list_latest_printed_newspaper(within: str) -> list[Issue]:
     """Return a cached list of at most one item: the latest printed newspaper for a place."""
-    return get_cached_rows(f"printed.{within}", lambda: list(_query_latest_issue(within=within)))
+    return get_cached_rows(f"printed.{within}", lambda: list(_query_latest_newspaper_issue(within=within)))
 
 
 def list_latest_publications(now: datetime, *, within: str) -> list[Article | Issue]:
@@ -152,13 +152,13 @@ def list_latest_publications(now: datetime, *, within: str) -> list[Article | Is
     found: list[Article | Issue] = (
         [*list_latest_articles(now, within=within)] if switches.is_on_within("notices", within) else []
     )
-    found += list_latest_printed_issue(within) if switches.is_on_within("newspaper", within) else []
+    found += list_latest_printed_newspaper(within) if switches.is_on_within("newspaper", within) else []
     return sorted(
         found, key=lambda one: one.day if isinstance(one, Issue) else to_local_date(one.publish_at or now), reverse=True
     )
 
 
-def _render_shared_parts(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
+def _render_common_home_page_sections(place: CommunitySummary | None, now: datetime, *, own_page: bool) -> SafeString:
     """Render the results, events and notices of a place's home page, which are the same for all visitors."""
     within = place.path if place else ""
     figures = count_matters_by_state(
@@ -169,11 +169,11 @@ def _render_shared_parts(place: CommunitySummary | None, now: datetime, *, own_p
         "filter": urlencode({"place": within}) if within else "",
         "stories": list_success_stories(within, now=now),
         "figures": figures,
-        "unjudged": count_closed_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
-        "recent": count_recent_verdicts(within, now=now),
+        "unjudged": count_closed_matters_by_outcome(Q(place_path__below=within)).get(Outcome.UNJUDGED, 0),
+        "recent": count_recent_matter_ratings(within, now=now),
         "happenings": list_upcoming_events(now, within=within, above=not own_page),
         "latest": list_latest_publications(now, within=within)[:MAX_SECTION_ROWS],
-        "running": build_matter_rows(_list_running_matters(now, within=within), now=now),
+        "running": build_matter_rows(_list_public_matters_in_progress(now, within=within), now=now),
         "now": now,
         "english": is_english_active(),
         "today": to_local_date(now),
@@ -197,12 +197,12 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
         "desks": list_public_phone_contacts(path, to_local_date(now)) if place else [],
         "walks": get_cached_rows("walks", lambda: [has_walking_network()])[0],
         "shared_parts": get_cached_fragment(
-            f"home.{path}.{own_page}", lambda: _render_shared_parts(place, now, own_page=own_page)
+            f"home.{path}.{own_page}", lambda: _render_common_home_page_sections(place, now, own_page=own_page)
         ),
         "switched_off": not all(
             get_feature_switches().is_on_within(code, path) for code in ("sharing", "meetings", "timebank")
         ),
-        "sealed_day": find_latest_sealed_day(),
+        "sealed_day": find_latest_day_with_checksum(),
         "now": now,
     }
 
@@ -217,7 +217,7 @@ def show_community_home(request: Request, code: str) -> HttpResponse:
         "holders": list_elected_officers(place.path, to_local_date(now)),
         "news": [
             (row, get_thread_link(row), describe_thread_kind(row))
-            for row in _list_news_threads(now - MAX_NEWS_AGE, within=place.path)
+            for row in _list_recent_public_news_threads(now - MAX_NEWS_AGE, within=place.path)
             if get_thread_link(row)
         ],
     }

@@ -25,8 +25,8 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import get_feature_switches
-from mulin.portal.icp_numbers import list_site_filing_numbers
-from mulin.portal.navigation import MenuSection, build_staff_menu, reverse_or_empty
+from mulin.portal.icp_numbers import list_website_licence_numbers
+from mulin.portal.navigation import MenuSection, build_staff_menu, reverse_url_or_empty
 from mulin.portal.preferences import get_text_size
 
 LAST_DUTY_KEY = "mulin.last-duty"  # never expires: an outage may last longer than a minute
@@ -129,7 +129,7 @@ def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
             href, entry.title, entry.icon, entry.short, here=path == href or (href != "/" and path.startswith(href))
         )
         for entry in entries
-        if (href := reverse_or_empty(entry.name))
+        if (href := reverse_url_or_empty(entry.name))
     ]
 
 
@@ -150,7 +150,7 @@ def _get_workplace_name(viewer: Viewer) -> str:
     return known.title()
 
 
-def _list_footer_entries(viewer: Viewer) -> list[_NavEntry]:
+def _list_footer_navigation_entries(viewer: Viewer) -> list[_NavEntry]:
     switches = get_feature_switches()
     return [entry for entry in FOOTER if switches.is_enabled_for(entry.name, viewer)]
 
@@ -193,7 +193,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "phone": phone,
         "street_phone": street.phone,
         "hotline": HOTLINE,
-        "filings": list_site_filing_numbers(),
+        "filings": list_website_licence_numbers(),
         "viewer": viewer,
         "session_ends": lambda: sessions.find_imminent_session_end(request, now=timezone.now()) if viewer.ref else None,
         "idle_seconds": lambda: sessions.get_idle_timeout_seconds(request) if viewer.ref else 0,
@@ -203,7 +203,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "footer_links": render_lazily(
             "footer_links",
             lambda: build_nav_links(
-                (MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY, *_list_footer_entries(viewer)), ""
+                (MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY, *_list_footer_navigation_entries(viewer)), ""
             ),
         ),
         "practice_off": lambda: _get_disabled_feature_title(request, viewer),

@@ -37,7 +37,7 @@ from mulin.core.records.indicator_definitions import (
     Observation,
 )
 from mulin.core.records.models import Measured, Thread
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
 from mulin.portal.indicator_text import (
@@ -63,11 +63,11 @@ BREAKDOWN_LABELS = {
 }
 
 
-def _load_indicator_book(
+def _load_stored_indicators_or_404(
     request: Request, key: str = "", *, series: bool = False
 ) -> tuple[IndicatorHistory, Place, list[IndicatorDefinition]]:
     """Load the latest month's stored indicators, all or one, for the requested place; else raise 404."""
-    month = compute.find_latest_stored_month(timezone.localdate())
+    month = compute.find_latest_indicator_month(timezone.localdate())
     wanted = (
         [one for one in indicator_definitions.list_indicators_in_force(month) if key in {"", one.key}] if month else []
     )
@@ -81,7 +81,7 @@ def _load_indicator_book(
     return book, place, wanted
 
 
-def _find_follow_up_link(request: Request, told: IndicatorText, place: Place) -> tuple[str, str] | None:
+def _find_indicator_action_link(request: Request, told: IndicatorText, place: Place) -> tuple[str, str] | None:
     """Return a link for acting on an indicator; residents get the list of buildings that fail it, if any."""
     for door in told.one.doors:
         if not get_feature_switches().is_enabled_for(door.name, request.viewer, place.path):
@@ -100,9 +100,10 @@ def show_indicator_overview(request: Request) -> HttpResponse:
     """Show the eight lead indicators of the sub-district or one community."""
     context: dict[str, object] = {"title": TITLE, "nobody_typed": METHOD_NOTE}
     if Measured.objects.filter(month__lt=timezone.localdate().replace(day=1)).exists():
-        book, place, _wanted = _load_indicator_book(request)
+        book, place, _wanted = _load_stored_indicators_or_404(request)
         shown = [
-            (one, _find_follow_up_link(request, one.lead, place)) for one in list_indicator_sections(book, place.path)
+            (one, _find_indicator_action_link(request, one.lead, place))
+            for one in list_indicator_sections(book, place.path)
         ]
         halves = [
             (_("四个距离：从记录里数的"), [pair for pair in shown if pair[0].key in DISTANCES]),
@@ -112,7 +113,7 @@ def show_indicator_overview(request: Request) -> HttpResponse:
     return render(request, "portal/distances.html", context)
 
 
-def _format_value_cells(one: IndicatorDefinition, cell: IndicatorCell, *, told: bool) -> list[str]:
+def _format_indicator_value_cells(one: IndicatorDefinition, cell: IndicatorCell, *, told: bool) -> list[str]:
     if not told or not cell.n:
         return [str(one.nobody) if told else WITHHELD_MARK, ""]
     return [
@@ -121,7 +122,7 @@ def _format_value_cells(one: IndicatorDefinition, cell: IndicatorCell, *, told: 
     ]
 
 
-def _list_monthly_rows(book: IndicatorHistory, one: IndicatorDefinition, place: str) -> Iterator[list[str]]:
+def _list_monthly_indicator_rows(book: IndicatorHistory, one: IndicatorDefinition, place: str) -> Iterator[list[str]]:
     """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
     year, version = book.month.year, one.version
     for count, told in book.list_monthly_counts(one, place):
@@ -131,34 +132,34 @@ def _list_monthly_rows(book: IndicatorHistory, one: IndicatorDefinition, place: 
         if count.version != version:
             version = count.version
             yield [_("以下是另一种数法（第 %(n)s 版）") % {"n": version}, "", ""]
-        cells, again = _format_value_cells(one, count[place], told=told), count.again
+        cells, again = _format_indicator_value_cells(one, count[place], told=told), count.again
         if told and again and again[place].n and again[place].figure != count[place].figure:
             said = _("（后来重数是 %(n)s）") % {"n": format_indicator_value(one, again[place])}
             cells[0] += "" if place in book.compute_suppressed_places(one, again) else said
         yield [format_year_month(count.month), *cells]
 
 
-def _format_comparison_cells(told: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
+def _format_place_comparison_cells(told: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
     one, cell, shown = told.one, count[place], place not in told.hidden
     verdicts = (_("看不出差别"), _("高一些，不是碰巧"), _("低一些，不是碰巧"))
     verdict = verdicts[cell.compare_significantly(count[told.book.top.path])] if shown and cell.n else ""
-    return [*_format_value_cells(one, cell, told=shown), *[verdict] * one.chance]
+    return [*_format_indicator_value_cells(one, cell, told=shown), *[verdict] * one.chance]
 
 
 @declare_page_access(everybody=True)
 def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     """Show one indicator's method and history, and for the sub-district its breakdown by community and estate."""
-    book, place, (one,) = _load_indicator_book(request, key, series=True)
+    book, place, (one,) = _load_stored_indicators_or_404(request, key, series=True)
     told, heads = IndicatorText(book, one, place.path), [_("多少"), _("几个里的几个")]
-    tables = [(_("以前的数"), [_("什么时候"), *heads], list(_list_monthly_rows(book, one, place.path)))]
+    tables = [(_("以前的数"), [_("什么时候"), *heads], list(_list_monthly_indicator_rows(book, one, place.path)))]
     if (count := told.count) and place == book.top:
         heads = [_("哪里"), *heads, *[_("和全街道比")] * one.chance]
         apart = [
-            [str(title), *_format_comparison_cells(told, count, name)]
+            [str(title), *_format_place_comparison_cells(told, count, name)]
             for name, title in BREAKDOWN_LABELS.items()
             if name in count.cells
         ]
-        homes = [[home.title, *_format_comparison_cells(told, count, home.path)] for home in book.communities]
+        homes = [[home.title, *_format_place_comparison_cells(told, count, home.path)] for home in book.communities]
         tables[:0] = [(_("各社区，从北到南"), heads, homes), (_("分开看"), heads, apart)]
     shown = [
         (*head, [row for row in lines if row[1] != WITHHELD_MARK], [row[0] for row in lines if row[1] == WITHHELD_MARK])
@@ -168,7 +169,7 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
         "title": TITLE,
         "told": told,
         "place": place,
-        "door": _find_follow_up_link(request, told, place),
+        "door": _find_indicator_action_link(request, told, place),
         "tables": shown,
     }
     if count and count.number:
@@ -176,7 +177,7 @@ def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     return render(request, "portal/distance.html", context)
 
 
-def _build_thread_case_rows(request: Request, cases: list[Observation]) -> list[tuple[str, str, str, str]]:
+def _build_indicator_rows_for_threads(request: Request, cases: list[Observation]) -> list[tuple[str, str, str, str]]:
     rows = Thread.objects.filter(number__in=[case.number for case in cases])
     seen = {row.number: row for row in gate.filter_visible(rows, request.viewer, "list")}
     found = []
@@ -193,7 +194,7 @@ def _build_thread_case_rows(request: Request, cases: list[Observation]) -> list[
     return found
 
 
-def _build_building_case_rows(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, str, str, str]]:
+def _build_indicator_rows_for_buildings(sums: list[tuple[str, Counter[int | None]]]) -> list[tuple[str, str, str, str]]:
     rows = Place.objects.filter(path__in=[path for path, _doors in sums]).select_related("parent")
     names = {row.path: f"{row.parent.title if row.parent else ''} {row.title}" for row in rows}
     return [
@@ -208,9 +209,9 @@ def _build_building_case_rows(sums: list[tuple[str, Counter[int | None]]]) -> li
 
 
 @declare_page_access(everybody=True)
-def list_indicator_cases(request: Request, key: str) -> HttpResponse:
+def list_cases_counted_in_indicator(request: Request, key: str) -> HttpResponse:
     """Show the threads or buildings counted in an indicator, those that fail to meet it first."""
-    book, place, (one,) = _load_indicator_book(request, key)
+    book, place, (one,) = _load_stored_indicators_or_404(request, key)
     told, number = IndicatorText(book, one, place.path), request.GET.get("page")
     if key == "contact":  # its first version had a list; one by building would now show who asked
         return redirect(reverse("distance", args=[key], query={"place": place.path}))
@@ -220,7 +221,7 @@ def list_indicator_cases(request: Request, key: str) -> HttpResponse:
     cases = [case for case in Counter(one.count(span)).elements() if case.path.startswith(place.path)]
     if one.rows == "threads":
         shown = Paginator(sorted(cases, key=lambda case: case.good != 0), PAGE_SIZE).get_page(number)
-        context: dict[str, object] = {"page": shown, "rows": _build_thread_case_rows(request, list(shown))}
+        context: dict[str, object] = {"page": shown, "rows": _build_indicator_rows_for_threads(request, list(shown))}
     else:
         doors: dict[str, Counter[int | None]] = defaultdict(Counter)
         for case in cases:
@@ -228,13 +229,13 @@ def list_indicator_cases(request: Request, key: str) -> HttpResponse:
         houses = Paginator(sorted(doors.items(), key=lambda pair: (not pair[1][0], pair[0])), PAGE_SIZE).get_page(
             number
         )
-        context = {"page": houses, "rows": _build_building_case_rows(list(houses))}
+        context = {"page": houses, "rows": _build_indicator_rows_for_buildings(list(houses))}
     now = {"n": sum(case.good is not None for case in cases), "good": sum(case.good or 0 for case in cases)}
     context |= {"told": told, "place": place, "now": str(one.of) % now}
     return render(request, "portal/distance_rows.html", context)
 
 
-def _build_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Block]:
+def _build_indicator_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Block]:
     """Yield the indicator poster's blocks; the four outcome figures share their notes, to keep the print large."""
     counted = [(part.lead, part.caveats) for part in eight if part.key in DISTANCES]
     yield Points(
@@ -260,13 +261,13 @@ def _build_poster_blocks(eight: list[IndicatorSection]) -> Iterator[Block]:
 @declare_page_access(everybody=True)
 def download_indicator_poster(request: Request) -> HttpResponse:
     """Return the eight lead indicators as a one-page A3 poster."""
-    book, place, _wanted = _load_indicator_book(request)
-    day = find_latest_sealed_day()
+    book, place, _wanted = _load_stored_indicators_or_404(request)
+    day = find_latest_day_with_checksum()
     poster = Poster(
         community=place.title,
         kind=format_year_month(book.month),
         title=str(TITLE),
-        blocks=list(_build_poster_blocks(list_indicator_sections(book, place.path))),
+        blocks=list(_build_indicator_poster_blocks(list_indicator_sections(book, place.path))),
         day=timezone.localdate(),
         phone=choose_duty_phone(place, book.top),
         link=request.build_absolute_uri(f"{reverse('distances')}?place={place.path}"),
@@ -281,7 +282,7 @@ def download_indicator_poster(request: Request) -> HttpResponse:
     )
 
 
-def _build_yearly_indicator_story(span: news.NewsPeriod) -> Iterator[news.Story]:
+def _build_yearly_indicator_article(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield the yearly indicators story for the first newspaper issue after December's count was stored."""
     kept = Measured.objects.filter(month__month=12, turn=0, counted_at__gt=span.since, counted_at__lte=span.until)
     if month := kept.order_by("-month").values_list("month", flat=True).first():
@@ -307,13 +308,13 @@ def _build_yearly_indicator_story(span: news.NewsPeriod) -> Iterator[news.Story]
 
 def _get_stored_indicator_value(key: str, place: str, _since: date, until: date) -> int | None:
     """Return an indicator's stored value for the last month that had ended by a given day, or None."""
-    month = compute.find_latest_stored_month(min(until + timedelta(days=1), timezone.localdate()))
+    month = compute.find_latest_indicator_month(min(until + timedelta(days=1), timezone.localdate()))
     wanted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.key == key] if month else []
     cell = IndicatorText(IndicatorHistory(month, wanted), wanted[0], place).cell if month and wanted else None
     return cell.figure if cell else None
 
 
-def _build_quotable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
+def _wrap_indicator_as_citable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
     median = one.shape is Aggregation.MEDIAN
     unit = gettext_lazy("（到上个月底）") if median else gettext_lazy("（百分之几，到上个月底）")
     title = format_lazy("{}{}", one.title, unit)
@@ -323,7 +324,7 @@ def _build_quotable_figure(one: IndicatorDefinition) -> figures.QuotableFigure:
 def register_indicators() -> None:
     """Register the indicators, which the apps have defined by now, for the newspaper and for citing in texts."""
     compute.register_indicator_job()
-    news.register("distances", _build_yearly_indicator_story)
+    news.register("distances", _build_yearly_indicator_article)
     for one in indicator_definitions.list_indicators_in_force(date.max):
-        caveats = map(_build_quotable_figure, indicator_definitions.list_caveat_indicators(one, date.max))
-        figures.register(replace(_build_quotable_figure(one), against=tuple(caveats)))
+        caveats = map(_wrap_indicator_as_citable_figure, indicator_definitions.list_caveat_indicators(one, date.max))
+        figures.register(replace(_wrap_indicator_as_citable_figure(one), against=tuple(caveats)))

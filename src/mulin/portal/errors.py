@@ -22,9 +22,14 @@ from mulin.core.places.queries import HOTLINE
 from mulin.core.records.locking import is_transient_error, iter_exception_chain
 from mulin.core.web.pages import SignedOut
 from mulin.portal.context_processors import get_last_known_site_contact
-from mulin.portal.icp_numbers import list_site_filing_numbers
+from mulin.portal.icp_numbers import list_website_licence_numbers
 from mulin.portal.preferences import get_text_size, get_visitor_language
-from mulin.portal.unsent_files import RECORDING, is_carried_file_field, pack_uploads_for_resend, restore_carried_uploads
+from mulin.portal.unsent_files import (
+    RECORDING,
+    encode_uploads_for_resubmission,
+    is_encoded_upload_field,
+    restore_uploads_from_hidden_fields,
+)
 
 SECRET_NAMES = re.compile(r"csrf|pass|pin|token|secret|otp|code", re.IGNORECASE)
 
@@ -43,16 +48,16 @@ def list_submitted_texts(request: HttpRequest) -> list[str]:
     return [
         value
         for name, value in _list_submitted_fields(request)
-        if name != "key" and value.strip() and not is_carried_file_field(name)
+        if name != "key" and value.strip() and not is_encoded_upload_field(name)
     ]
 
 
-def _filter_readable_values(fields: list[tuple[str, str]]) -> list[str]:
+def _filter_form_values_worth_showing(fields: list[tuple[str, str]]) -> list[str]:
     """Return the submitted values worth showing again, without short codes or files."""
     return [
         value
         for name, value in fields
-        if not TRIVIAL_VALUE.fullmatch(value.strip()) and not is_carried_file_field(name)
+        if not TRIVIAL_VALUE.fullmatch(value.strip()) and not is_encoded_upload_field(name)
     ]
 
 
@@ -63,7 +68,7 @@ def _list_submitted_fields(request: HttpRequest) -> list[tuple[str, str]]:
     ]
 
 
-def _build_typed_text_context(request: HttpRequest) -> Facts:
+def _build_submitted_text_context(request: HttpRequest) -> Facts:
     return {"typed": list_submitted_texts(request)}
 
 
@@ -74,7 +79,7 @@ class _SilentCsrfCheck(CsrfViewMiddleware):
         return HttpResponse(status=403)
 
 
-def build_resend_context(request: HttpRequest) -> Facts:
+def build_form_resubmit_context(request: HttpRequest) -> Facts:
     """Build the context with which an error page can resubmit the same form in one click.
 
     There is no button if the CSRF check fails: another site's form would pass for the visitor's own.
@@ -82,25 +87,25 @@ def build_resend_context(request: HttpRequest) -> Facts:
     guard = _SilentCsrfCheck(handle_server_error)
     guard.process_request(request)
     if request.method != "POST" or guard.process_view(request, handle_server_error, (), {}) is not None:
-        return _build_typed_text_context(request)
+        return _build_submitted_text_context(request)
     fields = _list_submitted_fields(request)
     dropped = {name for name in request.POST if SECRET_NAMES.search(name)} - {"csrfmiddlewaretoken"}
     return {
         "fields": fields,
-        "typed": _filter_readable_values(fields),
+        "typed": _filter_form_values_worth_showing(fields),
         "left_out": any(request.POST[name] for name in dropped),
         "once": bool(request.POST.get("key")),
         "csrf_token": get_token(request),
     }
 
 
-def _build_resend_context_with_files(request: HttpRequest) -> Facts:
+def _build_resubmit_context_with_files(request: HttpRequest) -> Facts:
     """Build the context for resubmitting a form, with the photos and recording that the page can carry."""
-    restore_carried_uploads(request)  # the fault may have come before the middleware did it
-    facts = build_resend_context(request)
+    restore_uploads_from_hidden_fields(request)  # the fault may have come before the middleware did it
+    facts = build_form_resubmit_context(request)
     if not isinstance(fields := facts.get("fields"), list):
         return facts
-    packed = pack_uploads_for_resend(request)
+    packed = encode_uploads_for_resubmission(request)
     return facts | {
         "fields": fields + packed.hidden,
         "recording_kept": RECORDING in packed.kept,
@@ -115,7 +120,7 @@ def handle_bad_request(request: HttpRequest, exception: Exception) -> HttpRespon
         return handle_server_error(request)
     if isinstance(exception, RequestDataTooBig | TooManyFieldsSent | TooManyFilesSent):
         return render_too_large_page(request)
-    return _render_without_database(request, "errors/400.html", 400)
+    return _render_error_page_without_database(request, "errors/400.html", 400)
 
 
 def render_too_large_page(request: HttpRequest, **kept: object) -> HttpResponse:
@@ -155,7 +160,7 @@ def _render_signed_out_page(request: HttpRequest) -> HttpResponse:
     before, fields = urlsplit(_get_safe_referer(request)), _list_submitted_fields(request)
     back = f"{before.path}?{before.query}" if before.query else before.path
     context = {
-        "typed": _filter_readable_values(fields),
+        "typed": _filter_form_values_worth_showing(fields),
         "door": f"{settings.LOGIN_URL}?{urlencode({'next': back})}",
         "unsent": json.dumps({"action": request.path, "values": fields}),
         "files": bool(request.FILES),
@@ -169,20 +174,23 @@ def handle_server_error(request: HttpRequest) -> HttpResponse:
     """Return a 500 page without using the database: 507 if the disk is full, 503 if the database is down."""
     fault = sys.exc_info()[1]
     if any(map(is_disk_full_error, iter_exception_chain(fault))):
-        return _render_without_database(
-            request, "errors/507.html", 507, **_read_context_or_empty(_build_typed_text_context, request)
+        return _render_error_page_without_database(
+            request, "errors/507.html", 507, **_build_error_context_or_empty(_build_submitted_text_context, request)
         )
     if fault is not None and is_transient_error(fault):
         with override(
             get_visitor_language(request)
         ):  # a session that cannot be saved fails outside PreferencesMiddleware
-            response = _render_without_database(
-                request, "errors/503.html", 503, **_read_context_or_empty(_build_resend_context_with_files, request)
+            response = _render_error_page_without_database(
+                request,
+                "errors/503.html",
+                503,
+                **_build_error_context_or_empty(_build_resubmit_context_with_files, request),
             )
         response["Retry-After"] = "60"
         return response
-    return _render_without_database(
-        request, "errors/500.html", 500, **_read_context_or_empty(_build_typed_text_context, request)
+    return _render_error_page_without_database(
+        request, "errors/500.html", 500, **_build_error_context_or_empty(_build_submitted_text_context, request)
     )
 
 
@@ -190,16 +198,16 @@ def is_disk_full_error(fault: BaseException) -> bool:
     """Return whether an OS, SQLite or PostgreSQL error means that a disk or quota is full."""
     if isinstance(fault, OSError):
         return fault.errno in DISK_FULL_ERRNOS
-    if getattr(fault, "sqlstate", "") == PG_NO_ROOM or _get_postgres_source_function(fault) in PG_GROWS:
+    if getattr(fault, "sqlstate", "") == PG_NO_ROOM or _get_postgres_error_origin_function(fault) in PG_GROWS:
         return True
     return str(getattr(fault, "sqlite_errorname", "")).startswith(("SQLITE_FULL", "SQLITE_IOERR_WRITE"))
 
 
-def _get_postgres_source_function(fault: BaseException) -> str:
+def _get_postgres_error_origin_function(fault: BaseException) -> str:
     return str(getattr(getattr(fault, "diag", None), "source_function", None) or "")
 
 
-def _read_context_or_empty(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
+def _build_error_context_or_empty(read: Callable[[HttpRequest], Facts], request: HttpRequest) -> Facts:
     """Build an error page's context from the request, or return nothing if the request cannot be read."""
     try:
         return read(request)
@@ -207,7 +215,9 @@ def _read_context_or_empty(read: Callable[[HttpRequest], Facts], request: HttpRe
         return {}
 
 
-def _render_without_database(request: HttpRequest, template: str, status: int, **more: object) -> HttpResponse:
+def _render_error_page_without_database(
+    request: HttpRequest, template: str, status: int, **more: object
+) -> HttpResponse:
     street = get_last_known_site_contact()
     context = {
         "size": get_text_size(request),
@@ -216,7 +226,7 @@ def _render_without_database(request: HttpRequest, template: str, status: int, *
         "phone": street.phone,
         "hotline": HOTLINE,
         "bare": True,
-        "filings": list_site_filing_numbers(),
+        "filings": list_website_licence_numbers(),
         "number": getattr(request, "number", ""),
         "address": request.get_full_path(),
         **more,

@@ -29,7 +29,7 @@ def _parse_day_or_404(text: str) -> date:
 
 
 @declare_page_access(everybody=True)
-def show_quoted_figure(request: Request, key: str) -> HttpResponse:
+def show_cited_statistic(request: Request, key: str) -> HttpResponse:
     """Show one statistic for a place and date range, with the counted threads that the visitor may see."""
     found, path = figures.find_quotable_figure(key), clean_public_place_path(request.GET.get("place", ""))
     place = Place.objects.filter(path=path).first()

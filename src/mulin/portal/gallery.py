@@ -76,7 +76,7 @@ class SampleLine(forms.Form):
     line_words = forms.CharField(label=_("说了什么"), required=False, max_length=200)
 
 
-def _build_component_samples(request: Request) -> dict[str, Any]:
+def _build_ui_component_samples(request: Request) -> dict[str, Any]:
     steps = [
         (_("收到了"), "11月18日", "done"),
         (_("派人了"), "11月19日", "done"),
@@ -123,7 +123,7 @@ def _build_component_samples(request: Request) -> dict[str, Any]:
     }
 
 
-def _build_record_samples() -> dict[str, Any]:
+def _build_record_page_ui_samples() -> dict[str, Any]:
     more = [Link(_("补充几句"), "#g-record", "pencil-line"), Link(_("取消"), "#g-record", "x")]
     return {
         "action_menu": ActionMenu(Link(_("办结"), "#g-record", "check"), {"": more}),
@@ -154,8 +154,8 @@ def show_component_gallery(request: Request) -> HttpResponse:
         return HttpResponseRedirect(request.get_full_path())
     desk = request.GET.get("density") == "desk"
     context = {
-        **_build_component_samples(request),
-        **_build_record_samples(),
+        **_build_ui_component_samples(request),
+        **_build_record_page_ui_samples(),
         "layout": "desk.html" if desk else "base.html",
         "desk": desk,
         "form": form,

@@ -80,7 +80,7 @@ class GroupPostDraft:
         )
 
 
-def _build_plain_post(thread: Thread, _now: datetime) -> list[GroupPost]:
+def _build_default_wechat_post(thread: Thread, _now: datetime) -> list[GroupPost]:
     """Return the default post for a thread whose app has no builder: its public title and link."""
     return [
         GroupPost(
@@ -91,10 +91,12 @@ def _build_plain_post(thread: Thread, _now: datetime) -> list[GroupPost]:
     ]
 
 
-def _list_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
+def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
     thread, now = get_object_or_404(Thread, number=number), timezone.now()
-    path = public_pages.find_public_page(thread)
-    posts = list((group_posts.find_post_builder(thread.kind) or _build_plain_post)(thread, now)) if path else []
+    path = public_pages.find_thread_public_page_path(thread)
+    posts = (
+        list((group_posts.find_post_builder(thread.kind) or _build_default_wechat_post)(thread, now)) if path else []
+    )
     if not posts:
         raise Http404
     home, link = find_community_of_path(thread.place_path), request.build_absolute_uri(path)
@@ -107,18 +109,18 @@ def _list_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
 
 
 @declare_page_access(everybody=True)
-def show_group_posts(request: Request, number: str) -> HttpResponse:
+def show_wechat_group_posts(request: Request, number: str) -> HttpResponse:
     """Show the text and picture of each WeChat group post that a thread currently has."""
-    drafts = _list_post_drafts(request, number)
+    drafts = _list_wechat_post_drafts(request, number)
     context = {"drafts": drafts, "layout": choose_base_template(request.viewer), "public_url": drafts[0].link}
-    context["next_steps"] = group_posts.list_next_steps(drafts[0].thread, request.viewer, drafts[0].now)
+    context["next_steps"] = group_posts.list_next_action_links(drafts[0].thread, request.viewer, drafts[0].now)
     return render(request, "portal/group_posts.html", context)
 
 
 @declare_page_access(everybody=True)
-def serve_group_post_picture(request: Request, number: str, name: str) -> HttpResponse:
+def serve_wechat_post_picture(request: Request, number: str, name: str) -> HttpResponse:
     """Return one WeChat group post as a PNG in its community's colours."""
-    draft = next((draft for draft in _list_post_drafts(request, number) if draft.post.name == name), None)
+    draft = next((draft for draft in _list_wechat_post_drafts(request, number) if draft.post.name == name), None)
     if draft is None:
         raise Http404
     try:

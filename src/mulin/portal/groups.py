@@ -30,7 +30,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.table import build_group_export_rows
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
@@ -113,7 +113,7 @@ def list_organisations(request: Request) -> HttpResponse:
             ListTab(GroupKind.PROPERTY.label, "?kind=property"),
         ],
         filters=[
-            SearchFilter(_("名称或电话"), apply=_search_groups, storable=True),
+            SearchFilter(_("名称或电话"), apply=_search_organisations, storable=True),
             ChoiceFilter("kind", _("类别"), GroupKind.choices),
             *build_compound_filters(viewer, "people.read"),
             ChoiceFilter("answers", _("派单"), [(True, _("可派单")), (False, _("不可派单"))]),
@@ -133,7 +133,7 @@ def list_organisations(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _search_groups(rows: QuerySet[Group], text: str) -> QuerySet[Group]:
+def _search_organisations(rows: QuerySet[Group], text: str) -> QuerySet[Group]:
     return rows.filter(
         build_column_search_filter(text, ["name", "name_en", "phone"])
         | build_column_search_filter(broaden_search_question(text), ["name"])
@@ -144,11 +144,11 @@ def _build_tel_url(phone: str) -> str:
     return f"tel:{phone.replace('-', '').replace(' ', '')}" if phone else ""
 
 
-def _get_group_or_404(request: Request, uuid: UUID) -> Group:
+def _get_organisation_or_404(request: Request, uuid: UUID) -> Group:
     return gate.get_visible_or_404(Group.objects.select_related("place"), request.viewer, "read", uuid=uuid)
 
 
-def build_group_subject(row: Group) -> ActionSubject:
+def build_organisation_page_header(row: Group) -> ActionSubject:
     """Return the title and links that head an action page about an organisation."""
     return ActionSubject(
         title=row.title,
@@ -159,7 +159,7 @@ def build_group_subject(row: Group) -> ActionSubject:
     )
 
 
-def _list_group_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
+def _list_organisation_action_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Link]:
     links = []
     if row.answers and row.ended_on is None and viewer.can("card.issue", row.place_path):
         links.append(Link(_("生成登录链接"), reverse("access:unit_link", args=[row.uuid]), "link"))
@@ -171,7 +171,7 @@ def _list_group_links(row: Group, viewer: Viewer, *, may_edit: bool) -> list[Lin
     return links
 
 
-def _build_matter_row(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
+def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, object]:
     name = "voice:matter_desk" if viewer.can("voice.read", matter.place_path) else "voice:thread"
     # A clock that ends at midnight belongs to the day before.
     due = build_due_cell(matter.due_at and to_local_date(matter.due_at - timedelta(seconds=1)), to_local_date(now))
@@ -186,7 +186,7 @@ def _build_matter_row(matter: Matter, viewer: Viewer, now: datetime) -> dict[str
 @declare_page_access(verb="people.read", post=True)
 def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
-    viewer, row, now = request.viewer, _get_group_or_404(request, group), timezone.now()
+    viewer, row, now = request.viewer, _get_organisation_or_404(request, group), timezone.now()
     may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
     running = list_visible_matters(viewer, MatterFilters(state="running", holder=str(row.uuid)), now=now)
     if file := export_matters_if_requested(request, f"{row.name}手上的事", running):
@@ -198,7 +198,7 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
         return {
             "group": row,
             "page": shown,
-            "matters": [_build_matter_row(matter, viewer, now) for matter in shown],
+            "matters": [_build_matter_row_with_deadline(matter, viewer, now) for matter in shown],
             "late": running.filter(due_at__lte=now).count(),
             "officers": queries.list_office_holders(row, to_local_date(now))[:MAX_ACCOUNTS_SHOWN],
             "may_manage": viewer.can("access.manage", row.place_path),
@@ -214,11 +214,11 @@ def show_organisation(request: Request, group: UUID) -> HttpResponse:
         button=_("保存"),
         icon="pencil-line",
     )
-    subject = {**vars(build_group_subject(row)), "context": build_organisation_page_context}
+    subject = {**vars(build_organisation_page_header(row)), "context": build_organisation_page_context}
     record = Record(**subject, template="portal/group.html", default_post="edit", dated=row)
     works = row.answers and viewer.can_somewhere("voice.read")
     every = Link(_("查看全部事项"), reverse("voice:desk", query={"unit": row.uuid}), "layout-list")
-    links = _list_group_links(row, viewer, may_edit=may_edit)
+    links = _list_organisation_action_links(row, viewer, may_edit=may_edit)
     return serve_record(
         request, record, {"edit": edit} if may_edit else {}, next_step=every if works else "edit", links=links
     )
@@ -244,7 +244,7 @@ def add_organisation(request: Request) -> HttpResponse:
 @declare_page_access(verb="places.edit", post=True)
 def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show and handle the form that dissolves an organisation, after which nothing can be assigned to it."""
-    viewer, row = request.viewer, _get_group_or_404(request, group)
+    viewer, row = request.viewer, _get_organisation_or_404(request, group)
     gate.require_permission(viewer, "edit", row)
     if filed := Association.objects.select_related("thread").filter(group=row).first():
         messages.warning(request, _("这是一个社团。请在它自己的页面上办解散。"))
@@ -255,4 +255,6 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
         note=_("从今天起不能再向它派单。在办的事项不会自动转走，请先转派。"),
         success=_("已撤销，不能再向它派单。"),
     )
-    return serve_action(request, build_group_subject(row), add_dependency_check(request, action, row))
+    return serve_action(
+        request, build_organisation_page_header(row), add_affected_appointments_check(request, action, row)
+    )

@@ -29,7 +29,7 @@ class SuccessStory:
     after: Attachment | None
 
 
-def _list_quotable_voices() -> QuerySet[Voice]:
+def _list_voices_with_public_text() -> QuerySet[Voice]:
     return Voice.objects.filter(words_public=True, words__shredded_at=None).exclude(state__in=Voice.GONE)
 
 
@@ -37,7 +37,7 @@ def _list_public_photos() -> QuerySet[Attachment]:
     return gate.filter_visible(Attachment.objects.filter(content_type="image/jpeg"), ANONYMOUS, "read")
 
 
-def _build_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
+def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
     own = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
     after = next((photo for photo in reversed(own) if photo.role == "after"), None)
@@ -51,19 +51,19 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     solved = Matter.objects.filter(
         phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE, place_path__below=within
     )
-    quoted = Exists(_list_quotable_voices().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True))
+    quoted = Exists(_list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True))
     paired = Exists(_list_public_photos().filter(thread=OuterRef("thread"), role="before"))
     ranked = gate.filter_visible(solved, ANONYMOUS, "list").alias(quoted=quoted, paired=paired)
     matters = list(
         ranked.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[:STORIES]
     )
-    voices = _list_quotable_voices().filter(links__matter__in=matters, links__undone_at__isnull=True)
+    voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     quotes = dict(voices.order_by("-pk").values_list("links__matter", "words__text"))  # the first speaker's stays
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
-    return [_build_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
+    return [_build_solved_matter_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
 
 
-def count_recent_verdicts(within: str, *, now: datetime) -> dict[str, int]:
+def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]:
     """Count the matters that residents rated solved or unsolved, or left unrated, in the last thirty days.
 
     A "not solved" counts from the moment it is said, although the matter then goes on, and until it is solved.

@@ -10,7 +10,7 @@ ICP = "https://beian.miit.gov.cn/"
 POLICE = "https://beian.mps.gov.cn/#/query/webSearch?code="
 
 
-def list_site_filing_numbers() -> list[tuple[str, str]]:
+def list_website_licence_numbers() -> list[tuple[str, str]]:
     """List the configured ICP and police filing numbers, each with the URL where it can be looked up."""
     digits = "".join(str(int(digit)) for digit in re.findall(r"\d", settings.MULIN_POLICE))  # full-width ones too
     links = ((settings.MULIN_ICP, ICP), (settings.MULIN_POLICE, POLICE + digits))

@@ -34,7 +34,7 @@ def join_sentences(sentences: list[str]) -> str:
     return (" " if is_english_active() else "").join(filter(None, sentences))
 
 
-def describe_suppression_reason() -> str:
+def explain_why_figure_is_withheld() -> str:
     """Return the sentence explaining that a figure is withheld because it covers too few people."""
     return _("人太少，或者能拿它推出人太少的数，所以不写。")
 
@@ -78,7 +78,7 @@ class IndicatorText:
         if self.cell:
             return str(self.one.sentence) % {"n": self.cell.figure}
         unasked = _("最近一年没有问。") if self.one.shape is Aggregation.ASKED else _("还没有数过。")
-        why = unasked if not self.count else describe_suppression_reason() if self.withheld else self.one.nobody
+        why = unasked if not self.count else explain_why_figure_is_withheld() if self.withheld else self.one.nobody
         return _("%(title)s：%(words)s") % {"title": self.one.title, "words": why}
 
     @property

@@ -98,7 +98,7 @@ def list_meetings_held(viewer: Viewer, year: int, within: str = "") -> QuerySet[
     return gate.filter_visible(rows, viewer, "list")
 
 
-def _list_discussed_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
+def _list_discussed_register_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, str, bool]]:
     """Yield the place and register number of everything the meetings discussed, and whether it was decided."""
     items = AgendaItem.objects.filter(meeting__in=meetings).exclude(about="")
     for path, kind, number, said, postponed in items.values_list(
@@ -119,9 +119,9 @@ def _list_discussed_numbers(meetings: QuerySet[Meeting]) -> Iterable[tuple[str, 
         yield path, number, True
 
 
-def _list_matter_outcomes(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
+def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator[tuple[str, str, str]]:
     """Yield (place, statistic, matter number) for each meeting statistic that a discussed matter counts in."""
-    taken = list(_list_discussed_numbers(meetings))
+    taken = list(_list_discussed_register_numbers(meetings))
     rows = Matter.objects.filter(thread__number__in={number for _path, number, _decided in taken})
     stands = {
         number: (phase, outcome)
@@ -146,7 +146,7 @@ def compute_meeting_statistics(meetings: QuerySet[Meeting]) -> dict[str, Meeting
     for path, capacity, n in seats.values_list("meeting__place_path", "capacity").annotate(n=Count("pk")):
         name = next(name for name, (_title, capacities) in PEOPLE.items() if capacity in capacities)
         found[path].people[name] += n
-    for path, name, number in _list_matter_outcomes(meetings):
+    for path, name, number in _list_outcomes_of_discussed_matters(meetings):
         found[path].matters[name].add(number)
     return found
 
@@ -161,7 +161,7 @@ def _list_viewer_places(viewer: Viewer) -> list[Place]:
     return list(list_permitted_places(viewer, "meeting.call"))
 
 
-def _build_figure_rows_url(name: str, year: int, place: Place | None = None) -> str:
+def _build_statistic_drilldown_url(name: str, year: int, place: Place | None = None) -> str:
     return (
         reverse("talk-rows", args=[name])
         + "?"
@@ -169,11 +169,11 @@ def _build_figure_rows_url(name: str, year: int, place: Place | None = None) -> 
     )
 
 
-def _build_figure_column(position: int, year: int) -> Column:
+def _build_meeting_statistic_column(position: int, year: int) -> Column:
     name, title, _none = MeetingStatistics().cells()[position]
     return Column(
         title,
-        lambda row: Cell(row.figures[position][2], href=_build_figure_rows_url(name, year, row.place)),
+        lambda row: Cell(row.figures[position][2], href=_build_statistic_drilldown_url(name, year, row.place)),
         numeric=True,
     )
 
@@ -195,27 +195,27 @@ def show_yearly_meeting_report(request: Request) -> HttpResponse:
         rows=rows,
         columns=[
             Column(_("社区"), lambda row: row.place.title),
-            *(_build_figure_column(position, year) for position in range(len(whole.cells()))),
+            *(_build_meeting_statistic_column(position, year) for position in range(len(whole.cells()))),
         ],
         export=Export(NOBODY),
-        links=[Link(str(other), f"?year={other}", icon) for other, icon in _list_other_years(year, today)],
+        links=[Link(str(other), f"?year={other}", icon) for other, icon in _list_previous_and_next_year(year, today)],
     )
-    figures = {name: (title, n, _build_figure_rows_url(name, year)) for name, title, n in whole.cells()}
+    figures = {name: (title, n, _build_statistic_drilldown_url(name, year)) for name, title, n in whole.cells()}
     lesser = [figures.pop("power"), figures.pop("others")]
     return serve_list(request, listing, "portal/talks.html", {"figures": figures.values(), "lesser": lesser})
 
 
-def _list_other_years(year: int, today: date) -> list[tuple[int, str]]:
+def _list_previous_and_next_year(year: int, today: date) -> list[tuple[int, str]]:
     years = ((year - 1, "chevron-left"), (year + 1, "chevron-right"))
     return [(other, icon) for other, icon in years if FIRST_YEAR <= other <= today.year]
 
 
-def _build_matter_cell(row: Matter) -> Cell:
+def _build_matter_link_cell(row: Matter) -> Cell:
     return Cell(row.title, href=reverse("voice:thread", args=[row.thread.number]), note=row.thread.number)
 
 
 @declare_page_access(verb="meeting.call")
-def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
+def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResponse:
     """List the meetings or the matters behind one figure of the yearly meeting report."""
     viewer, today = request.viewer, to_local_date(timezone.now())
     year, places = _get_requested_year(request, today), _list_viewer_places(viewer)
@@ -240,7 +240,7 @@ def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
         return serve_list(request, listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT))
     if what not in MATTERS:
         raise Http404
-    numbers = {number for _path, name, number in _list_matter_outcomes(meetings) if name == what}
+    numbers = {number for _path, name, number in _list_outcomes_of_discussed_matters(meetings) if name == what}
     matters = gate.filter_visible(Matter.objects.filter(thread__number__in=numbers), viewer, "list")
     return serve_list(
         request,
@@ -248,7 +248,7 @@ def list_meeting_report_rows(request: Request, what: str) -> HttpResponse:
             title=MATTERS[what],
             rows=matters.select_related("thread", "holder").order_by("-opened_at", "-pk"),
             columns=[
-                Column(pgettext_lazy("kind", "事项"), _build_matter_cell, sort="title"),
+                Column(pgettext_lazy("kind", "事项"), _build_matter_link_cell, sort="title"),
                 Column(_("承办单位"), lambda row: row.holder.title, sort="holder__name"),
                 Column(_("受理日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
             ],

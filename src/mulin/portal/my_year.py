@@ -36,7 +36,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
 
-def build_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
+def build_resident_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
     """Collect a person's activity in a year; for this year (the default), offices and care pairs are today's."""
     year = year or today.year
     first, last = start_of_day(date(year, 1, 1)), end_of_day(date(year, 12, 31))
@@ -83,14 +83,14 @@ def _format_attended_activities(rows: list[attendance.AttendedActivity]) -> list
     ]
 
 
-def _list_visit_counts(found: dict[str, Any]) -> list[tuple[str, str]]:
+def _list_visits_made_and_received(found: dict[str, Any]) -> list[tuple[str, str]]:
     counts = ((_("我去走访"), found["visits_made"]), (_("来看我的"), found["visits_had"]))
     return [(words, ngettext("%(n)d 次", "%(n)d 次", n) % {"n": n}) for words, n in counts if n]
 
 
 def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) -> HttpResponse:
     """Render a person's yearly summary as a large-print PDF."""
-    found = build_yearly_summary(
+    found = build_resident_yearly_summary(
         person, to_local_date(now), parse_year(request.GET.get("year", ""), to_local_date(now))
     )
     helper, homes = found["helper"], found["homes"]
@@ -117,7 +117,7 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
                 for name, times, minutes in found["service"]
             ],
         ),
-        (_("走访"), _list_visit_counts(found)),
+        (_("走访"), _list_visits_made_and_received(found)),
         (_("我参加过的活动"), _format_attended_activities(found["activities"])),
         (_("我到过的会"), [(row.meeting.title, format_local_date(row.meeting.starts_at)) for row in found["meetings"]]),
     ]
@@ -139,11 +139,11 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
 def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
     person, today = get_signed_in_resident(request.viewer), to_local_date(timezone.now())
-    found = build_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
+    found = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
     # A duplicate that was merged into her record may be older than the record that was kept.
     merged = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
     first = min(to_local_date(min([person.added_at, *merged])).year, today.year - 1, found["year"])
-    context = {"years": range(today.year, first - 1, -1), "visits": _list_visit_counts(found)}
+    context = {"years": range(today.year, first - 1, -1), "visits": _list_visits_made_and_received(found)}
     return render(request, "portal/my_year.html", found | context)
 
 

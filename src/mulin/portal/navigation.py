@@ -75,7 +75,7 @@ class StaffMenu:
 
 
 @cache
-def reverse_or_empty(url_name: str) -> str:
+def reverse_url_or_empty(url_name: str) -> str:
     """Return the path of a URL name, or "" if this installation has no such page."""
     with suppress(NoReverseMatch):
         return reverse(url_name)
@@ -88,28 +88,28 @@ def _get_page_access_rule(href: str) -> PageAccess:
     return admission
 
 
-def _is_entry_visible(entry: MenuEntry, viewer: Viewer) -> bool:
+def _is_menu_entry_visible(entry: MenuEntry, viewer: Viewer) -> bool:
     if (entry.verbs and viewer.verbs.isdisjoint(entry.verbs)) or (entry.when and not entry.when(viewer)):
         return False
-    href = reverse_or_empty(entry.url_name)
+    href = reverse_url_or_empty(entry.url_name)
     return bool(href) and _get_page_access_rule(href).admits(viewer)
 
 
-def _list_visible_entries(viewer: Viewer) -> list[MenuEntry]:
+def _list_visible_menu_entries(viewer: Viewer) -> list[MenuEntry]:
     switches = get_feature_switches()
     return [
         entry
         for entry in menu.list_menu_entries()
-        if _is_entry_visible(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
+        if _is_menu_entry_visible(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
     ]
 
 
-def _find_current_entry(entries: Iterable[MenuEntry], path: str) -> str:
+def _find_current_menu_entry(entries: Iterable[MenuEntry], path: str) -> str:
     """Return the URL name of the menu entry whose path is the longest prefix of the current path."""
     matches = [
         (len(start), start not in entry.near, entry.url_name)
         for entry in entries
-        for start in (reverse_or_empty(entry.url_name), *entry.near)
+        for start in (reverse_url_or_empty(entry.url_name), *entry.near)
         if path == start or (start != "/desk/" and path.startswith(start))  # nearly every address begins like To do's
     ]
     return max(matches)[2] if matches else ""
@@ -120,13 +120,13 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     The first group and the current page's group are expanded; on the to-do page (待办), so is 诉求办理.
     """
-    shown = _list_visible_entries(viewer)
-    in_sidebar = _find_current_entry((entry for entry in shown if entry.group in HEADINGS), path)
-    in_bar = _find_current_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)
+    shown = _list_visible_menu_entries(viewer)
+    in_sidebar = _find_current_menu_entry((entry for entry in shown if entry.group in HEADINGS), path)
+    in_bar = _find_current_menu_entry((entry for entry in shown if entry.group == MenuGroup.BOTTOM_BAR), path)
 
     def collect_menu_items(group: MenuGroup, current: str) -> tuple[MenuItem, ...]:
         return tuple(
-            MenuItem(one, reverse_or_empty(one.url_name) + one.query, one.url_name == current)
+            MenuItem(one, reverse_url_or_empty(one.url_name) + one.query, one.url_name == current)
             for one in shown
             if one.group == group
         )
@@ -143,8 +143,8 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
 def list_menu_shortcuts(viewer: Viewer) -> list[MenuItem]:
     """List the everyday actions that the viewer may take, for the side of the to-do page (待办)."""
-    shown = (entry for entry in _list_visible_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
-    return [MenuItem(entry, reverse_or_empty(entry.url_name) + entry.query) for entry in shown]
+    shown = (entry for entry in _list_visible_menu_entries(viewer) if entry.group == MenuGroup.SHORTCUTS)
+    return [MenuItem(entry, reverse_url_or_empty(entry.url_name) + entry.query) for entry in shown]
 
 
 def count_tasks_by_menu_entry(sections: Iterable[MenuSection], kinds: Iterable[str]) -> dict[str, int]:

@@ -21,7 +21,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -62,7 +62,7 @@ class EndOfficeForm(forms.Form):
     on = DayField(label=gettext_lazy("任期最后一天"))
 
 
-def _build_office_status_cell(office: Office, today: date) -> Cell:
+def _build_term_of_office_status_cell(office: Office, today: date) -> Cell:
     if office.ends_on and office.ends_on < today:
         return Cell(_("已卸任"), style="tag")
     return (
@@ -70,18 +70,18 @@ def _build_office_status_cell(office: Office, today: date) -> Cell:
     )
 
 
-def _build_end_cell(office: Office, today: date) -> Cell:
+def _build_end_term_button_cell(office: Office, today: date) -> Cell:
     if office.ends_on and office.ends_on < today:
         return Cell()
     return Cell(_("结束任期"), href=reverse("office-end", args=[office.uuid]), style="button")
 
 
-def _build_correction_cell(office: Office) -> Cell:
+def _build_correct_dates_link_cell(office: Office) -> Cell:
     return Cell(_("更正日期"), href=reverse("office-end", args=[office.uuid], query={"do": CORRECT_DAY}))
 
 
 @declare_page_access(verb="places.edit", post=True)
-def list_group_offices(request: Request, group: UUID) -> HttpResponse:
+def list_organisation_office_holders(request: Request, group: UUID) -> HttpResponse:
     """List an organisation's office holders, latest term first, and handle recording a new one."""
     viewer, now = request.viewer, timezone.now()
     row, today = (
@@ -94,7 +94,7 @@ def list_group_offices(request: Request, group: UUID) -> HttpResponse:
         data = form.cleaned_data
         person = None if data["outsider"] else resolve_person_field(form, "who", viewer)
         term = {name: data[name] for name in ("title", "starts_on", "ends_on")}
-        given = actions.appoint_without_overlap(
+        given = actions.appoint_unless_terms_overlap(
             group=row, person=person, holder_name=data["who"], by=viewer, now=now, **term
         )
         messages.success(
@@ -118,11 +118,11 @@ def list_group_offices(request: Request, group: UUID) -> HttpResponse:
         columns=[
             Column(gettext_lazy("姓名"), "holder_name", sort="holder_name"),
             Column(gettext_lazy("职务"), lambda office: _(office.title), sort="title"),
-            Column(gettext_lazy("状态"), lambda office: _build_office_status_cell(office, today)),
+            Column(gettext_lazy("状态"), lambda office: _build_term_of_office_status_cell(office, today)),
             Column(gettext_lazy("任期第一天"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("任期最后一天"), "ends_on", sort="ends_on"),
-            Column(gettext_lazy("操作"), lambda office: _build_end_cell(office, today), exported=False),
-            Column(gettext_lazy("更正"), _build_correction_cell, exported=False),
+            Column(gettext_lazy("操作"), lambda office: _build_end_term_button_cell(office, today), exported=False),
+            Column(gettext_lazy("更正"), _build_correct_dates_link_cell, exported=False),
         ],
         actions={"give": action},
         primary="give",
@@ -155,7 +155,7 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     else:
         action = Action(
             _("结束任期"),
-            lambda form: actions.end_office(office=row, on=form.cleaned_data["on"], by=viewer, now=now),
+            lambda form: actions.end_office_term(office=row, on=form.cleaned_data["on"], by=viewer, now=now),
             partial(EndOfficeForm, initial={"on": to_local_date(now)}),
         )
-    return serve_action(request, subject, add_dependency_check(request, action, row))
+    return serve_action(request, subject, add_affected_appointments_check(request, action, row))

@@ -17,7 +17,7 @@ from django.utils.cache import get_conditional_response, set_response_etag
 
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import fragment_cache
-from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.records.queries import get_latest_register_hash, pin_latest_register_hash
 from mulin.core.web.pages import View
 from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, get_text_size, get_visitor_language
 
@@ -44,13 +44,13 @@ def cache_public_page(view: View) -> View:
     def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
             return view(request, *args, **kwargs)
-        state, address = get_register_head(), request.build_absolute_uri(request.path)
+        state, address = get_latest_register_hash(), request.build_absolute_uri(request.path)
         language, size = get_visitor_language(request), get_text_size(request)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
         key = f"mulin.page.{state}.{get_feature_switches().seq}.{language}.{size}.{address}"
         known: tuple[str, bytes] | None = cache.get(key)
         if known is None:
-            with pin_register_head(state):
+            with pin_latest_register_hash(state):
                 response = view(request, *args, **kwargs)
             set_response_etag(response)
             cache.set(key, (response.headers["ETag"], response.content), fragment_cache.SECONDS)

@@ -17,12 +17,12 @@ from mulin.engines import typeset
 FORMS = {"say": Sheet.Form.SAY, "judge": Sheet.Form.JUDGE, "own": Sheet.Form.OWN, "my-data": None}
 
 
-def _build_blank_form(request: Request, name: str) -> typeset.Form:
+def _build_blank_printable_form(request: Request, name: str) -> typeset.Form:
     form = FORMS[name]
-    return paper.build_blank_paper_form(request, form) if form else _build_data_request_form(request)
+    return paper.build_blank_paper_form(request, form) if form else _build_personal_data_request_form(request)
 
 
-def _build_data_request_form(request: Request) -> typeset.Form:
+def _build_personal_data_request_form(request: Request) -> typeset.Form:
     """Build the personal data request form (我的资料申请表); its link leads staff to the list of requests."""
     return typeset.Form(
         title=_("我的资料申请表"),
@@ -45,7 +45,7 @@ def _build_data_request_form(request: Request) -> typeset.Form:
         ],
         link=request.build_absolute_uri(reverse("access:requests")),
         code="ML-3",
-        **paper.build_form_frame(),
+        **paper.build_form_header_and_footer(),
     )
 
 
@@ -61,7 +61,7 @@ def download_paper_form(request: Request, name: str) -> HttpResponse:
     if name not in FORMS:
         raise Http404
     try:
-        sheet = typeset.sheet("form", _build_blank_form(request, name))
+        sheet = typeset.sheet("form", _build_blank_printable_form(request, name))
     except typeset.NoFont as reason:
         return build_pdf_unavailable_response(reason)
     response = HttpResponse(sheet.pdf, content_type="application/pdf")

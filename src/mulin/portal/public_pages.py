@@ -37,7 +37,7 @@ PAGES: dict[str, tuple[str, str | Promise]] = {
 }
 
 
-def find_public_page(thread: Thread) -> str:
+def find_thread_public_page_path(thread: Thread) -> str:
     """Return the path of a thread's public page, or "" if it has none."""
     is_open = thread.kind in PAGES and (thread.public or thread.kind == VOICE)
     return reverse(PAGES[thread.kind][0], args=[thread.number]) if is_open else ""
@@ -48,7 +48,7 @@ def get_thread_link(thread: Thread) -> str:
     is_offered = thread.kind in PAGES and get_feature_switches().is_enabled_for(
         PAGES[thread.kind][0], ANONYMOUS, thread.place_path
     )
-    return find_public_page(thread) if is_offered else ""
+    return find_thread_public_page_path(thread) if is_offered else ""
 
 
 def describe_thread_kind(thread: Thread) -> str:

@@ -72,14 +72,14 @@ def show_public_register(request: Request) -> HttpResponse:
 
     context = {
         "lines": get_cached_fragment(f"register?{request.GET.urlencode()}", render_register_entries),
-        "day": queries.find_latest_sealed_day(),
+        "day": queries.find_latest_day_with_checksum(),
         "form": CheckCodeForm(),
     }
     return render(request, "portal/register.html", context)
 
 
 @declare_page_access(everybody=True)
-def check_printed_code(request: Request) -> HttpResponse:
+def verify_printed_daily_check_code(request: Request) -> HttpResponse:
     """Verify the daily check code printed on a notice against the public register as it is now."""
     form = CheckCodeForm(request.GET or None)
     found = None
@@ -88,13 +88,13 @@ def check_printed_code(request: Request) -> HttpResponse:
         if day is None:
             form.add_error("code", _("没有哪一天是这个校验码。请再对一遍；如果没有抄错，请保存好那张纸，告诉大家。"))
         else:
-            found = queries.compare_day_with_register(day)
+            found = queries.verify_day_checksum_in_register(day)
     status = 422 if form.is_bound and form.errors else 200
     return render(request, "portal/register_check.html", {"form": form, "found": found}, status=status)
 
 
 @declare_page_access(everybody=True)
-def list_daily_codes(request: Request) -> HttpResponse:
+def list_daily_register_check_codes(request: Request) -> HttpResponse:
     """List the register's daily check codes, newest first."""
     shown = Paginator(Day.objects.order_by("-date"), DAYS_PER_PAGE).get_page(request.GET.get("page"))
     return render(request, "portal/register_days.html", {"page": shown})

@@ -34,10 +34,16 @@ from mulin.core.workbench import (
     serve_list,
 )
 from mulin.core.workbench.filters import Filter
-from mulin.portal.todo.rows import TASK_VIEW_FILTERS, TaskItem, add_task_details, filter_tasks_by_view, list_task_items
+from mulin.portal.todo.rows import (
+    TASK_VIEW_FILTERS,
+    TaskItem,
+    add_place_and_resident_to_tasks,
+    filter_tasks_by_named_preset,
+    list_task_items,
+)
 
 
-def has_several_communities(viewer: Viewer) -> bool:
+def works_in_several_communities(viewer: Viewer) -> bool:
     """Return whether the viewer works in more than one community."""
     paths = {get_community_path(grant.path) for grant in viewer.grants}
     return len(paths) > 1 or any(len(list_path_prefixes(path)) == 1 for path in paths)
@@ -49,10 +55,10 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
         return _("本单位")
     if any(len(list_path_prefixes(grant.path)) == 1 for grant in viewer.grants):
         return _("全街道")
-    return _("全部") if has_several_communities(viewer) else _("本社区")
+    return _("全部") if works_in_several_communities(viewer) else _("本社区")
 
 
-def _handle_claim_button(request: Request, now: datetime) -> HttpResponse:
+def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee."""
     viewer, data = request.viewer, request.POST
     taking, view = "leave" not in data, data.get("view", "")
@@ -60,7 +66,7 @@ def _handle_claim_button(request: Request, now: datetime) -> HttpResponse:
     if "pile" in data:
         pile = (
             item
-            for item in filter_tasks_by_view(list_task_items(viewer, now), view)
+            for item in filter_tasks_by_named_preset(list_task_items(viewer, now), view)
             if item.task.kind.name == data["pile"]
         )
         tokens = [item.token for item in pile if item.is_unclaimed and item.hand.head]
@@ -96,7 +102,7 @@ def _build_assignee_cell(item: TaskItem) -> Cell:
     return Cell(hand.name, note="" if hand.taken else _("上一步经办"))
 
 
-def _build_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
+def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
     names = {item.task.kind.name for item in items} | set(request.GET.getlist("kind"))
     views = {"mine": _("我的"), "late": _("逾期"), "today": _("今天到期"), "week": _("7 天内到期")}
     filters: list[Filter] = [
@@ -115,7 +121,7 @@ def _build_filters(request: Request, items: list[TaskItem]) -> list[Filter]:
         ),
         DateFilter(_("时限"), "task__due"),
     ]
-    if has_several_communities(request.viewer):
+    if works_in_several_communities(request.viewer):
         filters.append(
             ChoiceFilter(
                 "place", _("社区"), [(one.path, one.title) for one in list_cached_communities()], "community_path"
@@ -129,12 +135,12 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     """List the viewer's tasks individually, with filters and bulk claiming."""
     viewer, now = request.viewer, timezone.now()
     if {"take", "leave", "pile"} & request.POST.keys():
-        return _handle_claim_button(request, now)
+        return _handle_task_claim_button(request, now)
     items, staff = list_task_items(viewer, now), bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
     def add_details_to_shown_tasks(shown: list[TaskItem]) -> list[TaskItem]:
-        add_task_details(shown, viewer, now, named=shown)
+        add_place_and_resident_to_tasks(shown, viewer, now, named=shown)
         return shown
 
     def build_task_link_cell(item: TaskItem) -> Cell:
@@ -148,14 +154,14 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
         rows=items,
         prepare=add_details_to_shown_tasks,
         views=[
-            ListTab(label, href, len(filter_tasks_by_view(items, href.partition("=")[2])))
+            ListTab(label, href, len(filter_tasks_by_named_preset(items, href.partition("=")[2])))
             for href, label in tabs.items()
         ],
-        filters=[*_build_filters(request, items), grids.build_filter()],
+        filters=[*_build_task_list_filters(request, items), grids.build_filter()],
         columns=[
             Column(_("待办"), build_task_link_cell),
             Column(_("对象 / 地点"), lambda item: Cell(item.whom, note=item.where) if item.whom else item.where),
-            Column(_("社区"), "community", sort="community_path", shown=has_several_communities(viewer)),
+            Column(_("社区"), "community", sort="community_path", shown=works_in_several_communities(viewer)),
             grids.build_column(),
             Column(_("时限"), "deadline", sort="task__due"),
             Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=staff),

@@ -34,24 +34,24 @@ class PackedUploads:
     to_choose: dict[str, bool] = field(default_factory=dict)  # too large to carry: whether it held several files
 
 
-def is_carried_file_field(name: str) -> bool:
+def is_encoded_upload_field(name: str) -> bool:
     """Return whether a form field with this name holds a file's bytes rather than typed text."""
     return name.startswith(PREFIX) or name == KEPT_RECORDING
 
 
-def pack_uploads_for_resend(request: HttpRequest) -> PackedUploads:
+def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     """Encode uploads as hidden form fields while they fit one request: smallest first, each field all or none."""
     packed = PackedUploads(kept={RECORDING} if request.POST.get(KEPT_RECORDING) else set())
     typed = sum(len(str(value).encode()) for _name, values in request.POST.lists() for value in values)
     room = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - typed
     uploads = {name: request.FILES.getlist(name) for name in request.FILES}
-    for name in sorted(uploads, key=lambda name: _estimate_encoded_size(uploads[name])):
+    for name in sorted(uploads, key=lambda name: _estimate_base64_upload_size(uploads[name])):
         files, values = uploads[name], []
-        if _estimate_encoded_size(files) <= room:
+        if _estimate_base64_upload_size(files) <= room:
             with suppress(OSError, ValueError):  # the view has closed or moved it
-                values = [_encode_upload(name, file) for file in files]
+                values = [_encode_upload_as_base64(name, file) for file in files]
         if values:
-            room -= _estimate_encoded_size(files)
+            room -= _estimate_base64_upload_size(files)
             packed.kept.add(name)
             packed.hidden += [(f"{PREFIX}{at}", value) for at, value in enumerate(values, len(packed.hidden))]
         else:
@@ -60,18 +60,18 @@ def pack_uploads_for_resend(request: HttpRequest) -> PackedUploads:
     return packed
 
 
-def _estimate_encoded_size(files: list[UploadedFile]) -> int:
+def _estimate_base64_upload_size(files: list[UploadedFile]) -> int:
     """Estimate the files' size in base64, with room for their names."""
     return sum((file.size or 0) * 4 // 3 + 4096 for file in files)
 
 
-def _encode_upload(name: str, file: UploadedFile) -> str:
+def _encode_upload_as_base64(name: str, file: UploadedFile) -> str:
     file.seek(0)
     about = (quote(part or "", safe="") for part in (name, file.name, file.content_type))
     return ":".join([*about, base64.urlsafe_b64encode(file.read()).decode()])
 
 
-def restore_carried_uploads(request: HttpRequest) -> None:
+def restore_uploads_from_hidden_fields(request: HttpRequest) -> None:
     """Move files carried in hidden fields from the request's POST data back to its uploads."""
     names = [name for name in request.POST if name.startswith(PREFIX)]
     if not names:
@@ -97,4 +97,4 @@ class UnsentFilesMiddleware(MiddlewareMixin):
         """Restore uploads from hidden fields, except on endpoints for programs, which may read the body themselves."""
         admission = getattr(view, "admission", None)
         if request.method == "POST" and admission and not admission.program:
-            restore_carried_uploads(request)
+            restore_uploads_from_hidden_fields(request)

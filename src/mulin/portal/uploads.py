@@ -56,7 +56,7 @@ class UploadLimitMiddleware(MiddlewareMixin):
             raise RequestDataTooBig
         discard = DiscardingUploadHandler()
         request.upload_handlers = [discard]
-        kept = errors.build_resend_context(request)
+        kept = errors.build_form_resubmit_context(request)
         return errors.render_too_large_page(
             request,
             **kept,

@@ -65,7 +65,7 @@ def parse_database_url(url: str) -> DatabaseAddress:
     with suppress(ValueError):
         parts = urlsplit(url)
         query = dict(parse_qsl(parts.query, keep_blank_values=True))
-        schema, unusable = query.pop("schema", ""), _find_unusable_options(query)
+        schema, unusable = query.pop("schema", ""), _find_unsupported_database_options(query)
         # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
         cut_password = "@" in parts.path + parts.fragment or ("@" in parts.query and (unusable or not parts.path))
         servers = [urlsplit(f"//{one}") for one in parts.netloc.rpartition("@")[2].split(",")]
@@ -93,7 +93,7 @@ def parse_database_url(url: str) -> DatabaseAddress:
     )
 
 
-def _find_unusable_options(query: dict[str, str]) -> list[str]:
+def _find_unsupported_database_options(query: dict[str, str]) -> list[str]:
     """Return the connection options that libpq does not know or that Mulin cannot honour.
 
     Drills and migrations read the database and the role from the address itself, and the schema from `schema`. A secret

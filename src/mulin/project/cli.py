@@ -108,7 +108,7 @@ def parser() -> argparse.ArgumentParser:
     installing.add_init_parser(commands)
     bench.add_parser(commands)
     migrating.add_migrate_parser(commands)
-    create_admin.add_steward_parser(commands)
+    create_admin.add_create_admin_parser(commands)
     checking.add_check_parser(commands)
     gateway_check.add_send_test_parser(commands)
     one = commands.add_parser("verify", help="compute the whole register again")

@@ -18,16 +18,16 @@ LOGIN = "steward"
 ROLE = "steward"
 
 
-def add_steward_parser(commands: Any) -> None:
+def add_create_admin_parser(commands: Any) -> None:
     one: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
     one.add_argument("name", help="her name, as colleagues see it")
     one.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
     one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation")
     one.add_argument("--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one")
-    one.set_defaults(run=run_steward_command)
+    one.set_defaults(run=run_create_admin_command)
 
 
-def run_steward_command(args: argparse.Namespace) -> int:
+def run_create_admin_command(args: argparse.Namespace) -> int:
     """Create or reset an administrator and print the one-time password; return 0, or 2 on refusal."""
     prepare()
     from django.conf import settings  # noqa: PLC0415
@@ -70,12 +70,12 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.project.checklist.progress import begin_setup  # noqa: PLC0415
+    from mulin.project.checklist.progress import begin_installation_setup  # noqa: PLC0415
 
     with transaction.atomic():
         street = get_or_create_street(street_name, code, now)
         if not Login.objects.exists():
-            begin_setup(now=now)
+            begin_installation_setup(now=now)
         known = Login.objects.filter(username=username).first()
         if known is None:
             known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)

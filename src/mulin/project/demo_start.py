@@ -21,13 +21,13 @@ from mulin.apps.election.rules.defaults import RESIDENTS
 from mulin.apps.voice.actions.receipts import derive_receipt_secret
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import JUDGING
-from mulin.apps.voice.views.receipt_session import remember_receipt
+from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Card, Login
 from mulin.core.i18n.language import is_english_active
 from mulin.core.web.pages import Request, View, declare_page_access
 from mulin.project.demo import borrowing, build, year
-from mulin.project.demo.context import build_story_form_token, get_story_number
+from mulin.project.demo.context import build_story_form_token, get_story_reference_number
 from mulin.project.demo.map import render_town_svg
 from mulin.project.demo.staff import PASSWORD
 
@@ -127,17 +127,17 @@ def get_built_demo_or_404() -> build.DemoInfo:
     return built
 
 
-def choose_receipt_story() -> str:
+def choose_story_for_demo_receipt() -> str:
     """Choose the demo story whose receipt the visitor holds, preferring one that awaits evaluation."""
     for story in SLIP_STORIES:
-        if Matter.objects.filter(thread__number=get_story_number(story), phase__in=JUDGING).exists():
+        if Matter.objects.filter(thread__number=get_story_reference_number(story), phase__in=JUDGING).exists():
             return story
     return SLIP_STORIES[-1]
 
 
 def get_story_receipt(story: str) -> tuple[str, str]:
     """Return the reference number and the secret of a demo story's receipt."""
-    number = get_story_number(story)
+    number = get_story_reference_number(story)
     if not number:
         raise Http404
     return number, derive_receipt_secret(number, build_story_form_token(story))
@@ -157,7 +157,7 @@ def find_demo_card_and_pin() -> tuple[Card, str] | None:
 def show_demo_start(request: Request) -> HttpResponse:
     """Show the demo's roles, with the credentials that each needs."""
     built = get_built_demo_or_404()
-    number, secret = get_story_receipt(choose_receipt_story())
+    number, secret = get_story_receipt(choose_story_for_demo_receipt())
     english, today = is_english_active(), timezone.localdate()
     context = {
         "built": built,
@@ -175,7 +175,7 @@ def show_demo_start(request: Request) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 @require_demo_mode
-def enter_demo_role(request: Request, role: str) -> HttpResponse:
+def sign_in_as_demo_role(request: Request, role: str) -> HttpResponse:
     """Sign in as a demo role; a GET only redirects to the start page."""
     get_built_demo_or_404()
     if request.method != "POST":
@@ -184,9 +184,9 @@ def enter_demo_role(request: Request, role: str) -> HttpResponse:
     if chosen is None:
         raise Http404
     special: dict[str, Callable[[Request], HttpResponse]] = {
-        SLIP: _enter_as_receipt_holder,
-        CARD: _enter_as_card_holder,
-        KEEPER: _enter_as_library_keeper,
+        SLIP: _sign_in_with_demo_receipt,
+        CARD: _sign_in_with_demo_neighbour_card,
+        KEEPER: _sign_in_as_demo_librarian,
     }
     if role in special:
         return special[role](request)
@@ -197,14 +197,14 @@ def enter_demo_role(request: Request, role: str) -> HttpResponse:
     return redirect(chosen.to)
 
 
-def _enter_as_receipt_holder(request: Request) -> HttpResponse:
-    number, _secret = get_story_receipt(choose_receipt_story())
+def _sign_in_with_demo_receipt(request: Request) -> HttpResponse:
+    number, _secret = get_story_receipt(choose_story_for_demo_receipt())
     auth.logout(request)
-    remember_receipt(request, number)
+    remember_receipt_in_session(request, number)
     return redirect("voice:slip", number=number)
 
 
-def _enter_as_card_holder(request: Request) -> HttpResponse:
+def _sign_in_with_demo_neighbour_card(request: Request) -> HttpResponse:
     found = find_demo_card_and_pin()
     login = Login.objects.filter(person=found[0].person).first() if found else None
     if login is None:
@@ -213,7 +213,7 @@ def _enter_as_card_holder(request: Request) -> HttpResponse:
     return redirect("home")
 
 
-def _enter_as_library_keeper(request: Request) -> HttpResponse:
+def _sign_in_as_demo_librarian(request: Request) -> HttpResponse:
     login = Login.objects.filter(person__offices__group__key=borrowing.KEEPERS).first()
     if login is None:
         raise Http404

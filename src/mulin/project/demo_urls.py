@@ -8,7 +8,7 @@ from mulin.project import demo_start, tour, tour_form
 
 urlpatterns = [
     path("demo/", demo_start.show_demo_start, name="demo"),
-    path("demo/step/<slug:role>/", demo_start.enter_demo_role, name="demo-step"),
+    path("demo/step/<slug:role>/", demo_start.sign_in_as_demo_role, name="demo-step"),
     path("tour/", tour.show_tour, name="tour"),
     path("tour/fill/", tour_form.start_demo_form_fill, name="tour-fill"),
     path("tour/tamper/", tour.show_tampering_demo, name="tour-tamper"),

@@ -102,7 +102,9 @@ def import_messages_file(
     found = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.slice_rows(0, limit) if limit else found
     found, kind = (
-        rejected_rows.strip_reasons_and_examples(found) if rejected_rows.CHOICES_PREFIX in found.title else found,
+        rejected_rows.strip_error_column_and_example_rows(found)
+        if rejected_rows.CHOICES_PREFIX in found.title
+        else found,
         IMPORT_TYPES["voices"],
     )
     last, given = (
@@ -114,10 +116,10 @@ def import_messages_file(
     sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(last, found.head))
     draft = prepare_import_draft(kind, found, mapped, by=by, community=place, given=given, remembered=last.answers)
     console.validate_given_answers(draft, given, other_sheets=other_sheets)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_questions(draft))
+    sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
     console.require_all_answered(draft)
     choices = last.with_latest_choices(found.head, mapped, draft)
-    carried = rejected_rows.collect_choices_to_embed(found.head, draft) if draft.answers else {}
+    carried = rejected_rows.collect_choices_for_rejects_file(found.head, draft) if draft.answers else {}
     found, mapped = draft.sheet, draft.mapped
     outcome = MessageImportResult(
         unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried
@@ -171,5 +173,5 @@ def write_rejects_file(path: Path, outcome: MessageImportResult) -> None:
     """Write the rejected rows with their reasons to a CSV file that can be corrected and imported again."""
     names = list(dict.fromkeys(name for _line, _why, cells in outcome.rejected for name in cells))
     rows = [[line, why, *(cells.get(name, "") for name in names)] for line, why, cells in outcome.rejected]
-    above = [[rejected_rows.format_choices_line(outcome.choices)]] if outcome.choices else []
+    above = [[rejected_rows.format_import_choices_line(outcome.choices)]] if outcome.choices else []
     path.write_bytes(build_csv([*above, ["行号", "退回的原因", *names], *rows]))

@@ -33,12 +33,12 @@ SCHEDULE = (
 _added_hours: Registry[str, time] = Registry()
 
 
-def register_hour(kind: str, hour: time) -> None:
+def register_nightly_job_time(kind: str, hour: time) -> None:
     """Register the local time at which a further job type is queued each night."""
     _added_hours.add(kind, hour)
 
 
-def list_schedule() -> list[tuple[time, str]]:
+def list_nightly_job_schedule() -> list[tuple[time, str]]:
     """Return the hour and job type of each nightly job."""
     return [*SCHEDULE, *((hour, kind) for kind, hour in _added_hours.items())]
 
@@ -64,7 +64,7 @@ def compute_nightly_delay() -> timedelta:
 
 def queue_due_nightly_jobs(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
-    clock, day, schedule = now.astimezone(ZONE).time(), to_local_date(now), list_schedule()
+    clock, day, schedule = now.astimezone(ZONE).time(), to_local_date(now), list_nightly_job_schedule()
     kinds = [kind for _hour, kind in schedule]
     # a night that was run under a clock far ahead must not count as done when its day comes
     early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)

@@ -18,11 +18,15 @@ def publish_server_report(now: datetime, **facts: Any) -> None:
     """Merge facts into this server's status report in the shared storage."""
     if servers.supports_multiple_servers():
         name = f"{FOLDER}{servers.get_server_id()}.json"
-        report = _load_report(name) | facts | {"id": servers.get_server_id(), "server": servers.describe_server()}
+        report = (
+            _load_server_status_report(name)
+            | facts
+            | {"id": servers.get_server_id(), "server": servers.describe_server()}
+        )
         storage.save_file(name, json.dumps(report | {"at": now.isoformat()}, ensure_ascii=False).encode())
 
 
-def _load_report(name: str) -> dict[str, Any]:
+def _load_server_status_report(name: str) -> dict[str, Any]:
     with suppress(ValueError, TypeError):
         return dict(json.loads(storage.read_file(name) or b""))
     return {}
@@ -33,7 +37,9 @@ def load_server_reports() -> list[dict[str, Any]]:
     if not servers.supports_multiple_servers():
         return []
     try:
-        reports = [_load_report(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")]
+        reports = [
+            _load_server_status_report(file.name) for file in storage.list_files(FOLDER) if file.name.endswith(".json")
+        ]
     except storage.StorageUnavailable:
         return []
     return [report for report in reports if "id" in report]
@@ -44,6 +50,6 @@ def load_other_server_reports() -> list[dict[str, Any]]:
     return [report for report in load_server_reports() if report["id"] != servers.get_server_id()]
 
 
-def is_report_recent(report: dict[str, Any], now: datetime) -> bool:
+def is_server_report_recent(report: dict[str, Any], now: datetime) -> bool:
     """Return whether a server's report is less than ten minutes old."""
     return abs(now - datetime.fromisoformat(report["at"])) < STALE_AFTER

@@ -104,12 +104,12 @@ def _verify_register_copy(scratch: sqlite3.Connection, day: Day, before: str) ->
     )
 
 
-def _replace_payload_word(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:
+def _replace_word_in_copied_entry(scratch: sqlite3.Connection, seq: int, word: str, other: str) -> None:
     payload = scratch.execute("SELECT payload FROM entry WHERE seq = ?", (seq,)).fetchone()[0]
     scratch.execute("UPDATE entry SET payload = ? WHERE seq = ?", (payload.replace(word, other, 1), seq))
 
 
-def _recompute_hashes_from(scratch: sqlite3.Connection, since: int) -> None:
+def _recompute_hashes_from_entry(scratch: sqlite3.Connection, since: int) -> None:
     """Recompute every hash from an entry on, as a clever forger would, so that the chain looks unbroken."""
     rows = list(_read_entry_rows(scratch, since))
     head = rows[0][7]
@@ -138,8 +138,8 @@ def simulate_tampering(number: str, *, verb: str, field: str, word: str, other: 
     before = Day.objects.filter(date__lt=day.date).order_by("-date").values_list("code", flat=True).first() or ""
     with closing(_copy_register_to_memory(upto)) as scratch:
         original = _verify_register_copy(scratch, day, before)
-        _replace_payload_word(scratch, entry.seq, word, other)
+        _replace_word_in_copied_entry(scratch, entry.seq, word, other)
         clumsy = _verify_register_copy(scratch, day, before)
-        _recompute_hashes_from(scratch, entry.seq)
+        _recompute_hashes_from_entry(scratch, entry.seq)
         clever = _verify_register_copy(scratch, day, before)
     return TamperingResult(number, entry.seq, text, text.replace(word, other, 1), upto, day, original, clumsy, clever)

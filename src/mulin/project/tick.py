@@ -35,7 +35,7 @@ log = logging.getLogger(__name__)
 def run_minute_tick(now: datetime) -> None:
     """Apply all changes due by the clock: deadlines, reminders, register sealing, cleanup and nightly jobs."""
     with servers.hold_cross_server_lock(servers.TICK):
-        _apply_due_changes(now)
+        _apply_time_triggered_changes(now)
 
 
 def _delete_expired_files(now: datetime) -> None:
@@ -47,18 +47,18 @@ def _delete_expired_files(now: datetime) -> None:
         log.warning("files were not swept: %s", error)
 
 
-def _apply_due_changes(now: datetime) -> None:
+def _apply_time_triggered_changes(now: datetime) -> None:
     departures.end_rows_of_departed_people(now=now)
-    participants.create_guests_for_bare_names(now=now)
+    participants.create_guests_for_name_only_sign_ups(now=now)
     evaluations.close_evaluation_windows(now=now)
     deadlines.resume_expired_pauses(now=now)
     deadlines.escalate_overdue_matters(now=now)
-    pair_ending.end_pairs_of_departed(now=now)
+    pair_ending.end_pairs_of_departed_people(now=now)
     absence.end_expired_absences(now=now)
     pairing.begin_agreed_pairs(now=now)
     visits.cancel_lapsed_visits(now=now)
     notifying.send_due_duty_reminders(now=now)
-    resolutions.propose_expiring_contracts(now=now)
+    resolutions.put_expiring_contracts_on_agenda(now=now)
     surveys.finalize_closed_surveys(now=now)
     notifications.expire_stale_notifications(now=now)
     delivery.schedule_delivery_if_due(now)
@@ -70,9 +70,9 @@ def _apply_due_changes(now: datetime) -> None:
     queueing.delete_old_jobs(now=now)
     article_review.publish_scheduled_articles(now=now)
     help_departures.cancel_help_of_departed(now=now)
-    claims.expire_held_help(now=now)
+    claims.reject_expired_help_on_hold(now=now)
     request_expiry.expire_loan_requests(now=now)
-    anchoring.anchor_ledger_head()
+    anchoring.anchor_latest_ledger_hash()
     record_missing_daily_checksums(to_local_date(now), now=now)
     lottery.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
     arrangement_checks.check_arrangements(now=now)

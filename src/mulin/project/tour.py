@@ -22,14 +22,14 @@ from mulin.core.access.qr import render_qr_svg
 from mulin.core.meetings.rules import describe_missing_quorum
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.project.demo.parking import MOTION
 from mulin.project.demo.stories import Story, StoryStep, get_tour_story
 from mulin.project.demo_start import get_built_demo_or_404, get_story_receipt, require_demo_mode
 from mulin.project.tamper import TamperingResult, simulate_tampering
-from mulin.project.tour_form import build_form_scene
+from mulin.project.tour_form import build_tour_filled_form_scene
 
 EVENT_TYPE_BY_STEP = {
     "accept": "accepted",
@@ -102,7 +102,7 @@ class CouncilScene:
     voices: int
 
 
-def build_council_scene() -> CouncilScene | None:
+def build_tour_council_meeting_scene() -> CouncilScene | None:
     """Build the tour's scene of the parking meeting from its entries; None if the demo has no such meeting."""
     spoke = Matter.objects.filter(thread__number=OuterRef("matters__number")).values("speaker_count")[:1]
     row = (
@@ -114,8 +114,8 @@ def build_council_scene() -> CouncilScene | None:
     if row is None:
         return None
     lines = list(load_thread_entries(row.meeting.thread))
-    before, _said = room.compute_meeting_and_room(takewhile(lambda line: line.verb != "broken_off", lines))
-    after, said = room.compute_meeting_and_room(lines)
+    before, _said = room.compute_meeting_and_room_states(takewhile(lambda line: line.verb != "broken_off", lines))
+    after, said = room.compute_meeting_and_room_states(lines)
     vote = said.motions[str(row.motion.uuid)].vote
     assert before.procedure is not None  # noqa: S101  it votes
     assert vote is not None  # noqa: S101  it passed
@@ -147,10 +147,10 @@ def _build_tour_context(request: Request, tampering: TamperingResult | None) -> 
         "judged": judged,
         "answer_by": to_local_date(voice.recorded_at) + timedelta(days=7),
         "qr": render_qr_svg(link, number),
-        "day": find_latest_sealed_day(),
+        "day": find_latest_day_with_checksum(),
         "tampering": tampering,
-        "council": build_council_scene(),
-        "sheet": build_form_scene(),
+        "council": build_tour_council_meeting_scene(),
+        "sheet": build_tour_filled_form_scene(),
         "words": (ORIGINAL_WORD, FORGED_WORD, ORIGINAL_WORD_EN, FORGED_WORD_EN),
     }
 

@@ -12,8 +12,8 @@ from mulin.apps.sheets.actions.fills import Upload, start_form_fill
 from mulin.apps.sheets.desk.preview import SHOWN_ROWS, format_cell_value
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
-from mulin.apps.sheets.queries.initial_setup import list_completed_fills, propose_date_after_fill
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills, propose_next_reference_date
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, SlotAssignment
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Login
@@ -47,7 +47,7 @@ def _find_demo_form_and_worker() -> tuple[RememberedForm, Login, Place] | None:
     return (form, login, first.place) if form and form.blank and login and first else None
 
 
-def build_form_scene() -> FormScene | None:
+def build_tour_filled_form_scene() -> FormScene | None:
     """Fill in the demo's saved allowance form as its worker would today."""
     if (cast := _find_demo_form_and_worker()) is None:
         return None
@@ -60,9 +60,9 @@ def build_form_scene() -> FormScene | None:
     setup = replace(
         whole, slots={key: one if one.fact in PUBLIC_FACTS else SlotAssignment() for key, one in whole.slots.items()}
     )
-    day = propose_date_after_fill(None, list_completed_fills(form, place).first(), now)
+    day = propose_next_reference_date(None, list_completed_form_fills(form, place).first(), now)
     opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, day, viewer, now)
-    plan, columns = build_fill_plan(opened), [slot for slot in opened.slots if slot.column and slot.writable]
+    plan, columns = compute_form_fill_values(opened), [slot for slot in opened.slots if slot.column and slot.writable]
     rows = [
         [
             str(number)

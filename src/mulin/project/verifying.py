@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.core.indicators import compute
 from mulin.core.records import checks, days, file_checks
-from mulin.core.records.queries import compare_day_with_register
+from mulin.core.records.queries import verify_day_checksum_in_register
 
 PROGRESS_BAR_WIDTH = 30
 
@@ -33,7 +33,7 @@ def run_register_verification(code: str = "") -> int:
     for check in checks.list_integrity_checks():
         print(f"  {check.name}:{check.size()}")  # noqa: T201
     for change in (
-        *compute.list_recount_differences(timezone.now()),
+        *compute.list_indicators_changed_by_recount(timezone.now()),
         *checks.list_check_notes(),
         *file_checks.verify_attachment_files(),
     ):
@@ -43,7 +43,7 @@ def run_register_verification(code: str = "") -> int:
         if day is None:
             found += 1
             print(f"✗ 没有哪一天的校验码是 {code}")  # noqa: T201
-        elif not compare_day_with_register(day).whole:
+        elif not verify_day_checksum_in_register(day).whole:
             found += 1
             print(f"✗ {day.date} 的校验码和现在的台账对不上")  # noqa: T201
         else:

@@ -43,7 +43,7 @@ UNCHECKED = {
     portraits.delete_portrait: Step(contacts.delete_contact_photo),
     pair_buttons.dispatch_pair_button: Open("it only picks the action of the pressed button, which checks"),
     pairing.store_pairing_run: Step(pairing.create_pairing_run),
-    notices.record_told_in_person: Step(follow_ups.record_follow_up_result),
+    notices.record_pair_notified_in_person: Step(follow_ups.record_follow_up_result),
     notices.notify_visits_planned: Step(visits.plan_visit),
     notices.notify_visit_cancelled: Step(visits.cancel_visit),
 }
@@ -161,7 +161,7 @@ def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
         visits.cancel_visit: HELPERS_SIDE,
         visits.begin_visit: HELPERS_SIDE,
         visits.end_visit: HELPERS_SIDE,
-        visits.record_door_scan: HELPERS_SIDE,
+        visits.record_door_code_scan: HELPERS_SIDE,
         visits.end_visit_retroactively: "care.work but not helper",
         visits.confirm_or_deny_visit: "care.confirm or household but not helper or recorder",
         visits.undo_visit_denial: "care.work but not helper or household or recorder",
@@ -181,7 +181,7 @@ def test_visits(s: Scene) -> None:
     do(visits.confirm_or_deny_visit, visit=visit, happened=False, allowed="care.confirm or household but not helper")
     do(visits.undo_visit_denial, visit=visit, by=s.colleague)
 
-    visit = do(visits.record_door_scan, visit=arrange(s, pair), outcome="")
+    visit = do(visits.record_door_code_scan, visit=arrange(s, pair), outcome="")
     do(visits.end_visit_retroactively, visit=visit, left_at=s.wait(hours=1), outcome="thing")
     visit.refresh_from_db()
     do(visits.mark_visit_followed_up, visit=visit)
@@ -192,7 +192,7 @@ def test_visits(s: Scene) -> None:
 @who_may(
     {
         weekly_visits.plan_weekly_visits: WORKER,
-        weekly_visits.record_visit_slips: "care.work but not helper",
+        weekly_visits.record_paper_visit_reports: "care.work but not helper",
         follow_ups.take_over_follow_up: OUTSIDER,
         follow_ups.record_follow_up_result: OUTSIDER,
         wrong_person.reassign_visit: OUTSIDER,
@@ -207,7 +207,7 @@ def test_the_week_on_paper_and_absences(s: Scene) -> None:
         weekly_visits.plan_weekly_visits, agreed=[weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")]
     )
     do(
-        weekly_visits.record_visit_slips,
+        weekly_visits.record_paper_visit_reports,
         slips=[weekly_visits.VisitSlip(visit, visit.starts_at, s.wait(days=1, hours=1), "nobody", signed=False)],
     )
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
@@ -274,8 +274,8 @@ def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     {
         rounds.create_visiting_rounds: WORKER,
         rounds.update_visiting_round: WORKER,
-        rounds.record_stop_outcomes: WORKER,
-        rounds.set_round_closed: WORKER,
+        rounds.record_round_stop_outcomes: WORKER,
+        rounds.close_or_reopen_visiting_round: WORKER,
         rounds.delete_visiting_round: WORKER,
     }
 )
@@ -283,6 +283,6 @@ def test_rounds(s: Scene) -> None:
     do, terms = partial(s.do, by=s.worker), {"title": "高温探访", "due_on": s.today, "handler": ""}
     (made,) = do(rounds.create_visiting_rounds, kind="visit", people=[s.world.wang], **terms)
     do(rounds.update_visiting_round, round_=made, **terms)
-    do(rounds.record_stop_outcomes, stops=list(made.stops.all()), outcome="")
-    do(rounds.set_round_closed, round_=made, closed=True)
+    do(rounds.record_round_stop_outcomes, stops=list(made.stops.all()), outcome="")
+    do(rounds.close_or_reopen_visiting_round, round_=made, closed=True)
     do(rounds.delete_visiting_round, round_=made)

@@ -38,7 +38,7 @@ def due_days(world: World, kind: str, now: str) -> list[str]:
 
 
 def is_listed(world: World, which: str, *days: str) -> list[bool]:
-    return [pairs.select_pairs_for_list(world.worker, which, day(on)).exists() for on in days]
+    return [pairs.select_pairs_for_staff_list(world.worker, which, day(on)).exists() for on in days]
 
 
 def test_a_visit_is_planned_up_to_92_days_ahead_for_ten_minutes_to_eight_hours(world: World, pair: Pair) -> None:
@@ -109,7 +109,8 @@ def test_a_slip_is_due_in_six_days_and_its_visit_lapses_after_seven(world: World
 
 def test_a_visit_is_to_be_arranged_then_due_soon_then_late_then_long_overdue(world: World, pair: Pair) -> None:
     assert [
-        weekly_visits.select_pairs_due_planning(world.worker, day(on)).count() for on in ("2026-03-01", "2026-03-02")
+        weekly_visits.select_pairs_needing_visit_planned(world.worker, day(on)).count()
+        for on in ("2026-03-01", "2026-03-02")
     ] == [
         0,
         1,

@@ -14,7 +14,7 @@ from mulin.apps.care.actions import pair_ending, pairing, pairing_job, visits, w
 from mulin.apps.care.actions.weekly_visits import AgreedVisit, VisitSlip
 from mulin.apps.care.models import Pair, Run, Visit
 from mulin.apps.care.queries import weekly_visits as weekly_visits_queries
-from mulin.apps.care.queries.proposals import build_run_context as told_of
+from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
 from mulin.apps.timebank.models import Help
 from mulin.core import event_bus
 from mulin.core.events import HelpConfirmed, HelpGiven
@@ -84,7 +84,7 @@ def test_the_weeks_hours_suit_both_and_nobody_is_at_two_doors(world: World) -> N
         )
     assert len(weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON)) == 2
     assert weekly_visits.plan_weekly_visits(agreed=agreed, by=world.worker, now=NOON) == [], "pressed twice"
-    assert not weekly_visits_queries.select_pairs_due_planning(world.worker, TODAY).exists()
+    assert not weekly_visits_queries.select_pairs_needing_visit_planned(world.worker, TODAY).exists()
 
 
 def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: World, told: list[HelpGiven]) -> None:
@@ -106,9 +106,9 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
         ([slip(one, 0, 60), slip(other, 30, 90)], "同一个时间在两户"),
     ):
         with pytest.raises(Refusal, match=why):
-            weekly_visits.record_visit_slips(slips=wrong, by=world.worker, now=then)
+            weekly_visits.record_paper_visit_reports(slips=wrong, by=world.worker, now=then)
     assert (
-        weekly_visits.record_visit_slips(
+        weekly_visits.record_paper_visit_reports(
             slips=[slip(one, 0, 55), slip(other, 60, 100, signed=False)], by=world.worker, now=then
         )
         == 1
@@ -122,7 +122,7 @@ def test_a_signed_slip_counts_at_once_and_one_without_is_asked_about(world: Worl
     visits.confirm_or_deny_visit(visit=other, happened=True, by=world.callback, now=then)
     rows[0].refresh_from_db()
     assert rows[0].next_due == to_local_date(start) + timedelta(days=7)
-    assert not weekly_visits.record_visit_slips(slips=[slip(one, 0, 55)], by=world.worker, now=then), (
+    assert not weekly_visits.record_paper_visit_reports(slips=[slip(one, 0, 55)], by=world.worker, now=then), (
         "the same slip at another desk"
     )
     assert len(told) == 2
@@ -137,9 +137,9 @@ def test_a_slip_may_take_a_week_to_the_counter(world: World) -> None:
         agreed=[AgreedVisit(pair, later(days=1), "company")], by=world.worker, now=NOON
     )
     assert visits.cancel_lapsed_visits(now=later(days=7)) == 0
-    assert list(weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=7))) == [visit]
+    assert list(weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=7))) == [visit]
     assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
-    assert not weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=9)).exists()
+    assert not weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=9)).exists()
 
 
 def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) -> None:
@@ -151,7 +151,7 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
     ended = later(hours=26)
     for pair in (one, other):
         pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=ended)
-    assert list(weekly_visits_queries.select_visits_awaiting_slips(world.worker, later(days=3))) == [before]
+    assert list(weekly_visits_queries.select_visits_awaiting_paper_reports(world.worker, later(days=3))) == [before]
     after.refresh_from_db()
     assert after.state == "cancelled"
 
@@ -159,10 +159,10 @@ def test_the_slip_of_a_visit_before_the_pair_ended_still_counts(world: World) ->
         return VisitSlip(before, later(hours=hour), later(hours=hour + 0.5), "well", signed=True)
 
     with pytest.raises(Refusal, match="已经不结对了"):
-        weekly_visits.record_visit_slips(slips=[slip(26.5)], by=world.worker, now=later(days=3))
+        weekly_visits.record_paper_visit_reports(slips=[slip(26.5)], by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="没有在结对"):
         visits.begin_visit(visit=before, how="phone", by=world.worker, now=ended)
-    assert weekly_visits.record_visit_slips(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
+    assert weekly_visits.record_paper_visit_reports(slips=[slip(24)], by=world.worker, now=later(days=3)) == 1
 
 
 def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(world: World, time_machine) -> None:
@@ -190,7 +190,7 @@ def test_whose_assessment_has_run_out_keeps_her_helper_and_is_counted(world: Wor
     paired(world)
     needs(person(world, "周阿婆"), world.worker, expires_on=later(days=300).date())
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=200))
-    shown = told_of(run, pairing.load_proposal(run))
+    shown = told_of(run, pairing.load_pairing_proposal(run))
     assert (len(shown["new"]), shown["stays"], shown["lapsed"]) == (1, 1, 1)
 
 
@@ -263,4 +263,4 @@ def test_a_whole_street_is_paired_in_the_background(world: World, monkeypatch: p
     assert run_next_job(lambda: timezone.now() + timedelta(days=400)) is not None
     run = Run.objects.get()
     assert reverse("care:run", args=[run.uuid]) in client.get(waits.url).content.decode()
-    assert pairing.load_proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"
+    assert pairing.load_pairing_proposal(run).cover == ((2, 1, 0, 0, 0),), "her assessment has lapsed by then"

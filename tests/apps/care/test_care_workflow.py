@@ -12,8 +12,12 @@ from mulin.apps.care.actions import pairing, visits
 from mulin.apps.care.actions.assessments import AssessmentInput, record_assessment
 from mulin.apps.care.models import Pair, Run, Visit
 from mulin.apps.care.queries import my_care
-from mulin.apps.care.queries.due import filter_overdue_pairs, filter_pairs_at_risk, filter_pairs_with_findings
-from mulin.apps.care.queries.proposals import build_run_context as told_of
+from mulin.apps.care.queries.due import (
+    filter_overdue_pairs,
+    filter_pairs_soon_overdue,
+    filter_pairs_with_reported_problems,
+)
+from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
 from mulin.core import event_bus, gate
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.people.actions import withdraw_consent
@@ -46,7 +50,7 @@ def test_from_the_need_to_confirmed_help_and_the_next_visit(world: World, told: 
     li = seen_by(world.li)
     helps(world.li, world.worker)
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
-    found = pairing.load_proposal(run)
+    found = pairing.load_pairing_proposal(run)
     assert (found.proven, found.cover, found.alone) == (True, ((2, 1, 1, 0, 1),), ())
     (pair,) = pairing.adopt_pairing_run(run=run, by=world.worker, now=NOON)
     assert my_care.list_own_helping_pairs(li) == []
@@ -144,10 +148,10 @@ def test_late_is_said_in_one_place_and_risk_before_it(world: World) -> None:
     assert due
     assert not filter_overdue_pairs(every, due).exists()
     assert filter_overdue_pairs(every, due + timedelta(days=1)).get() == pair
-    assert not filter_pairs_at_risk(every, due - timedelta(days=4)).exists()
-    assert filter_pairs_at_risk(every, due - timedelta(days=3)).get() == pair
+    assert not filter_pairs_soon_overdue(every, due - timedelta(days=4)).exists()
+    assert filter_pairs_soon_overdue(every, due - timedelta(days=3)).get() == pair
     visits.plan_visit(pair=pair, starts_at=later(days=6), minutes=30, service="company", by=world.worker, now=NOON)
-    assert not filter_pairs_at_risk(every, due - timedelta(days=3)).exists()
+    assert not filter_pairs_soon_overdue(every, due - timedelta(days=3)).exists()
 
 
 def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> None:
@@ -163,15 +167,15 @@ def test_what_a_visit_found_is_on_a_list_until_somebody_asked(world: World) -> N
         return visits.end_visit(visit=row, outcome=outcome, by=world.worker, now=start + timedelta(minutes=20))
 
     worse = visit("worse", 1)
-    assert filter_pairs_with_findings(every).get() == pair
+    assert filter_pairs_with_reported_problems(every).get() == pair
     with pytest.raises(Http404):
         visits.mark_visit_followed_up(visit=worse, by=seen_by(world.li), now=later(days=2))
     visits.mark_visit_followed_up(visit=worse, by=world.colleague, now=later(days=2))
-    assert not filter_pairs_with_findings(every).exists()
+    assert not filter_pairs_with_reported_problems(every).exists()
     visit("thing", 3)
-    assert filter_pairs_with_findings(every).get() == pair
+    assert filter_pairs_with_reported_problems(every).get() == pair
     visit("well", 5)
-    assert not filter_pairs_with_findings(every).exists(), "the next visit found nothing any more"
+    assert not filter_pairs_with_reported_problems(every).exists(), "the next visit found nothing any more"
 
 
 def test_a_forgotten_visit_did_not_take_place_and_earns_nothing(world: World, told: list[HelpGiven]) -> None:
@@ -209,7 +213,7 @@ def test_without_her_yes_nothing_is_written_and_taking_it_back_ends_it(world: Wo
 def test_a_lapsed_assessment_pairs_nobody_and_says_so(world: World) -> None:
     needs(world.wang, world.worker, expires_on=TODAY + timedelta(days=5))
     helps(world.li, world.worker)
-    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6)))
+    found = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=later(days=6)))
     assert (found.lines, [one.reason for one in found.alone]) == ((), ["not_assessed"])
 
 
@@ -217,7 +221,7 @@ def test_who_helps_and_is_helped_is_not_sent_to_her_own_door(world: World) -> No
     Person.objects.update(household=None)
     needs(world.li, world.worker)
     helps(world.li, world.worker)
-    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    found = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
 
 
@@ -225,7 +229,7 @@ def test_nobody_is_proposed_to_somebody_she_lives_with(world: World) -> None:
     Person.objects.filter(pk=world.li.pk).update(household=world.wang.household)
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
-    found = pairing.load_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
+    found = pairing.load_pairing_proposal(pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON))
     assert (found.lines, [one.counts for one in found.alone]) == ((), [{"banned": 1}])
 
 
@@ -234,7 +238,7 @@ def test_where_nobody_has_room_left_a_change_moves_others_too(world: World) -> N
         needs(person(world, f"邻居{number}"), world.worker)
         helps(person(world, f"义工{number}"), world.worker)
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
-    found = pairing.load_proposal(run)
+    found = pairing.load_pairing_proposal(run)
     assert len(found.lines) == 12
     assert all(line.more <= 3600 for line in found.lines), "no walk is that long"
     assert all(one.next_best for one in told_of(run, found)["new"])

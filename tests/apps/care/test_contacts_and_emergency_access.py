@@ -118,7 +118,7 @@ def test_a_contact_is_asked_only_by_her_own_doors(world: World) -> None:
 def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: World) -> None:
     needs(world.wang, world.worker, expires_on=NOON.date() + timedelta(days=360))
     helps(world.li, world.worker)
-    notices.record_told_in_person(paired(world)[0], world.worker, NOON)
+    notices.record_pair_notified_in_person(paired(world)[0], world.worker, NOON)
     elsewhere = signed_in("yx-worker", "worker", world.yx)
     signed_in("office-1", "office", world.street)
     sent = {"community": world.gh.pk, "door": "3-201", "name": "王桂芳", "reason": "silent"}
@@ -137,13 +137,13 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
     )
     with pytest.raises(Http404):
         emergency.review_emergency_access(emergency=row, by=world.worker, now=timezone.now())
-    assert contacts.select_emergencies_to_review(world.clerk).get() == row
-    (line,) = notifications.build_recipient_rows(list(notifications.list_waiting_recipients(world.clerk)))
+    assert contacts.select_emergency_accesses_to_review(world.clerk).get() == row
+    (line,) = notifications.build_recipient_rows(list(notifications.list_recipients_to_call_or_visit(world.clerk)))
     assert "紧急查看了一户" in line.texts[0].text
     assert (line.contact.name, line.contact.page) == (world.clerk.name, reverse("care:glass"))
     emergency.review_emergency_access(emergency=row, by=world.clerk, now=timezone.now())
-    assert not contacts.select_emergencies_to_review(world.clerk).exists()
-    assert not notifications.list_waiting_recipients(world.clerk).exists(), "nobody has to ring her any more"
+    assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
+    assert not notifications.list_recipients_to_call_or_visit(world.clerk).exists(), "nobody has to ring her any more"
     Emergency.objects.update(until=timezone.now() - timedelta(seconds=1))
     assert elsewhere.get(opened.url).status_code == 404
     assert gate.filter_visible(Emergency.objects.all(), world.clerk, "read").exists()
@@ -151,7 +151,7 @@ def test_the_glass_opens_one_door_for_a_day_and_a_second_person_looks(world: Wor
 
 def test_who_opened_a_door_does_not_look_at_it_herself(world: World) -> None:
     row = emergency.open_emergency_access(person=world.wang, reason="hurt", by=world.clerk, now=NOON)
-    assert not contacts.select_emergencies_to_review(world.clerk).exists()
+    assert not contacts.select_emergency_accesses_to_review(world.clerk).exists()
     with pytest.raises(Refusal):
         emergency.review_emergency_access(emergency=row, by=world.clerk, now=NOON)
 

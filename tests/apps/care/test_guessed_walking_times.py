@@ -79,7 +79,7 @@ def test_guesses_stored_by_earlier_versions_are_marked(world: World) -> None:
     run = Run.objects.get()
     Run.objects.update(found=run.found.replace(', "guessed": true', ""))
     Pair.objects.update(walk_guessed=False)
-    assert not pairing.load_proposal(Run.objects.get()).guessed
+    assert not pairing.load_pairing_proposal(Run.objects.get()).guessed
     migration = import_module("mulin.apps.care.migrations.0012_guessed_walks")
     migration.mark_guesses(apps, SimpleNamespace(connection=connection))
     assert (Run.objects.get().found, Pair.objects.get().walk_guessed) == (run.found, True)

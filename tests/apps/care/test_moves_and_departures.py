@@ -85,7 +85,7 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
     card.refresh_from_db()
     assert card.place_path == zhou.place_path == world.yx.path
     assert [pairs.count_managed_pairs(viewer, today).far for viewer in (world.worker, world.stranger)] == [0, 1]
-    assert list(pairs.select_pairs_for_list(world.stranger, pairs.FAR, today)) == [pair]
+    assert list(pairs.select_pairs_for_staff_list(world.stranger, pairs.FAR, today)) == [pair]
 
 
 def test_back_by_the_page(world: World) -> None:

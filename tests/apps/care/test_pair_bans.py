@@ -40,7 +40,7 @@ def test_two_who_were_never_proposed_are_kept_apart_from_either_side(world: Worl
     assert not gate.filter_visible(Ban.objects.all(), world.worker, "read").exists()
     assert gate.filter_visible(Ban.objects.all(), world.clerk, "read").get().reason.text == said["reason"]
     run = pairing.create_pairing_run(path="BG/GH/", by=world.worker, now=NOON)
-    (left,) = pairing.load_proposal(run).alone
+    (left,) = pairing.load_pairing_proposal(run).alone
     assert (left.reason, left.counts) == ("no_candidates", {"banned": 1})
     shown = desk.get(reverse("care:run", args=[run.uuid])).content.decode()
     assert "王桂芳" in shown

@@ -100,8 +100,8 @@ def test_helper(town):
     arranged=pairs.select_managed_pairs,
     whom_i_help=my_care.list_own_helping_pairs,
     at_door=lambda viewer, pair: my_care.find_pair_by_door_code(viewer, my_care.derive_door_code(pair.person)) == pair,
-    my_helpers=lambda viewer: my_care.group_own_pairs(viewer, NOW)["helpers"] if viewer.person else [],
-    my_ended_pairs=lambda viewer: my_care.group_own_pairs(viewer, NOW)["ended"] if viewer.person else [],
+    my_helpers=lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)["helpers"] if viewer.person else [],
+    my_ended_pairs=lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)["ended"] if viewer.person else [],
 )
 def test_pair(town):
     return {
@@ -114,7 +114,7 @@ def test_pair(town):
 
 
 def my_visits(part):
-    return lambda viewer: my_care.group_own_visits(viewer, NOW)[part] if viewer.person else []
+    return lambda viewer: my_care.group_own_visits_by_state(viewer, NOW)[part] if viewer.person else []
 
 
 @access_table(
@@ -255,7 +255,7 @@ def test_request_to_a_contact(town):
         any other               secretary office
     """,
     opened=contacts.select_emergency_accesses,
-    to_look_at=contacts.select_emergencies_to_review,
+    to_look_at=contacts.select_emergency_accesses_to_review,
 )
 def test_emergency(town):
     def open_door(by, until, **more):

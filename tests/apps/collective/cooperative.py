@@ -33,7 +33,7 @@ class Cooperative:
 
     def __init__(self, place: Place, name: str = "合作社") -> None:
         self.place, self._numbers = place, count(1)
-        self.books = books.open_books(place=place, kind="collective", name=name, **at(OPENED))
+        self.books = books.open_account_books(place=place, kind="collective", name=name, **at(OPENED))
 
     def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:
         row = Asset(name=f"资产{next(self._numbers)}", kind=kind, area=area)

@@ -31,14 +31,14 @@ GROUNDS = ("resolution", "resolution", "before")
 
 
 def open_books(s: Scene) -> Books:
-    return books.open_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
+    return books.open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
 
 
 @who_may(
     {
-        books.open_books: "collective.keep and places.edit",
-        books.create_local_rule: "rules.set anywhere",
-        books.set_posting_interval: KEEPER,
+        books.open_account_books: "collective.keep and places.edit",
+        books.create_local_finance_thresholds: "rules.set anywhere",
+        books.set_account_posting_interval: KEEPER,
         books.record_income_and_spending: KEEPER,
         books.reverse_money_line: KEEPER,
         assets.save_assets: KEEPER,
@@ -50,12 +50,14 @@ def open_books(s: Scene) -> Books:
     }
 )
 def test_books_and_assets(s: Scene) -> None:
-    open_here = partial(s.do, books.open_books, place=s.world.gh, kind="collective", name="桂花合作社", by=s.secretary)
+    open_here = partial(
+        s.do, books.open_account_books, place=s.world.gh, kind="collective", name="桂花合作社", by=s.secretary
+    )
     row = open_here()
     open_here(allowed=KEEPER)  # its group is there by now
-    s.do(books.create_local_rule, starts_on=s.today, source="区里的办法", small_fen=100000, by=s.clerk)
+    s.do(books.create_local_finance_thresholds, starts_on=s.today, source="区里的办法", small_fen=100000, by=s.clerk)
     do = partial(s.do, books=row, by=s.secretary)
-    do(books.set_posting_interval, months=1)
+    do(books.set_account_posting_interval, months=1)
     do(books.record_income_and_spending, sums=[money.MoneyLineInput("opening", 100000, s.today, incoming=True)])
     do(books.reverse_money_line, line=str(money.list_money_lines(row.thread).get().uuid), why="记错了")
     shop = Asset(name="店面", kind=Asset.Kind.POND)
@@ -77,7 +79,7 @@ def test_books_and_assets(s: Scene) -> None:
 @who_may(
     {
         contracts.create_contracts: KEEPER,
-        resolutions.propose_to_meeting: "collective.keep and meeting.call",
+        resolutions.propose_draft_to_meeting: "collective.keep and meeting.call",
         contracts.void_contract: KEEPER,
         contracts.sign_contract: NOT_THE_TENANT,
         contracts.upload_signed_copy: KEEPER,
@@ -87,7 +89,7 @@ def test_books_and_assets(s: Scene) -> None:
         contracts.terminate_contract: NOT_THE_TENANT,
         amendments.draft_amendment: NOT_THE_TENANT,
         amendments.withdraw_amendment: KEEPER,
-        settlements.set_old_arrears: NOT_THE_TENANT,
+        settlements.set_carried_over_arrears: NOT_THE_TENANT,
         settlements.cancel_contract_before_start: NOT_THE_TENANT,
         settlements.refund_rent: NOT_THE_TENANT,
     }
@@ -95,7 +97,9 @@ def test_books_and_assets(s: Scene) -> None:
 def test_contracts(s: Scene) -> None:
     do, row, today = partial(s.do, by=s.secretary), open_books(s), s.today
     s.party("tenant", s.world.li)
-    books.create_local_rule(starts_on=today, source="区里的办法", small_fen=10**7, small_years=3, **s.system)
+    books.create_local_finance_thresholds(
+        starts_on=today, source="区里的办法", small_fen=10**7, small_years=3, **s.system
+    )
     ponds = [Asset(name=name, kind=Asset.Kind.POND) for name in ("东塘", "西塘", "南塘")]
     assets.save_assets(books=row, rows=ponds, **s.system)
     terms = {"tenant": "李志强", "starts_on": today, "ends_on": today + timedelta(days=700), "yearly": 120000}
@@ -104,7 +108,7 @@ def test_contracts(s: Scene) -> None:
     ]
     small, large, old = do(contracts.create_contracts, books=row, contracts=written)
 
-    do(resolutions.propose_to_meeting, row=large, procedure="member_assembly")
+    do(resolutions.propose_draft_to_meeting, row=large, procedure="member_assembly")
     do(contracts.void_contract, contract=large, why="不租了")
     do(contracts.upload_signed_copy, contract=old, paper=PAPER)
     do(
@@ -127,7 +131,7 @@ def test_contracts(s: Scene) -> None:
     do(contracts.terminate_contract, contract=small, on=today + timedelta(days=30), why="提前解除")
     do(amendments.draft_amendment, contract=small, kind="remission", first=today, fen=100, why="受灾")
     do(amendments.withdraw_amendment, contract=small, why="不减了")
-    do(settlements.set_old_arrears, contract=old, fen=500, why="旧账第 3 页")
+    do(settlements.set_carried_over_arrears, contract=old, fen=500, why="旧账第 3 页")
     later = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
     contracts.create_contracts(books=row, contracts=[(later, [ponds[1]])], **s.system)
     rent_payments.record_rent_payment(contract=later, due=later.starts_on, fen=100, on=today, **s.system)
@@ -144,7 +148,7 @@ def test_contracts(s: Scene) -> None:
         members.change_member_shares: NOT_THE_MEMBER,
         members.end_membership: KEEPER,
         members.set_member_household: NOT_THE_MEMBER,
-        members.keep_stake_in_household: KEEPER,
+        members.leave_deceased_stake_to_household: KEEPER,
         members.delete_mistaken_stakes: KEEPER,
         members.remove_mistaken_member: KEEPER,
         statements.create_member_statement: KEEPER,
@@ -166,7 +170,7 @@ def test_members_and_payouts(s: Scene) -> None:
     do(members.set_member_household, stake=hers, household="7")
     elder = Stake(name="荷老", household="7", shares=100, starts_on=s.today, why="股改")
     members.admit_members(books=row, rows=[elder], **s.system)
-    do(members.keep_stake_in_household, stake=elder, on=s.today, why="章程")
+    do(members.leave_deceased_stake_to_household, stake=elder, on=s.today, why="章程")
     do(members.change_member_shares, stake=hers, shares=200, why="继承")
     do(members.end_membership, stake=dead, on=s.today, reason="died", why="去世")
     do(members.delete_mistaken_stakes, books=row, rows=[twice])
@@ -178,7 +182,7 @@ def test_members_and_payouts(s: Scene) -> None:
     )
     payout = do(payouts.create_payout_plan, books=row, title="分红", fen=50000, pay_on=s.today)
     with books_transaction(row, payout, **s.system) as held:  # spares the assembly, whose actions have their own tables
-        payouts.allocate_portions(held, payout)
+        payouts.allocate_payout_portions(held, payout)
         payout.save()
     do(payouts.record_payout_payment, payout=payout, on=s.today)
     do(payouts.record_returned_payments, payout=payout, payments=[str(hers.uuid)], on=s.today, why="银行退回")

@@ -101,7 +101,7 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
     assert send(row, "arrears", fen="5000", why="旧账第 3 页") == 302
     assert "欠 5,000.00 元（算到2026年5月15日）；2026年1月10日以前的没有记在这里，旧账转来欠租 5,000.00 元" in read(row)
     with pytest.raises(Refusal, match="经会议减免"):
-        settlements.set_old_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
+        settlements.set_carried_over_arrears(contract=row, fen=1, why="少收", **at("2026-06-23"))
     assert send(row, "rent", due="2026-01-09", on="2026-06-15") == 302
     assert row.next_due == iso("2026-07-01")
 

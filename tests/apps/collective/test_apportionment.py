@@ -27,4 +27,4 @@ from mulin.apps.collective.rules import apportionment
 )
 def test_portions_are_rounded_down_and_the_rest_goes_by_remainders(fen, stakes, portions, left_over):
     assert apportionment.apportion_by_stakes(fen, stakes) == portions
-    assert apportionment.count_leftover_fen(fen, stakes) == left_over
+    assert apportionment.count_fen_left_by_rounding(fen, stakes) == left_over

@@ -9,7 +9,7 @@ from tests.apps.collective.cooperative import Cooperative, at, iso
 
 
 def shown(coop, day):
-    return [one["tenant"] for one in board.list_board_leases(coop.books, iso(day))]
+    return [one["tenant"] for one in board.list_public_board_leases(coop.books, iso(day))]
 
 
 def test_the_account_of_a_period_holds_its_first_and_last_day(coop, world):
@@ -79,7 +79,7 @@ def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
 def test_prices_are_compared_at_home_where_two_others_run_there(coop, world):
     def compared():
         day = iso("2026-06-01")
-        alone, listed = board.load_lease_summary(row, day), board.list_board_leases(coop.books, day)[0]
+        alone, listed = board.load_lease_summary(row, day), board.list_public_board_leases(coop.books, day)[0]
         assert alone == listed
         return alone["others"], alone["usual"]
 
@@ -111,4 +111,6 @@ def test_an_asset_is_let_from_the_first_to_the_last_day_of_a_signed_lease(coop):
     coop.lease("2026-03-01", "2026-05-31", of=shop)
     coop.draft("2026-06-01", "2026-12-31", of=shop)
     days = {"2026-02-28": False, "2026-03-01": True, "2026-05-31": True, "2026-06-01": False}
-    assert {day: board.build_board_content(coop.books, *[iso(day)] * 3)["assets"][0]["let"] for day in days} == days
+    assert {
+        day: board.build_public_accounts_content(coop.books, *[iso(day)] * 3)["assets"][0]["let"] for day in days
+    } == days

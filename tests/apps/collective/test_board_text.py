@@ -139,7 +139,7 @@ def test_the_proof_adds_up_to_what_is_shared():
 )
 def test_a_members_own_line_can_be_checked_with_a_calculator(shares, fen, said):
     assert (
-        board_text.describe_member_portion(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT)
+        board_text.describe_member_payout_calculation(Portion(stake=Stake(shares=shares), fen=fen), PAYOUT)
         == f"80,000.03 元 × {said}"
     )
 

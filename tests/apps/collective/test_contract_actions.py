@@ -143,7 +143,9 @@ def test_a_contract_is_signed_and_begins_no_earlier_than_it_was_allowed(coop):
 
 
 def test_the_boards_minutes_allow_a_small_contract_from_their_day(coop):
-    books.create_local_rule(starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED))
+    books.create_local_finance_thresholds(
+        starts_on=iso("2026-03-20"), small_fen=12_000_00, source="县里的办法", **at(OPENED)
+    )
     row = coop.draft("2026-03-20", "2027-03-19")
     for signed_on, minutes_on, why in (
         ("2026-03-20", "2026-03-21", "哪天开的会"),
@@ -246,7 +248,7 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
     row = coop.lease()
     coop.pay(row, "2026-04-01", 3000_00)
     end(row, "2026-04-13", "2026-04-13")
-    (shown,) = board.list_board_leases(coop.books, iso("2026-08-01"))
+    (shown,) = board.list_public_board_leases(coop.books, iso("2026-08-01"))
     assert (shown["owed"], shown["paid"]) == (3000_00, 3000_00)
 
 

@@ -162,7 +162,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
         for code, fen, years in (("Z02", 5000_00, 1), ("Z03", 5000_01, 1), ("Z04", 1_00, 2))
     )
     minutes = {"minutes": "第 7 页", "minutes_on": day(115)}
-    books.create_local_rule(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
+    books.create_local_finance_thresholds(starts_on=day(), small_fen=5000_00, source="县里的办法", **acting())
     for row, more in ((large, minutes), (long, minutes), (small, minutes | acting(1)), (small, {})):
         with pytest.raises(Refusal):
             sign(row, **more)
@@ -174,7 +174,7 @@ def test_below_the_local_threshold_the_minutes_do(village):
 def test_ninety_days_before_its_end_a_contract_goes_on_the_agenda_once(village):
     soon, _later = (village.earlier(code, ends_on=day(-days)) for code, days in (("Z02", 90), ("Z03", 91)))
     for _tick in range(2):
-        resolutions.propose_expiring_contracts(now=timezone.now())
+        resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
     assert [(item.about, item.meeting.convenor) for item in AgendaItem.objects.all()] == [
         (soon.thread.number, village.books.group)
     ]
@@ -202,7 +202,7 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
 def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(village, world):
     estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **acting())
     village.place, village.doer = world.gh, world.committee
-    village.books = books.open_books(place=estate, kind="owners", name="桂花新村业委会", **acting(200))
+    village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **acting(200))
     village.bring("assets", "编号,名称,类别\nP1,一号车位,车位\n")
     row = village.write("P1", ago=160)
     village.decide(row, "owners_major")
@@ -257,5 +257,5 @@ def test_a_lease_dropped_long_after_it_was_listed_stays_on_the_board_for_a_quart
 def test_no_meeting_is_called_for_a_dissolved_collective(village):
     village.earlier("Z02", ends_on=day(-30))
     dissolve_group(group=village.books.group, **acting())
-    resolutions.propose_expiring_contracts(now=timezone.now())
+    resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
     assert not AgendaItem.objects.exists()

@@ -49,7 +49,9 @@ def test_fifty_thousand_yuan_are_posted_within_five_days(coop, due):
 
 
 def test_a_large_sum_is_measured_by_the_rule_of_its_day(coop, due):
-    books.create_local_rule(starts_on=iso("2026-03-01"), large_fen=100_00, large_days=10, source="县里", **at(OPENED))
+    books.create_local_finance_thresholds(
+        starts_on=iso("2026-03-01"), large_fen=100_00, large_days=10, source="县里", **at(OPENED)
+    )
     for day in ("2026-02-28", "2026-03-01"):
         coop.record("subsidy", 100_00, day)
     assert due("large", "2026-03-02") == ["2026-03-11"]
@@ -86,7 +88,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
     ended, last_day, in_ninety, in_ninety_one = (
         coop.lease(last=day) for day in ("2026-10-01", "2026-10-02", "2026-12-31", "2027-01-01")
     )
-    resolutions.propose_expiring_contracts(now=moment("2026-10-02"))
+    resolutions.put_expiring_contracts_on_agenda(now=moment("2026-10-02"))
     about = set(AgendaItem.objects.values_list("about", flat=True))
     on_agenda = [row.thread.number in about for row in (ended, last_day, in_ninety, in_ninety_one)]
     assert on_agenda == [False, True, True, False]
@@ -95,7 +97,7 @@ def test_the_tick_puts_a_lease_on_the_agenda_from_ninety_days_before_until_its_l
 def test_a_draft_joins_a_meeting_only_if_its_material_lies_open_for_ten_days(coop):
     def propose(day):
         row = coop.draft("2026-06-01", "2027-05-31")
-        return resolutions.propose_to_meeting(row=row, procedure="member_delegates", **at(day))
+        return resolutions.propose_draft_to_meeting(row=row, procedure="member_delegates", **at(day))
 
     meeting = propose("2026-03-01")
     meetings.call_meeting(number=meeting.thread.number, starts_at=moment("2026-03-21"), room="礼堂", **at("2026-03-01"))
@@ -110,7 +112,7 @@ def test_the_material_of_a_plan_holds_last_years_account_and_this_years(coop):
     row = payouts.create_payout_plan(
         books=coop.books, title="分配", fen=100_00, pay_on=iso("2027-03-01"), **at("2027-02-01")
     )
-    meeting = resolutions.propose_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
+    meeting = resolutions.propose_draft_to_meeting(row=row, procedure="member_delegates", **at("2027-02-01"))
     _plan, last_year, this_year = meeting_queries.load_meeting_state(meeting).items[1].material.split("\n\n")
     assert last_year.split("\n") == [
         "2026年1月1日至2026年12月31日",

@@ -106,7 +106,7 @@ def revoke(row, chance, how):
 def take_step(row, chance, today):
     how, days = at(str(today)), [one.day for one in queries.list_contract_instalments(row)] or [today]
     due, fen, late = chance.choice(days), chance.randint(1, 9000_00), today + chance.randint(-25, 700) * ONE
-    lines = [str(one.uuid) for one in money.list_unreversed_lines(money.list_money_lines(row.thread))]
+    lines = [str(one.uuid) for one in money.list_unreversed_money_lines(money.list_money_lines(row.thread))]
     said = {"contract": row, "why": "记", **how}
     steps = [
         *[lambda: rent_payments.record_rent_payment(contract=row, due=due, through=days[-1], fen=fen, on=today, **how)]
@@ -114,7 +114,7 @@ def take_step(row, chance, today):
         *[lambda: contracts.terminate_contract(on=late, **said)] * 3,
         *[lambda: settlements.refund_rent(fen=1 + fen // 20, on=today, **said)] * 3,
         lambda: settlements.cancel_contract_before_start(on=today, **said),
-        lambda: settlements.set_old_arrears(fen=fen, **said),
+        lambda: settlements.set_carried_over_arrears(fen=fen, **said),
         lambda: lines and rent_payments.reverse_rent_payment(line=chance.choice(lines), **said),
         lambda: amend(row, how, kind="remission", first=due, fen=fen),
         lambda: amend(row, how, kind="terms", first=due, fen=fen, ends_on=chance.choice([None, late])),

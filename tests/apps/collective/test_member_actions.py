@@ -16,7 +16,7 @@ from tests.apps.collective.cooperative import at, iso, moment
 
 
 def shares_on(day):
-    return [one.shares for one in queries.filter_stakes_held_on(Stake.objects.all(), iso(day))]
+    return [one.shares for one in queries.filter_stakes_held_on_day(Stake.objects.all(), iso(day))]
 
 
 @pytest.mark.parametrize(
@@ -142,7 +142,7 @@ def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
 
 
 @pytest.mark.parametrize(
-    ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.keep_stake_in_household, {})]
+    ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.leave_deceased_stake_to_household, {})]
 )
 def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
     stake, how = coop.member("荷大"), at("2026-03-31")

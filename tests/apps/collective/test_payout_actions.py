@@ -29,7 +29,7 @@ def decide(row):
     """Voted on 1 April, in force on 16 April."""
     with books_transaction(row.books, row, **at("2026-04-16")) as held:
         row.decided_on, row.in_force_on = iso("2026-04-01"), iso("2026-04-16")
-        payouts.allocate_portions(held, row)
+        payouts.allocate_payout_portions(held, row)
         held.save_with_entry(row, "allowed")
     return row
 
@@ -101,7 +101,9 @@ def test_the_payment_is_dated_from_the_day_in_force_and_leaves_the_funds_in_the_
         with pytest.raises(Refusal, match=why):
             payouts.record_payout_payment(payout=row, on=iso(day), **at("2026-04-20"))
     payouts.record_payout_payment(payout=row, on=iso("2026-04-16"), **at("2026-04-20"))
-    (shown,) = board.build_board_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))["payouts"]
+    (shown,) = board.build_public_accounts_content(funded.books, iso(OPENED), iso("2026-04-20"), iso("2026-04-20"))[
+        "payouts"
+    ]
     assert (shown["state"], shown["day"], shown["fen"], balance(funded)) == ("paid", "2026-04-16", 600_00, 400_00)
     with pytest.raises(Refusal, match="只发一次"):
         payouts.record_payout_payment(payout=row, on=iso("2026-04-20"), **at("2026-04-20"))

@@ -66,9 +66,9 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
     gain, land = plan(village, "宅基地租金量化分配"), plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选一种会"):
-        resolutions.propose_to_meeting(row=land, procedure="member_delegates", **acting())
+        resolutions.propose_draft_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
-        meeting = resolutions.propose_to_meeting(row=row, procedure="member_assembly", **acting())
+        meeting = resolutions.propose_draft_to_meeting(row=row, procedure="member_assembly", **acting())
     assert [one.subject for one in meeting_queries.load_meeting_state(meeting).items.values()] == [
         "collective",
         "members_only",
@@ -80,7 +80,7 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     number = village.decide(row, text="今年不分红")
     with books_transaction(row.books, row, **acting()) as held:  # as that release wrote it
         row.resolution, row.decided_on, row.in_force_on = number, day(140), day(120)
-        payouts.allocate_portions(held, row)
+        payouts.allocate_payout_portions(held, row)
         held.save_with_entry(row, "allowed", resolution=number)
     assert run_register_verification() == 0
     assert f"· {row.thread.number}:凭决议 {number}（“今年不分红”）" in capsys.readouterr().out

@@ -85,7 +85,7 @@ def test_a_sum_is_shared_to_the_fen_and_the_largest_remainders_get_the_rest(fen,
     more = [one - floor(part) for one, part in zip(got, exact, strict=True)]
     assert sum(got) == fen
     assert set(more) <= {0, 1}
-    assert sum(more) == apportionment.count_leftover_fen(fen, stakes)
+    assert sum(more) == apportionment.count_fen_left_by_rounding(fen, stakes)
     up, down = ([part % 1 for part, one in zip(exact, more, strict=True) if one == way] for way in (1, 0))
     assert not up or min(up) >= max(down)
 
@@ -125,7 +125,7 @@ def fen(text):
         (measures.parse_rent_increase, "每年增加0.1万元", (0, 1, 1000_00)),
         *((lambda text: collective_terms.parse_asset_kind(text, ""), *one) for one in KINDS.items()),
         (collective_terms.parse_tenant_selection, "协商（未经招标）", "agreed"),
-        *((collective_terms.is_household_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
+        *((collective_terms.is_household_land_contract, text, False) for text in ("非家庭承包", "家庭农场租赁")),
         (collective_terms.parse_payment_interval, "一年一交", 12),
         (collective_terms.parse_payment_interval, "每半年支付一次", 6),
         (collective_terms.parse_payment_interval, "一次性缴纳", 0),

@@ -28,7 +28,7 @@ def test_a_contract_names_its_next_step(village, keeper):
     assert next_step(row) == "登记签订"
     sign(row)
     assert next_step(row) == "登记租金"
-    resolutions.propose_to_meeting(row=other, procedure="member_assembly", **acting())
+    resolutions.propose_draft_to_meeting(row=other, procedure="member_assembly", **acting())
     assert next_step(other) == "查看会议"
 
 

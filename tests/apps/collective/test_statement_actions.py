@@ -33,7 +33,9 @@ def test_a_statement_hangs_between_its_printing_and_today_and_objections_run_fif
 
 
 def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
-    books.create_local_rule(starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED))
+    books.create_local_finance_thresholds(
+        starts_on=iso("2026-04-10"), objection_days=7, source="县里的办法", **at(OPENED)
+    )
     for first, hung, objections in (
         ("2026-01-01", "2026-04-09", "2026-04-24"),
         ("2026-01-02", "2026-04-10", "2026-04-17"),
@@ -44,9 +46,11 @@ def test_the_days_for_objections_are_those_in_force_when_it_was_hung(coop):
 
 def test_a_local_rule_begins_today_at_the_earliest_and_the_latest_that_has_begun_holds(db):
     with pytest.raises(Refusal, match="最早从今天"):
-        books.create_local_rule(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
+        books.create_local_finance_thresholds(starts_on=iso("2026-02-28"), source="县里", **at("2026-03-01"))
     for day, large_days in (("2026-06-01", 9), ("2026-03-01", 7), ("2026-03-01", 8)):
-        books.create_local_rule(starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01"))
+        books.create_local_finance_thresholds(
+            starts_on=iso(day), large_days=large_days, source="县里", **at("2026-03-01")
+        )
     days = {"2026-02-28": 5, "2026-03-01": 8, "2026-05-31": 8, "2026-06-01": 9}
     assert {day: LocalRule.get_in_force(iso(day)).large_days for day in days} == days
     usual = LocalRule.get_in_force(iso("2026-02-28"))
@@ -67,7 +71,7 @@ def test_a_quarter_stays_owed_until_a_statement_of_all_its_days_hangs(coop):
 
 def test_changing_how_often_the_account_is_posted_leaves_an_ended_period_owed(coop):
     for months, day, owed in ((1, "2026-02-10", "2026-02-28"), (3, "2026-08-10", "2026-03-31")):
-        books.set_posting_interval(books=coop.books, months=months, **at(day))
+        books.set_account_posting_interval(books=coop.books, months=months, **at(day))
         assert coop.books.next_on == iso(owed)
 
 

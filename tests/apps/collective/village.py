@@ -66,7 +66,7 @@ class Village:
         part = add_place(parent=self.place, kind="building", code="1", name="1 组", **how)
         self.doors = [add_place(parent=part, kind="door", code=str(n), name=f"1-{n}", **how) for n in (1, 2)]
         self.doer = group(self.place, f"{code}:company", "unit", f"{name}实业公司")
-        self.books = books.open_books(place=self.place, kind="collective", name=f"{name}合作社", **how)
+        self.books = books.open_account_books(place=self.place, kind="collective", name=f"{name}合作社", **how)
         self.bring("assets", ASSETS, ago=200)
         books.record_income_and_spending(
             books=self.books, sums=[money.MoneyLineInput("opening", 100_000_00, day(200), incoming=True)], **how
@@ -111,12 +111,14 @@ class Village:
     def sit(self, row: Any, procedure: str = "member_assembly", ago: int = 140) -> dict[str, Any]:
         """A meeting about the row, ready for signing in; gives what its actions take."""
         how = acting(ago + 16)
-        number = resolutions.propose_to_meeting(row=row, procedure=procedure, **how).thread.number
+        number = resolutions.propose_draft_to_meeting(row=row, procedure=procedure, **how).thread.number
         starts_at: datetime = acting(ago)["now"]
         owners = CallDetails(part=row.books.group.place, area=300) if procedure == "owners_major" else None
         meetings.call_meeting(number=number, starts_at=starts_at, room="礼堂", particulars=owners, **how)
         if owners:
-            meetings.add_to_roll(number=number, lines=[meetings.NewRollLine("owner", name=n) for n in "甲乙丙"], **how)
+            meetings.add_to_meeting_roll(
+                number=number, lines=[meetings.NewRollLine("owner", name=n) for n in "甲乙丙"], **how
+            )
         meetings.record_notice_posted(number=number, posted_at=how["now"], where="公开栏", **how)
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
@@ -137,10 +139,12 @@ class Village:
         floor.close_debate(motion=motion, **how)
         floor.record_vote_count(motion=motion, counts=[ChannelCount("hand", len(seats), 0, 0, **area)], **how)
         number = floor.create_resolution(motion=motion, **how).thread.number
-        meetings.record_item_result(order=1, text="通过", **how)
+        meetings.record_agenda_item_result(order=1, text="通过", **how)
         meetings.close_meeting(**how)
         after = how | {"number": number}
-        floor.add_duty(owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after)
+        floor.add_resolution_duty(
+            owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **after
+        )
         floor.post_resolution(where="公开栏", **after)
         floor.put_resolution_in_force(**after | {"now": how["now"] + timedelta(days=20)})
         return number

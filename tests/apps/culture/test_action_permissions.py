@@ -46,7 +46,7 @@ UNCHECKED = {
         associations.add_association_members: "activity.run",
         associations.remove_association_member: KEEPERS,
         associations.request_association_filing: KEEPERS,
-        associations.return_filing_request: "association.file",
+        associations.send_back_filing_request: "association.file",
         associations.record_association_filing: "association.file but not leader",
         associations.suspend_or_close_association: KEEPERS,
         associations.reactivate_association: KEEPERS,
@@ -73,7 +73,7 @@ def test_an_association(s: Scene) -> None:
     do(associations.add_association_members, people=[li])
     do(associations.update_association, about=replace(about, meets="周三"))
     do(associations.request_association_filing)
-    do(associations.return_filing_request, why="少一份章程", by=s.clerk)
+    do(associations.send_back_filing_request, why="少一份章程", by=s.clerk)
     do(associations.record_association_filing, step="filed", papers=(), by=s.clerk)
     once_filed = {"allowed": "activity.run and association.file or leader and association.file", "by": s.clerk}
     do(associations.update_association, about=replace(about, name="秧歌队"), **once_filed)
@@ -111,10 +111,10 @@ def announce_course(s: Scene, **more: object) -> Class:
         planning.record_activity_money: RUNNERS,
         planning.reverse_activity_money: RUNNERS,
         planning.report_activity_outcome: RUNNERS,
-        dates.add_occasions: RUNNERS,
-        dates.move_occasion: RUNNERS,
-        dates.cancel_occasion: RUNNERS,
-        dates.move_or_cancel_day: RUNNERS,
+        dates.add_occasions_to_activity: RUNNERS,
+        dates.reschedule_activity_occasion: RUNNERS,
+        dates.cancel_activity_occasion: RUNNERS,
+        dates.move_or_cancel_activity_day: RUNNERS,
     }
 )
 def test_planning_an_activity(s: Scene) -> None:
@@ -134,10 +134,10 @@ def test_planning_an_activity(s: Scene) -> None:
 
     do = partial(s.do, number=fair.number, by=s.worker)
     do(planning.update_activity, words=ActivityDescription("睦邻节"), leader=fair.leader)
-    do(dates.add_occasions, when=when)
-    do(dates.move_occasion, order=2, to=OccasionPlan(at(6, 9), at(6, 11), spot="广场"), why="下雨")
-    do(dates.cancel_occasion, order=2, why="还下雨")
-    do(dates.move_or_cancel_day, day=None, why="不办了")
+    do(dates.add_occasions_to_activity, when=when)
+    do(dates.reschedule_activity_occasion, order=2, to=OccasionPlan(at(6, 9), at(6, 11), spot="广场"), why="下雨")
+    do(dates.cancel_activity_occasion, order=2, why="还下雨")
+    do(dates.move_or_cancel_activity_day, day=None, why="不办了")
     do(planning.record_activity_money, sums=[money.MoneyLineInput("gift", 5000, s.today, incoming=True)])
     do(planning.reverse_activity_money, uuid=str(money.list_money_lines(fair.thread).get().uuid), why="记错了")
     do(planning.report_activity_outcome, outcome="没有办成")
@@ -148,11 +148,11 @@ def test_planning_an_activity(s: Scene) -> None:
         sign_ups.sign_up_party: f"{RUNNERS} or guest",
         sign_ups.sign_up_parties: f"{RUNNERS} or guest",
         sign_ups.cancel_sign_up: f"{RUNNERS} or guest",
-        sign_ups.accept_offered_place: f"{RUNNERS} or guest",
-        lottery.change_place_counts: RUNNERS,
-        lottery.record_draw_posted: RUNNERS,
+        sign_ups.accept_offered_seat: f"{RUNNERS} or guest",
+        lottery.change_activity_seat_counts: RUNNERS,
+        lottery.record_lottery_result_posted: RUNNERS,
         sign_up_deadline.change_sign_up_deadline: RUNNERS,
-        waiting_list_offers.record_offer_notified: RUNNERS,
+        waiting_list_offers.record_seat_offer_notified: RUNNERS,
     }
 )
 def test_places_of_a_course(s: Scene) -> None:
@@ -175,19 +175,19 @@ def test_places_of_a_course(s: Scene) -> None:
     course.draw()
 
     s.now = at(2, 9)
-    do(lottery.record_draw_posted)
+    do(lottery.record_lottery_result_posted)
     (code,) = do(sign_ups.sign_up_parties, parties=[[wang]])
-    do(lottery.change_place_counts, places=9, kept=1)
-    do(waiting_list_offers.record_offer_notified, code=code)
-    do(sign_ups.accept_offered_place, code=code)
+    do(lottery.change_activity_seat_counts, places=9, kept=1)
+    do(waiting_list_offers.record_seat_offer_notified, code=code)
+    do(sign_ups.accept_offered_seat, code=code)
 
 
-@who_may({cardless_review.resolve_unchecked_sign_ups: "activity.run and people.edit"})
+@who_may({cardless_review.confirm_or_decline_unverified_sign_ups: "activity.run and people.edit"})
 def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
     course = announce_course(s, seats=8)
     cardless.sign_up_without_card(name="王桂芳", door="3-201", phone="00000001001", **course.how(by=ANONYMOUS))
     s.do(
-        cardless_review.resolve_unchecked_sign_ups,
+        cardless_review.confirm_or_decline_unverified_sign_ups,
         number=course.number,
         answers={course.row.sign_ups.get().uuid: s.world.wang},
         by=s.worker,

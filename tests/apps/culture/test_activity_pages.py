@@ -99,7 +99,9 @@ def test_a_subscribed_calendar_follows_a_move(world):
         return str(found["uid"]), found["sequence"], found["dtstart"].dt
 
     uid, sequence, _starts = event()
-    dates.move_occasion(order=1, to=OccasionPlan(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1))
+    dates.reschedule_activity_occasion(
+        order=1, to=OccasionPlan(at(5, 14), at(5, 16), spot="三楼"), why="老师有事", **course.how(1)
+    )
     assert event()[::2] == (uid, at(5, 14))
     assert event()[1] > sequence
     month = f"{to_local_date(Occasion.objects.get().starts_at):%Y-%m}"

@@ -17,7 +17,7 @@ from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPla
 from mulin.apps.culture.models import SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint_to_office, create_group, end_office
+from mulin.core.groups.actions import appoint_to_office, create_group, end_office_term
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.actions import record_departure
@@ -73,7 +73,7 @@ def test_the_setback_ends_when_the_last_date_has_another_room(world, hall, cours
     facilities.close_facility(facility=hall, by=SYSTEM, now=at(0, 10))
     for order, left in ((1, ["手机课 · 场地已停用"]), (2, [])):
         tasks(world)
-        dates.move_occasion(
+        dates.reschedule_activity_occasion(
             order=order,
             to=OccasionPlan(at(2 + order, 9), at(2 + order, 11), spot="东门"),
             why="换地方",
@@ -142,7 +142,7 @@ def test_a_handled_setback_is_a_task_again_for_another_cause(world, hall, course
 def test_a_party_hears_that_fewer_places_leave_it_no_chance(world):
     course = Class(world.gh, seats=3)
     sign_ups.sign_up_party(party=[world.wang, world.li], **course.how())
-    lottery.change_place_counts(places=1, kept=0, **course.how())
+    lottery.change_activity_seat_counts(places=1, kept=0, **course.how())
     assert tasks(world) == ["手机课 · 名额少于一起报名的人数"]
     assert "请分开报名" in waiting_for(world.li, at(0, 11))[0]
 
@@ -156,7 +156,7 @@ def test_ending_the_office_of_a_leader_asks_for_another(world):
         "手机课"
     ]
     assert tasks(world) == []
-    end_office(office=office, **how)
+    end_office_term(office=office, **how)
     assert tasks(world) == ["手机课 · 带队人已卸任或不在本地"]
     appoint_to_office(group=club, title="顾问", person=world.li, starts_on=to_local_date(at(1)), **how)
     assert tasks(world) == []
@@ -224,7 +224,7 @@ LEFT = "百家宴 · 所属的活动那天不办了，这一项还没有跟着�
 
 
 def move_to(activity, day: int, hour: float = 9) -> None:
-    dates.move_occasion(
+    dates.reschedule_activity_occasion(
         order=1, to=OccasionPlan(at(day, hour), at(day, 11), None, "二楼"), why="下雨", **activity.how(0, 10)
     )
 
@@ -255,7 +255,9 @@ def test_a_part_that_follows_its_festival_is_announced_once(world, fair):
     move_to(banquet, 10)
     assert tasks(world, at(0, 12)) == []
     assert ["改在" in text for text in ring(world.wang, at(0, 12))] == [True]
-    dates.move_or_cancel_day(day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13))
+    dates.move_or_cancel_activity_day(
+        day=to_local_date(at(10)), to=to_local_date(at(12)), why="下雨", **festival.how(0, 13)
+    )
     assert tasks(world, at(0, 14)) == []
 
 
@@ -272,7 +274,7 @@ OUTSIDE = "百家宴 · 所属的活动改了时间，这一项落在了外面"
 
 def set_hours(activity, starts: float, ends: float, day: int = 3) -> None:
     plan = OccasionPlan(at(day, starts), at(day, ends), None, "二楼")
-    dates.move_occasion(order=1, to=plan, why="太热", **activity.how(0, 10))
+    dates.reschedule_activity_occasion(order=1, to=plan, why="太热", **activity.how(0, 10))
 
 
 @pytest.mark.parametrize(

@@ -85,8 +85,8 @@ def test_an_active_association_entered_before_july_owes_its_account_by_the_end_o
         True,
         False,
     ]
-    assert list(Association.objects.filter(queries.build_owes_account_filter(2026))) == [june]
-    assert set(Association.objects.filter(queries.build_owes_account_filter(2027))) == {june, july}
+    assert list(Association.objects.filter(queries.build_annual_account_due_filter(2026))) == [june]
+    assert set(Association.objects.filter(queries.build_annual_account_due_filter(2027))) == {june, july}
     actions.post_annual_account(number=june.number, year=2026, by=world.worker, now=moment("2026-12-31 23:59"))
     assert YearAccount.objects.get().whole is False
     assert [due_days(world, "culture.account", now) for now in ("2026-12-31 23:59", "2027-01-01")] == [

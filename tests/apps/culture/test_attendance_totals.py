@@ -19,7 +19,7 @@ from tests.world import World
 def test_a_festival_sums_its_parts_for_its_page_and_the_newspaper(world: World) -> None:
     festival = announce(world, "2027-03-10 09:00", kind="festival", words=ActivityDescription("睦邻节", hoped=40))
     stall = announce(world, "2027-03-10 09:00", kind="stall", parent=festival)
-    dates.cancel_occasion(order=1, why="下雨", **on(stall))
+    dates.cancel_activity_occasion(order=1, why="下雨", **on(stall))
     for one, helpers in (
         (record(stall, "2027-03-11 09:00", 90, came=7), 2),
         (record(stall, "2027-03-12 09:00", 45, came=5), 1),
@@ -96,7 +96,7 @@ def test_who_counts_as_having_got_a_place(world: World) -> None:
     for state, lost in [*((state, False) for state in SignUp.State.values), ("gone", True)]:
         SignUp.objects.all().delete()
         SignUp.objects.create(activity=course, name="某", state=state, lost=lost, signed_at=moment(NOW))
-        (case,) = distances._list_place_request_outcomes(
+        (case,) = distances._list_seat_request_outcomes(
             indicator_definitions.MonthRange(day("2027-03-01"), day("2027-03-31"))
         )
         counted[f"{state} after losing" if lost else state] = case.good
@@ -124,7 +124,7 @@ def test_the_calendar_runs_from_its_first_moment_up_to_its_last(world: World) ->
 
 def test_a_practice_shows_its_next_date_of_each_month_or_else_its_last(world: World) -> None:
     starts = ("2027-03-03 06:00", "2027-03-10 06:00", "2027-03-17 06:00", "2027-03-24 06:00", "2027-04-01 06:00")
-    dates.cancel_occasion(order=4, why="停电", **on(announce(world, *starts, kind="practice")))
+    dates.cancel_activity_occasion(order=4, why="停电", **on(announce(world, *starts, kind="practice")))
 
     def shown(now: str) -> list[tuple[object, int]]:
         return [

@@ -53,7 +53,7 @@ def states(course) -> list[str]:
 def answer(course, world, *answers, days=0, hour=10) -> None:
     rows = course.row.sign_ups.filter(unchecked=True).order_by("pk")
     chosen = {row.uuid: one for row, one in zip(rows, answers, strict=False) if one}
-    cardless_review.resolve_unchecked_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
+    cardless_review.confirm_or_decline_unverified_sign_ups(answers=chosen, **course.how(days, hour, world.worker))
 
 
 def tasks(world, now, *names) -> list[str]:

@@ -69,7 +69,7 @@ def test_a_guest_hears_of_her_turn_and_of_a_cancelled_date(world, desk):
     course.close()
     sign_ups.sign_up_party(party=[GuestDetails("冶阿依莎", PHONE)], **course.how(1, 18))
     sign_ups.cancel_sign_up(code=first, **course.how(1, 19))
-    dates.cancel_occasion(order=2, why="停电", **course.how(1, 20))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 20))
     hers = " ".join(Notification.objects.filter(person__guest=True, way="call").values_list("text", flat=True))
     assert ["轮到" in hers, "不办了" in hers] == [True, True]
 
@@ -80,7 +80,7 @@ def test_a_teacher_from_outside_leads_a_course(world, desk):
     row = Activity.objects.get()
     assert (row.leader.name, row.leader.guest) == ("方老师", True)
     assert PHONE in desk.post(f"/desk/people/{row.leader.uuid}/call/").text
-    dates.cancel_occasion(number=row.number, order=1, why="下雨", by=world.worker, now=at(1))
+    dates.cancel_activity_occasion(number=row.number, order=1, why="下雨", by=world.worker, now=at(1))
     assert Notification.objects.get().person == row.leader
 
 

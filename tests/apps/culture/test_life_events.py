@@ -48,7 +48,7 @@ def waiting_news(person):
 
 
 def hear_all(world, now):
-    private_notices.mark_told_by_worker(
+    private_notices.mark_notifications_told_in_person(
         list(Notification.objects.values_list("about", flat=True)), by=world.worker, now=now
     )
 
@@ -90,7 +90,7 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
     course = drawn(world, people)
     hers, other = course.standing("in")
     leave(world, hers.person)
-    sign_ups.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_seat(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     assert undo(world, hers.person) == [
         "“手机课”的名额这期间给了别人。本人排在候补第一位，会通知本人；也可以增加名额。"
     ]
@@ -98,7 +98,7 @@ def test_an_accepted_place_stays_given_and_she_is_first_in_line(world, people):
     assert not list(checks.run_integrity_checks())
     sign_ups.cancel_sign_up(code=other.code, **course.how(2, 11))
     assert course.standing("offered") == [hers]
-    sign_ups.accept_offered_place(code=hers.code, **course.how(2, 12))
+    sign_ups.accept_offered_seat(code=hers.code, **course.how(2, 12))
 
 
 @pytest.mark.parametrize(("left", "back", "state"), [((0, 10), (0, 11), "entered"), ((0, 10), (2, 10), "waiting")])
@@ -130,7 +130,7 @@ def test_she_hears_of_a_date_that_was_cancelled_meanwhile(world, people):
     course = Class(world.gh, dates=2)
     course.sign(people[0])
     leave(world, people[0], at(1, 9))
-    dates.cancel_occasion(order=2, why="停电", **course.how(1, 10))
+    dates.cancel_activity_occasion(order=2, why="停电", **course.how(1, 10))
     undo(world, people[0])
     assert "不办了" in waiting_news(people[0])
 
@@ -209,7 +209,7 @@ def test_parting_two_records_never_gives_out_more_places_than_there_are(world, p
     course = drawn(world, people)
     one, other = (row.person for row in course.standing("in"))
     merge_people(keep=one, other=other, by=world.worker, now=at(2, 9))
-    sign_ups.accept_offered_place(code=course.standing("offered")[0].code, **course.how(2, 9.5))
+    sign_ups.accept_offered_seat(code=course.standing("offered")[0].code, **course.how(2, 9.5))
     said = []
     unmerge_people(merge=Merge.objects.get(), by=world.worker, now=at(2, 10), report=said.append)
     assert [row.rank for row in course.standing("waiting")] == [0, 4]

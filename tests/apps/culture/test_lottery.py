@@ -44,7 +44,7 @@ def test_27_want_20_places_and_the_tick_draws_them_overnight(world, people):
     late = sign_ups.sign_up_party(party=[world.wang], **course.how(1, 18))
     run_minute_tick(at(2, 0.1))
     assert (len(course.standing("in")), SignUp.objects.filter(lost=True).count()) == (20, 7)
-    assert sign_up_lists.find_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
+    assert sign_up_lists.find_sign_up_parties_for_viewer(course.row, world.worker, late)[0].head.state == "waiting"
     assert [Notification.objects.filter(text__contains=word).count() for word in ("抽中了", "没有抽中")] == [20, 7]
     assert not [one for one in people if Entry.objects.filter(payload__regex=f"{one.name}|{one.uuid}").exists()]
     assert not found()
@@ -75,7 +75,7 @@ def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, 
     course.sign(first, second)
     course.draw().roll([world.li], excused=[course.row.sign_ups.get(person=first)])
     assert losses[second] > 1
-    assert [sign_up_lists.count_lost_draws([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
+    assert [sign_up_lists.count_lost_seat_lotteries([one.pk])[one.pk] for one in (first, second)] == [losses[first], 0]
 
 
 def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, people):
@@ -90,15 +90,15 @@ def test_a_place_given_back_goes_to_the_next_that_fits_who_has_a_day(world, peop
     sign_ups.cancel_sign_up(code=gone, **course.how(2, 10, card(people[0])))
     assert [one.code for one in course.standing("offered")] == [slow]
     with pytest.raises(Refusal, match="还没有轮到"):
-        sign_ups.accept_offered_place(code=party, **course.how(2, 11))
+        sign_ups.accept_offered_seat(code=party, **course.how(2, 11))
     Notification.objects.update(way="sms")  # written news counts weekends too
     ring_everybody(at(2, 10))
     lottery.advance_due_lotteries(now=at(3, 9.9))
     assert [one.code for one in course.standing("offered")] == [slow]
     lottery.advance_due_lotteries(now=at(3, 10))
     with pytest.raises(Refusal, match="时间过了"):
-        sign_ups.accept_offered_place(code=slow, **course.how(3, 11))
-    sign_ups.accept_offered_place(code=quick, **course.how(3, 11, card(people[5])))
+        sign_ups.accept_offered_seat(code=slow, **course.how(3, 11))
+    sign_ups.accept_offered_seat(code=quick, **course.how(3, 11, card(people[5])))
     assert [one.person for one in course.standing("in")] == [people[1], people[5]]
     assert not Notification.objects.filter(text__contains="轮到您了", done_at=None).exists()
     assert not found()
@@ -112,9 +112,9 @@ def test_kept_places_are_not_drawn_and_open_ones_only_become_more(world, people)
     sign_ups.sign_up_party(party=[world.wang], kept=True, **course.how())
     assert len(course.draw().standing("in")) == 3
     with pytest.raises(Refusal, match="只能加，不能减"):
-        lottery.change_place_counts(places=4, kept=3, **course.how(2))
+        lottery.change_activity_seat_counts(places=4, kept=3, **course.how(2))
     turn = course.standing("waiting")[0]
-    lottery.change_place_counts(places=4, kept=1, **course.how(2))
+    lottery.change_activity_seat_counts(places=4, kept=1, **course.how(2))
     assert course.standing("offered") == [turn]
     with pytest.raises(Refusal, match="只剩 0 个"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **course.how(2))

@@ -82,13 +82,13 @@ def test_nobody_vouches_for_her_own_hours_or_her_own_roll(world):
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):
     course = Class(world.gh, dates=2, helpers=1)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.how())
-    dates.cancel_occasion(order=1, why="停电", **course.how(1))
+    dates.cancel_activity_occasion(order=1, why="停电", **course.how(1))
     assert "不办了" in Notification.objects.get(person=world.li).text
     with pytest.raises(Refusal, match="不能记帮忙的时间"):
         course.roll([world.li])
     course.roll([world.wang], order=2)
     with pytest.raises(Refusal, match="不能再算取消"):
-        dates.cancel_occasion(order=2, why="停电", **course.how(5))
+        dates.cancel_activity_occasion(order=2, why="停电", **course.how(5))
 
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
@@ -97,7 +97,7 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
     for one in (course, other):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **one.how())
     second = list(Occasion.objects.filter(activity=course.row, order=2).values())
-    dates.move_occasion(
+    dates.reschedule_activity_occasion(
         order=1, to=OccasionPlan(at(8, 10), at(8, 12), spot="三楼", helpers=1), why="老师有事", **course.how(1)
     )
     assert list(Occasion.objects.filter(activity=course.row, order=2).values()) == second
@@ -129,8 +129,8 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())
     with pytest.raises(Refusal, match="不能约两次"):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[1].how())
-    dates.move_or_cancel_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
-    dates.move_or_cancel_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
+    dates.move_or_cancel_activity_day(day=to_local_date(at(3)), room=hall, why="下雨", **festival.how(2))
+    dates.move_or_cancel_activity_day(day=to_local_date(at(4)), why="还下雨", **festival.how(2))
     assert set(Occasion.objects.values_list("order", "room", "cancelled")) == {
         (1, hall.pk, False),
         (2, ground.pk, True),
@@ -141,12 +141,18 @@ def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
 
 def test_rain_at_noon_leaves_the_morning_and_sends_the_afternoon_to_another_day_of_the_festival(world):
     festival = Class(world.gh, kind="festival")
-    dates.add_occasions(when=[OccasionPlan(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how())
+    dates.add_occasions_to_activity(
+        when=[OccasionPlan(at(day, 12), at(day, 17), spot="广场") for day in (3, 4)], **festival.how()
+    )
     morning, film = (Class(world.gh, kind="show", parent=festival.row) for _ in range(2))
-    dates.move_occasion(order=1, to=OccasionPlan(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how())
-    dates.move_or_cancel_day(day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5))
+    dates.reschedule_activity_occasion(
+        order=1, to=OccasionPlan(at(3, 15), at(3, 16), spot="草坪"), why="等天黑", **film.how()
+    )
+    dates.move_or_cancel_activity_day(
+        day=to_local_date(at(3)), to=to_local_date(at(4)), why="下雨", **festival.how(3, 11.5)
+    )
     assert [one.row.occasions.get(cancelled=False).starts_at for one in (morning, film)] == [at(3, 9), at(4, 15)]
-    dates.move_or_cancel_day(day=None, why="雨不停", **film.how(4))
+    dates.move_or_cancel_activity_day(day=None, why="雨不停", **film.how(4))
     assert [one.row.thread.state for one in (festival, film)] == ["planned", "cancelled"]
 
 
@@ -199,6 +205,8 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     stall = Class(world.gh, kind="stall", room=ground, parent=festival.row)
     Class(world.gh, day=1, room=ground)
     with pytest.raises(Refusal, match="已经有安排"):
-        dates.move_occasion(order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how())
-    dates.cancel_occasion(order=1, why="摊主病了", **stall.how())
+        dates.reschedule_activity_occasion(
+            order=1, to=OccasionPlan(at(4, 9), at(4, 10), ground), why="晚一天", **stall.how()
+        )
+    dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.how())
     assert "摊主病了" in Notification.objects.get(person=world.li).text

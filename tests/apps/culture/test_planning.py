@@ -48,8 +48,11 @@ def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: Worl
         OccasionPlan(first.starts + timedelta(days=n), first.ends + timedelta(days=n), spot="二楼") for n in range(401)
     ]
     practice = announce(world, *days[398::-1], kind="practice")
-    assert refusal_of(dates.add_occasions, when=days[399:], **on(practice)) == "一个活动最多排 400 场，请另开一期。"
-    dates.add_occasions(when=days[399:400], **on(practice))
+    assert (
+        refusal_of(dates.add_occasions_to_activity, when=days[399:], **on(practice))
+        == "一个活动最多排 400 场，请另开一期。"
+    )
+    dates.add_occasions_to_activity(when=days[399:400], **on(practice))
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
@@ -69,7 +72,9 @@ def test_weekly_dates_are_seven_days_apart() -> None:
 def test_dates_at_one_spot_may_meet_but_not_overlap(world: World) -> None:
     course = announce(world, "2027-03-10 09:00")
     starts = ("07:01", "10:59", "07:00", "11:00")
-    refused = [refusal_of(dates.add_occasions, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts]
+    refused = [
+        refusal_of(dates.add_occasions_to_activity, when=[when(f"2027-03-10 {at}")], **on(course)) for at in starts
+    ]
     assert [text[-11:] for text in refused] == ["这个时候已经排了一场。", "这个时候已经排了一场。", "", ""]
 
 
@@ -92,7 +97,7 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
         1,
         0,
     ]
-    dates.cancel_occasion(order=1, why="停电", **on(course))
+    dates.cancel_activity_occasion(order=1, why="停电", **on(course))
     assert count("08:00", "12:00") == 0
 
 
@@ -122,18 +127,18 @@ def test_which_places_and_closing_times_can_be_announced(world: World) -> None:
 def test_a_whole_day_moves_from_midnight_to_midnight_and_keeps_its_hours(world: World) -> None:
     starts = ("2027-03-09 22:00", "2027-03-10 00:00", "2027-03-10 22:00", "2027-03-11 00:00")
     fair = announce(world, *starts, kind="stall")
-    dates.move_or_cancel_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
+    dates.move_or_cancel_activity_day(day=day("2027-03-10"), to=day("2027-03-13"), why="下雨", **on(fair))
     moved = [when(at) for at in ("2027-03-09 22:00", "2027-03-13 00:00", "2027-03-13 22:00", "2027-03-11 00:00")]
     assert list(fair.occasions.order_by("order").values_list("starts_at", "ends_at")) == [
         (one.starts, one.ends) for one in moved
     ]
-    dates.move_or_cancel_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
+    dates.move_or_cancel_activity_day(day=None, why="不办了", **on(fair, "2027-03-11 02:00"))
     assert list(fair.occasions.order_by("order").values_list("cancelled", flat=True)) == [False, True, True, False]
 
 
 def test_the_outcome_is_written_once_the_last_date_has_ended(world: World) -> None:
     course = announce(world, "2027-03-10 09:00", "2027-03-17 09:00")
-    dates.cancel_occasion(order=2, why="停电", **on(course))
+    dates.cancel_activity_occasion(order=2, why="停电", **on(course))
     early, in_time = (
         refusal_of(planning.report_activity_outcome, outcome="很好", **on(course, now))
         for now in ("2027-03-10 10:59", "2027-03-10 11:00")

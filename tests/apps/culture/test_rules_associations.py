@@ -19,7 +19,7 @@ WAYS = {
 
 
 def fold(steps: str) -> str:
-    return associations.fold_association_state(f"association_{step}" for step in steps.split())
+    return associations.compute_association_state(f"association_{step}" for step in steps.split())
 
 
 def test_which_step_may_follow_which_state() -> None:

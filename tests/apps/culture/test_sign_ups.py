@@ -95,18 +95,18 @@ def test_one_too_many_are_drawn_after_midnight_and_the_result_is_posted_that_day
         (4, "waiting", 1, True),
     ]
     assert due_days(world, "culture.post", "2027-03-03 08:00") == ["2027-03-03"]
-    lottery.record_draw_posted(**on(course, "2027-03-04 07:00"))
+    lottery.record_lottery_result_posted(**on(course, "2027-03-04 07:00"))
     assert Activity.objects.get().posted_on == day("2027-03-04")
     assert due_days(world, "culture.post", "2027-03-04 08:00") == []
-    lottery.change_place_counts(places=5, kept=1, **on(course, "2027-03-04 09:00"))
+    lottery.change_activity_seat_counts(places=5, kept=1, **on(course, "2027-03-04 09:00"))
     assert course.sign_ups.get(state="offered").rank == 4, "who lost the draw goes before the latecomer"
-    sign_ups.accept_offered_place(code=course.sign_ups.get(rank=4).code, **on(course, "2027-03-04 09:00"))
+    sign_ups.accept_offered_seat(code=course.sign_ups.get(rank=4).code, **on(course, "2027-03-04 09:00"))
     assert not course.sign_ups.filter(lost=True).exists()
 
 
 def tell_offered(course: Activity, now: str) -> None:
     for code in set(course.sign_ups.filter(state="offered").values_list("code", flat=True)):
-        waiting_list_offers.record_offer_notified(code=code, **on(course, now))
+        waiting_list_offers.record_seat_offer_notified(code=code, **on(course, now))
 
 
 def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(world: World) -> None:
@@ -116,7 +116,7 @@ def test_free_places_are_offered_for_a_working_day_to_as_many_parties_as_fit(wor
     tell_offered(course, "2027-03-04 10:00")
     advance(course, "2027-03-05 16:59")
     assert states(course)[3:] == ["offered", "offered", "waiting", "waiting", "offered"]
-    assert (sign_up_lists.count_free_places(course), sign_up_lists.compute_sign_up_totals(course)) == (
+    assert (sign_up_lists.count_free_seats(course), sign_up_lists.compute_sign_up_totals(course)) == (
         0,
         sign_up_lists.SignUpTotals(all=5, placed=3, waiting=2, kept=0),
     )
@@ -132,7 +132,7 @@ def test_which_numbers_of_places_can_be_set(world: World) -> None:
     sign(course, 2, kept=True)
 
     def change(total: int, kept: int, now: str = NOW) -> str:
-        return refusal_of(lottery.change_place_counts, places=total, kept=kept, **on(course, now))
+        return refusal_of(lottery.change_activity_seat_counts, places=total, kept=kept, **on(course, now))
 
     assert [change(9, 3), change(8, 3)] == ["场地只坐得下 8 位。", ""]
     assert [change(3, 3), change(4, 3)] == ["留出的名额要比总名额少。", ""]
@@ -150,12 +150,12 @@ def test_staying_away_ends_only_the_losses_up_to_the_last_day_she_missed(world: 
         list_her(other, state="waiting", lost=True)
     missed = announce(world, "2027-03-10 06:00", "2027-03-17 05:00")
     list_her(missed, state="in")
-    losses = [sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk]]
+    losses = [sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk]]
     for order in (1, 2):
         attendance.record_attendance(order=order, came=[world.li], **on(missed, "2027-03-19 09:00"))
-        losses.append(sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk])
+        losses.append(sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk])
     attendance.record_attendance(order=1, came=[world.wang], **on(missed, "2027-03-19 09:00"))
-    assert [*losses, sign_up_lists.count_lost_draws([world.wang.pk])[world.wang.pk]] == [4, 4, 2, 4]
+    assert [*losses, sign_up_lists.count_lost_seat_lotteries([world.wang.pk])[world.wang.pk]] == [4, 4, 2, 4]
 
 
 def help_at(activity: Activity, *people: object, now: str = NOW) -> str:
@@ -171,7 +171,9 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
     assert help_at(stall, "钱春兰", "孙春兰", now="2027-03-10 10:59") == ""
     assert not activities.list_understaffed_occasions(moment(NOW)).exists()
     fewer = [
-        refusal_of(dates.move_occasion, order=1, to=when("2027-03-10 09:00", helpers=n), why="", **on(stall))
+        refusal_of(
+            dates.reschedule_activity_occasion, order=1, to=when("2027-03-10 09:00", helpers=n), why="", **on(stall)
+        )
         for n in (2, 3)
     ]
     assert ("已经有 3 位答应" in fewer[0], fewer[1]) == (True, "")
@@ -195,7 +197,7 @@ def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> No
     )
     assert [bool(help_at(stall, world.wang)) for stall in (first, second, third)] == [False, True, False]
     for starts, state in (("2027-03-10 07:00", "in"), ("2027-03-10 07:01", "gone")):
-        dates.move_occasion(order=1, to=when(starts, helpers=1), why="提早", **on(third))
+        dates.reschedule_activity_occasion(order=1, to=when(starts, helpers=1), why="提早", **on(third))
         assert states(third) == [state]
 
 

@@ -65,7 +65,7 @@ def test_her_time_begins_when_she_is_rung_and_skips_the_weekend(world):
     assert outing.tasks("2027-03-12 09:30") == []
     assert outing.states("2027-03-15 16:59") == ["offered", "waiting"]
     with pytest.raises(Refusal, match="时间过了"):
-        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-15 17:00"))
     assert outing.states("2027-03-15 17:00") == ["lapsed", "offered"]
     assert "3月16日（星期二）下午5点" in waiting_for(following, moment("2027-03-15 17:00"))[0]
 
@@ -75,7 +75,7 @@ def test_an_offer_ends_when_the_bus_goes_and_who_never_heard_has_not_lapsed(worl
     assert "3月10日（星期三）上午8点以前" in waiting_for(outing.people[1], moment("2027-03-09 18:05"))[0]
     assert waiting_for(outing.people[1], moment("2027-03-10 08:00")) == []
     with pytest.raises(Refusal, match="已经开始、办完或者取消"):
-        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-10 08:00"))
     assert outing.states("2027-03-10 08:00") == ["waiting", "waiting"]
 
 
@@ -88,18 +88,22 @@ def test_a_place_in_a_course_is_offered_beyond_its_next_lesson(world):
 def test_a_cancelled_outing_takes_no_yes_and_she_has_her_turn_when_it_is_on_again(world):
     outing = Outing(world, "2027-03-25").free("2027-03-08 09:00")
     ring(outing.people[1], moment("2027-03-08 09:00"))
-    dates.cancel_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
+    dates.cancel_activity_occasion(order=1, why="下雨", **outing.at("2027-03-08 10:00"))
     with pytest.raises(Refusal, match="取消了"):
-        sign_ups.accept_offered_place(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
+        sign_ups.accept_offered_seat(code=outing.codes[1], **outing.at("2027-03-08 10:00"))
     assert outing.states("2027-03-08 10:01") == ["waiting", "waiting"]
-    dates.move_occasion(order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00"))
+    dates.reschedule_activity_occasion(
+        order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.at("2027-03-15 10:00")
+    )
     assert outing.states("2027-03-15 10:01") == ["offered", "waiting"]
 
 
 def test_she_hears_of_a_shorter_time_when_the_outing_is_brought_forward(world):
     outing = Outing(world, "2027-03-25").free("2027-03-05 09:00")
     ring(outing.people[1], moment("2027-03-05 09:00"))
-    dates.move_occasion(order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00"))
+    dates.reschedule_activity_occasion(
+        order=1, to=outing.when("2027-03-06"), why="花开早了", **outing.at("2027-03-05 10:00")
+    )
     outing.states("2027-03-05 10:01")
     assert "3月6日（星期六）上午8点以前回个话" in ring(outing.people[1], moment("2027-03-05 11:00"))[-1]
 
@@ -122,7 +126,7 @@ def test_empty_kept_places_go_to_those_who_wait_on_the_last_working_day(world):
 
 def test_a_place_kept_at_the_last_moment_stays_for_whom_it_is_meant(world):
     outing = Outing(world, "2027-03-15")
-    lottery.change_place_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
+    lottery.change_activity_seat_counts(places=2, kept=1, **outing.at("2027-03-13 09:00"))
     assert outing.states("2027-03-13 10:59") == ["waiting", "waiting"]
     assert outing.states("2027-03-13 11:00") == ["offered", "waiting"]
 
@@ -148,7 +152,7 @@ def course(world):
     [("2027-04-19", "2027-04-17 17:00"), ("2027-03-20", "2027-03-17 17:00"), ("2027-03-02", "2027-03-01 23:00")],
 )
 def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, day, closes):
-    dates.move_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)
+    dates.reschedule_activity_occasion(order=1, to=Outing.when(day), why="月份写错了", **course)
     assert Activity.objects.get().closes_at == moment(closes)
     run_minute_tick(moment(closes))
     assert SignUp.objects.get().state == "in"

@@ -69,11 +69,11 @@ def begin(procedure: str = "council", *, items: int = 2, members: int = 6) -> Ev
     number = row.thread.number
     for order in range(1, items + 1):
         actions.add_agenda_item(number=number, title=f"第{order}件事", **how)
-        actions.publish_item_material(number=number, order=order, text="两种报价", **how)
+        actions.publish_agenda_item_material(number=number, order=order, text="两种报价", **how)
     if procedure == "mediation":
         actions.record_mediation_consent(number=number, given=True, **how)
     actions.call_meeting(number=number, starts_at=start, room="二楼", **how)
     if procedure == "council":
-        actions.add_to_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
+        actions.add_to_meeting_roll(number=number, lines=[actions.NewRollLine("member", one) for one in people], **how)
     actions.record_notice_posted(number=number, posted_at=then, where="东门", **how)
     return Evening(town, number, start, people, signed_in("gh-colleague", "secretary", town.gh))

@@ -79,11 +79,11 @@ def talk(story: Story, speaker: Person) -> str:
     )
     seat = meetings.sign_in_attendee(number=number, person=speaker, by=by, now=start).uuid
     meetings.open_meeting_sitting(number=number, by=by, now=start)
-    said = actions.record_remark(
+    said = actions.record_meeting_remark(
         number=number, words="救护车开不进来", item=1, seat=seat, by=by, now=start + timedelta(minutes=4)
     )
     end = start + timedelta(hours=1)
-    meetings.record_item_result(number=number, order=1, text="请议事会定。", by=by, now=end)
+    meetings.record_agenda_item_result(number=number, order=1, text="请议事会定。", by=by, now=end)
     meetings.close_meeting(number=number, summary="", by=by, now=end)
     story.matter = said.number
     worker = Viewer(
@@ -120,10 +120,10 @@ def council(story: Story) -> str:
     meetings.add_agenda_item(number=number, title="晚上外来的车", purpose="hear", by=by, now=before)
     meetings.add_agenda_item(number=number, title="指路的牌子", purpose="decide", by=by, now=before)
     text = "十月里数了七个晚上，通道上每晚停着十一到十九辆车。"
-    meetings.publish_item_material(number=number, order=1, text=text, by=by, now=before)
-    meetings.publish_item_material(number=number, order=3, text="现在没有牌子。", by=by, now=before)
+    meetings.publish_agenda_item_material(number=number, order=1, text=text, by=by, now=before)
+    meetings.publish_agenda_item_material(number=number, order=3, text="现在没有牌子。", by=by, now=before)
     lines = [NewRollLine("member", name=f"邻居{n:02}") for n in range(1, PEOPLE + 1)]
-    listed = meetings.add_to_roll(number=number, lines=lines, by=by, now=before)
+    listed = meetings.add_to_meeting_roll(number=number, lines=lines, by=by, now=before)
     meetings.invite_to_meeting(number=number, office=head, by=by, now=before)
     asked = meetings.invite_to_meeting(number=number, unit=story.unit, by=by, now=before)
     meetings.answer_invitation(
@@ -152,7 +152,7 @@ def debate(story: Story) -> None:
         )
     story.resolution = _vote(story, 1, MOTION, at(10), "照动议办。")
     story.waiting = _vote(story, 3, "北门立一块牌子，写明消防通道。", at(30), "照动议办。")
-    meetings.record_item_result(
+    meetings.record_agenda_item_result(
         number=number, order=2, text="没有议完，下次接着议。", postponed=True, by=by, now=at(50)
     )
     meetings.close_meeting(number=number, summary="", by=by, now=at(60))
@@ -167,7 +167,7 @@ def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
     actions.record_vote_count(
         number=number, motion=motion, counts=[ChannelCount("hand", 7, 2, 1)], by=by, now=at + timedelta(minutes=9)
     )
-    meetings.record_item_result(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
+    meetings.record_agenda_item_result(number=number, order=item, text=said, by=by, now=at + timedelta(minutes=10))
     return actions.create_resolution(
         number=number, motion=motion, matters=[story.matter], by=by, now=at + timedelta(minutes=10)
     ).thread.number
@@ -178,7 +178,7 @@ def owe(story: Story, due: date) -> None:
     by, number, day = story.keeper, story.resolution, story.start + timedelta(days=1)
     first = {"what": "划车位线", "matter": story.matter, "budget": 860_000}
     for facts in (first, {"what": "每月数一次夜里停了多少车"}):
-        actions.add_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]
+        actions.add_resolution_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]
     actions.post_resolution(number=number, where="公开栏", by=by, now=day)
     actions.put_resolution_in_force(number=number, by=by, now=day + timedelta(days=15))
 
@@ -186,5 +186,7 @@ def owe(story: Story, due: date) -> None:
 def hang(story: Story, now: datetime) -> None:
     """The second resolution gets a duty without a matter, and is posted."""
     due = to_local_date(now) + timedelta(days=40)
-    actions.add_duty(number=story.waiting, owner=story.unit, what="立牌子", due=due, by=story.keeper, now=now)
+    actions.add_resolution_duty(
+        number=story.waiting, owner=story.unit, what="立牌子", due=due, by=story.keeper, now=now
+    )
     actions.post_resolution(number=story.waiting, where="北门", by=story.keeper, now=now)

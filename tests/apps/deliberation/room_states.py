@@ -65,7 +65,7 @@ class Rules:
         moment = OPENED + timedelta(minutes=at)
         payload = {"act": name, "at": moment.isoformat(), **fact}
         line = EntryData(verb, "login:x", "", moment + timedelta(minutes=late), payload)
-        self.room = room.apply_room_entry(self.room, self.meeting, line)
+        self.room = room.apply_meeting_room_entry(self.room, self.meeting, line)
         return name
 
     def seats(self, n: int, **changes: Any) -> None:
@@ -95,6 +95,11 @@ class Rules:
     def count(self, motion: str, *counts: ChannelCount, at: float = 10, **wrong: Any) -> Motion:
         moment = OPENED + timedelta(minutes=at)
         item = self.room.motions[motion].item
-        fact = vote_counts.serialize_vote_figures(vote_counts.compute_vote(self.meeting, item, moment, counts)) | wrong
-        self.say("counted", at, motion=motion, counts=[vote_counts.serialize_count(one) for one in counts], **fact)
+        fact = (
+            vote_counts.serialize_vote_figures(
+                vote_counts.compute_motion_vote_result(self.meeting, item, moment, counts)
+            )
+            | wrong
+        )
+        self.say("counted", at, motion=motion, counts=[vote_counts.serialize_vote_count(one) for one in counts], **fact)
         return self.room.motions[motion]

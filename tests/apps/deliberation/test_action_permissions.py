@@ -30,9 +30,9 @@ def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[U
     how, people = {"number": row.thread.number, **s.system}, (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
     meetings.add_agenda_item(title="北门装道闸", about=about, **how)
     meetings.call_meeting(starts_at=s.now + timedelta(days=9), room="二楼", **how)
-    meetings.publish_item_material(order=1, text="两种报价", **how)
+    meetings.publish_agenda_item_material(order=1, text="两种报价", **how)
     if procedure == "council":
-        meetings.add_to_roll(lines=[meetings.NewRollLine("member", one) for one in people], **how)
+        meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("member", one) for one in people], **how)
     meetings.record_notice_posted(posted_at=s.now, where="东门", **how)
     how["now"] = s.wait(days=9)
     seats = [meetings.sign_in_attendee(person=one, **how).uuid for one in people]
@@ -54,7 +54,7 @@ def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
         actions.request_floor: CALLER,
         actions.withdraw_floor_request: CALLER,
         actions.record_speech: CALLER,
-        actions.record_remark: CALLER,
+        actions.record_meeting_remark: CALLER,
         actions.record_opinion: CALLER,
         actions.answer_opinion: CALLER,
         actions.set_spending_options: CALLER,
@@ -78,7 +78,7 @@ def test_in_the_room(s: Scene) -> None:
     do = partial(s.do, number=number, by=s.secretary)
     do(actions.withdraw_floor_request, speech=do(actions.request_floor, item=1, seat=seats[0], side="for").uuid)
     do(actions.record_speech, item=1, seat=seats[0], side="for", seconds=60)
-    do(actions.record_remark, words="路灯也坏了", item=1, seat=seats[1])
+    do(actions.record_meeting_remark, words="路灯也坏了", item=1, seat=seats[1])
     opinion = do(actions.record_opinion, item=1, seat=seats[1], side="against", text="太贵")
     do(actions.answer_opinion, opinion=opinion.uuid, answer="adopted", reason="选便宜的")
     do(actions.set_spending_options, item=1, money=1000, options=[("道闸", 600), ("路灯", 500)])
@@ -115,14 +115,14 @@ def test_in_the_room(s: Scene) -> None:
 @who_may(
     {
         actions.create_resolution: CALLER,
-        actions.add_duty: CALLER,
-        actions.delete_duty: CALLER,
+        actions.add_resolution_duty: CALLER,
+        actions.delete_resolution_duty: CALLER,
         actions.post_resolution: CALLER,
         actions.object_to_resolution: "meeting.call or voice.record",
         actions.answer_objections: "meeting.call but not objector",
         actions.put_resolution_in_force: CALLER,
         actions.record_duty_done: "meeting.call or owner",
-        actions.record_appraisal: "meeting.call but not owner",
+        actions.record_duty_appraisal: "meeting.call but not owner",
         actions.revoke_resolution: CALLER,
     }
 )
@@ -133,16 +133,16 @@ def test_a_resolution(s: Scene) -> None:
         motion = put_to_the_vote(s, meeting, seats)
         actions.record_vote_count(number=meeting, motion=motion, counts=[ChannelCount("hand", 3, 0, 0)], **s.system)
         resolutions.append(s.do(actions.create_resolution, number=meeting, motion=motion, by=s.secretary).thread.number)
-    meetings.record_item_result(number=meeting, order=1, text="通过", **s.system)
+    meetings.record_agenda_item_result(number=meeting, order=1, text="通过", **s.system)
     meetings.close_meeting(number=meeting, **s.system)
     s.party("owner", s.world.unit)
     s.party("objector", s.world.wang)
 
     do = partial(s.do, number=resolutions[0], by=s.secretary)
     duty = {"owner": s.world.property, "what": "装道闸", "due": s.today + timedelta(days=90)}
-    do(actions.add_duty, **duty)
-    do(actions.delete_duty, duty=Duty.objects.get().uuid)
-    actions.add_duty(number=resolutions[0], **duty, **s.system)
+    do(actions.add_resolution_duty, **duty)
+    do(actions.delete_resolution_duty, duty=Duty.objects.get().uuid)
+    actions.add_resolution_duty(number=resolutions[0], **duty, **s.system)
     do(actions.post_resolution, where="公开栏")
     do(
         actions.object_to_resolution, text="太贵", channel="counter", person=s.world.wang, by=s.worker
@@ -155,7 +155,7 @@ def test_a_resolution(s: Scene) -> None:
 
     appraisal, seats = open_session(s, "appraisal")
     verdict = {"heard": True, "solved": True, "satisfied": 5}
-    do(actions.record_appraisal, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)
+    do(actions.record_duty_appraisal, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)
 
 
 @who_may({actions.record_paper_vote: CALLER})

@@ -170,7 +170,7 @@ def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -
     town = evening.town
     other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())
     lines = [NewRollLine("member", one) for one in (town.wang, other)]
-    meetings.add_to_roll(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
+    meetings.add_to_meeting_roll(number=evening.number, lines=lines, by=SYSTEM, now=timezone.now())
     doors = [town.wang.place.title, town.li.place.title]
     assert buttons() == doors
     assert [one["note"].partition(" ")[2] for one in evening.sends("come", who="王桂芳")["choices"]] == doors

@@ -54,9 +54,9 @@ def test_the_days_of_posting_objections_and_duties(town, sitting):
     how = {"number": sitting.resolve()}
     sitting.close()
     with pytest.raises(Refusal, match="公示最早到12月9日才满"):
-        actions.add_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
+        actions.add_resolution_duty(owner=town.property, what="装灯", due=date(2026, 12, 8), **how, **on(1))
     for what, day in (("装灯", 9), ("补漆", 14), ("立牌子", 20)):
-        actions.add_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))
+        actions.add_resolution_duty(owner=town.property, what=what, due=date(2026, 12, day), **how, **on(1))
     row = actions.post_resolution(where="北门", posted_at=later(days=2), **how, **on(3))
     assert due(town, "resolutions.force", 3) == [date(2026, 12, 11)]
     assert [due(town, "resolutions.slips", days) for days in (17, 18)] == [[date(2026, 12, 11)], []]

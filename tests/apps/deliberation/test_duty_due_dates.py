@@ -35,22 +35,24 @@ def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, 
         to_local_date(how["now"]),
     )
     with pytest.raises(Refusal, match="公示最早到"):
-        actions.add_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
-    actions.add_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
+        actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
+    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
     keeper, wrong = signed_in("gh-worker", "secretary", story.place), Duty.objects.get(what="立牌子")
     assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": wrong.uuid}).status_code == 302
-    actions.add_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
+    actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
     until = actions.post_resolution(where="北门", **how).posted_until
     assert Duty.objects.get(what="立牌子").due_on == until
     with pytest.raises(Refusal, match="张贴以后"):
-        actions.delete_duty(duty=Duty.objects.get(what="立牌子").uuid, **how)
+        actions.delete_resolution_duty(duty=Duty.objects.get(what="立牌子").uuid, **how)
     assert not findings()
 
 
 def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: Story, how: dict[str, Any]) -> None:
     today = to_local_date(how["now"])
     for what, days in (("补漆", 20), ("立牌子", 90)):
-        actions.add_duty(owner=story.unit, what=what, matter=story.matter, due=today + timedelta(days=days), **how)
+        actions.add_resolution_duty(
+            owner=story.unit, what=what, matter=story.matter, due=today + timedelta(days=days), **how
+        )
     until = actions.post_resolution(where="北门", **how).posted_until
     assert until is not None
     actions.put_resolution_in_force(**how | {"now": how["now"] + timedelta(days=30)})
@@ -63,7 +65,7 @@ def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: St
 
 def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
-    unit_actions.explain_cannot_be_done(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
+    unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
     evaluations.close_evaluation_windows(now=now + timedelta(days=9))
     assert Duty.objects.get(number=story.matter).done_at is None
     assert "办不了，已经说明原因" in Client().get(f"/resolutions/{story.resolution}/").text

@@ -144,16 +144,16 @@ def test_a_late_leaving_makes_a_vote_questioned_until_it_is_taken_again() -> Non
     rules = Rules(members=5, entitled=6)
     motion = rules.ready()
     rules.count(motion, hand(5), at=10)
-    assert not vote_counts.find_vote_invalidity(rules.meeting, rules.room.motions[motion])
+    assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
     rules.leaves(5, at=9)
     rules.leaves(4, at=9)
-    assert "19:09 起不足法定人数" in vote_counts.find_vote_invalidity(rules.meeting, rules.room.motions[motion])
+    assert "19:09 起不足法定人数" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
     rules.seats(4, left_at=None)
-    assert "多于在场" in vote_counts.find_vote_invalidity(rules.meeting, rules.room.motions[motion])
+    assert "多于在场" in vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
     with refused("多于在场"):
         rules.count(motion, hand(5), at=20)
     assert rules.count(motion, hand(2, 2), at=20).state == "failed"
-    assert not vote_counts.find_vote_invalidity(rules.meeting, rules.room.motions[motion])
+    assert not vote_counts.find_reason_vote_is_invalid(rules.meeting, rules.room.motions[motion])
     with refused("已经记过票数"):
         rules.count(motion, hand(4), at=21)
 
@@ -232,7 +232,7 @@ def test_nobody_counts_twice_and_the_verdict_is_what_the_figures_say(
     people = sum(votes) + unreturned
     enough = counted * quorum.out_of >= quorum.of * (present + absent) + (1 if quorum.strictly else 0)
     try:
-        vote = vote_counts.compute_vote(rules.meeting, 1, OPENED + timedelta(minutes=1), (hands, secret))
+        vote = vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=1), (hands, secret))
     except Refusal:
         assert people > counted or not enough
         return

@@ -124,7 +124,7 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
     now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     due = to_local_date(now) + timedelta(days=40)
-    actions.add_duty(
+    actions.add_resolution_duty(
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now
     )
     hang(story, now)
@@ -174,7 +174,7 @@ def test_notice_and_material_are_asked_for_before_it_is_too_late(story: Story) -
     assert days_before() == 3
     meetings.record_notice_posted(where="公开栏", posted_at=how["now"], **how)
     assert days_before() == 2
-    meetings.publish_item_material(order=1, text="两种报价", **how)
+    meetings.publish_agenda_item_material(order=1, text="两种报价", **how)
     assert days_before() is None
     start += timedelta(days=7)
     meetings.call_meeting(starts_at=start, room="三楼", **how)

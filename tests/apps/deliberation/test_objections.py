@@ -115,7 +115,7 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
     number = sitting.open().resolve()
     sitting.close()
     how: dict[str, Any] = sitting.how | {"number": number}
-    actions.add_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **how)
+    actions.add_resolution_duty(owner=story.unit, what="重画", due=now.date() + timedelta(days=30), **how)
     actions.post_resolution(where="公开栏", **how)
     actions.object_to_resolution(text="太贵", channel="paper", **how)
     actions.answer_objections(orders=[1], upheld=True, reason="没有比价", **how)
@@ -128,7 +128,7 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
 def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> None:
     now, day = timezone.now(), timedelta(days=1)
     duty = {"owner": Group.objects.filter(answers=True).earliest("pk"), "what": "立灯", "due": (now + 60 * day).date()}
-    actions.add_duty(number=story.waiting, **duty, by=story.keeper, now=now)
+    actions.add_resolution_duty(number=story.waiting, **duty, by=story.keeper, now=now)
     actions.post_resolution(
         number=story.waiting, where="公告栏", posted_at=now + day, by=story.keeper, now=now + 5 * day
     )

@@ -100,7 +100,7 @@ def test_an_act_that_arrives_twice_is_done_once(town, keeper, talk):
     assert Speech.objects.get().spoke_at == at(2)
     assert Sealed.objects.count() == 1
     for _time in range(2):
-        actions.record_remark(
+        actions.record_meeting_remark(
             number=talk, words="灯坏了", seat=wang, act=act.__class__(int=7), at=at(3), by=keeper, now=at(30)
         )
     assert Voice.objects.count() == Remark.objects.count() == 1
@@ -109,7 +109,7 @@ def test_an_act_that_arrives_twice_is_done_once(town, keeper, talk):
 
 def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
     wang = sits(talk, keeper, town.wang)
-    remark = actions.record_remark(
+    remark = actions.record_meeting_remark(
         number=talk, words="北门晚上没有灯", item=1, seat=wang, by=keeper, now=at(9), at=at(8)
     )
     voice = Voice.objects.select_related("thread", "words", "speaker").get()
@@ -117,18 +117,18 @@ def test_a_remark_is_a_voice_of_who_said_it(town, keeper, talk):
     assert (voice.speaker, voice.words.text, voice.state) == (town.wang, "北门晚上没有灯", "waiting")
     assert (remark.text, remark.seat_id) == (voice.words, Attendance.objects.get(uuid=wang).pk), "said once, kept once"
     guest = meetings.sign_in_attendee(number=talk, name="路过的人", by=keeper, now=at(9))
-    actions.record_remark(number=talk, words="我也说一句", seat=guest.uuid, by=keeper, now=at(10))
+    actions.record_meeting_remark(number=talk, words="我也说一句", seat=guest.uuid, by=keeper, now=at(10))
     assert Voice.objects.latest("pk").speaker_name == "路过的人"
-    actions.record_remark(number=talk, words="不知道谁说的", by=keeper, now=at(11))
+    actions.record_meeting_remark(number=talk, words="不知道谁说的", by=keeper, now=at(11))
     with pytest.raises(Refusal, match="还没有写说了什么"):
-        actions.record_remark(number=talk, words="  ", by=keeper, now=at(12))
+        actions.record_meeting_remark(number=talk, words="  ", by=keeper, now=at(12))
     assert Voice.objects.count() == Remark.objects.count() == 3
     nothing_found()
 
 
 def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
     wang = sits(talk, keeper, town.wang)
-    first = actions.record_remark(number=talk, words="北门没有灯", seat=wang, by=keeper, now=at(1)).number
+    first = actions.record_meeting_remark(number=talk, words="北门没有灯", seat=wang, by=keeper, now=at(1)).number
     matters.open_matter(
         number=first, title="北门的灯", description="没有灯", category="shared", klass="ordinary", by=town.worker,
         now=at(60),
@@ -137,7 +137,9 @@ def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
     meetings.add_agenda_item(number=second, title="北门的灯", about=first, by=keeper, now=at(90))
     meetings.call_meeting(number=second, starts_at=at(100), room="二楼", by=keeper, now=at(90))
     li = meetings.sign_in_attendee(number=second, person=town.li, by=keeper, now=at(100)).uuid
-    remark = actions.record_remark(number=second, words="我家门口也没有", item=1, seat=li, by=keeper, now=at(101))
+    remark = actions.record_meeting_remark(
+        number=second, words="我家门口也没有", item=1, seat=li, by=keeper, now=at(101)
+    )
     voice = Voice.objects.get(thread__number=remark.number)
     assert (voice.state, voice.thread.continues_in) == ("linked", first)
     nothing_found()
@@ -146,15 +148,15 @@ def test_a_remark_on_the_item_of_a_matter_joins_that_matter(town, keeper, talk):
 def test_nothing_is_noted_before_the_meeting_or_by_others(town, keeper, talk):
     wang = sits(talk, keeper, town.wang)
     with pytest.raises(Refusal, match="没有开着"):
-        actions.record_remark(number=talk, words="早了", seat=wang, by=keeper, now=at(-1))
+        actions.record_meeting_remark(number=talk, words="早了", seat=wang, by=keeper, now=at(-1))
     with pytest.raises(Refusal, match="将来"):
-        actions.record_remark(number=talk, words="晚了", seat=wang, by=keeper, now=at(1), at=at(2))
+        actions.record_meeting_remark(number=talk, words="晚了", seat=wang, by=keeper, now=at(1), at=at(2))
     with pytest.raises(Http404):
-        actions.record_remark(number=talk, words="别人", seat=wang, by=town.stranger, now=at(1))
+        actions.record_meeting_remark(number=talk, words="别人", seat=wang, by=town.stranger, now=at(1))
     with pytest.raises(Refusal, match="没有定议事规程"):
         actions.propose_motion(number=talk, item=1, text="装灯", mover=wang, by=keeper, now=at(1))
     with pytest.raises(Refusal, match="没有这个议题"):
-        actions.record_remark(number=talk, words="哪一个", item=9, seat=wang, by=keeper, now=at(1))
+        actions.record_meeting_remark(number=talk, words="哪一个", item=9, seat=wang, by=keeper, now=at(1))
     assert not Voice.objects.exists()
     nothing_found()
 
@@ -171,7 +173,7 @@ def test_nothing_is_noted_before_the_meeting_or_by_others(town, keeper, talk):
 def test_the_nightly_check_sees_what_was_changed(town, keeper, talk, tamper):
     wang = sits(talk, keeper, town.wang)
     actions.record_speech(number=talk, item=1, seat=wang, side="against", by=keeper, now=at(1))
-    actions.record_remark(number=talk, words="灯坏了", by=keeper, now=at(2))
+    actions.record_meeting_remark(number=talk, words="灯坏了", by=keeper, now=at(2))
     nothing_found()
     tamper()
     assert [found.where for found in checks.run_integrity_checks()] == [talk]
@@ -180,7 +182,7 @@ def test_the_nightly_check_sees_what_was_changed(town, keeper, talk, tamper):
 def test_the_next_of_the_three_meetings_takes_up_what_came_of_this_one(town, keeper, talk):
     wang = sits(talk, keeper, town.wang)
     for words in ("北门没有灯", "垃圾没人收"):
-        actions.record_remark(number=talk, words=words, seat=wang, by=keeper, now=at(1))
+        actions.record_meeting_remark(number=talk, words=words, seat=wang, by=keeper, now=at(1))
     first = Remark.objects.earliest("pk").number
     matters.open_matter(
         number=first, title="北门的灯", description="没有灯", category="shared", klass="ordinary", by=town.worker,

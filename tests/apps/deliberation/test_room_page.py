@@ -10,7 +10,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from mulin.apps.deliberation.models import Motion, Opinion, Remark, Speech
-from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_meeting_time
+from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_clock_time_near_meeting
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Attendance, Meeting
@@ -143,8 +143,8 @@ def test_no_number_and_no_word_about_the_time_joins_the_name(line, came, went):
     *_above, one = parse_sign_in_sheet(line)
     begins = timezone.localtime().replace(hour=19, minute=0)
     assert (one.who, one.door) == ("王桂芳", "3-201")
-    assert [at and resolve_meeting_time(begins, at).time() for at in (one.came, one.went)] == [came, went]
-    assert not went or resolve_meeting_time(begins, one.went) > begins
+    assert [at and resolve_clock_time_near_meeting(begins, at).time() for at in (one.came, one.went)] == [came, went]
+    assert not went or resolve_clock_time_near_meeting(begins, one.went) > begins
 
 
 def test_two_names_or_a_remark_are_not_signed_in_as_a_stranger():

@@ -84,9 +84,9 @@ def test_nor_at_a_meeting(story: Story) -> None:
     deliver(story, staff("gh-worker"))
     said = appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
     with pytest.raises(Refusal, match="是您替单位记的"):
-        actions.record_appraisal(by=staff("gh-worker"), **said)
+        actions.record_duty_appraisal(by=staff("gh-worker"), **said)
     assert not Appraisal.objects.exists()
-    actions.record_appraisal(by=staff("gh-colleague"), **said)
+    actions.record_duty_appraisal(by=staff("gh-colleague"), **said)
     assert Evaluation.objects.get().how == "meeting"
 
 
@@ -99,7 +99,7 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
         with pytest.raises(Refusal, match="不参加评议"):
             evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
     with pytest.raises(Refusal, match="不参加评议"):
-        actions.record_appraisal(
+        actions.record_duty_appraisal(
             by=staff("gh-colleague"), duty=Duty.objects.get(number=story.matter).uuid, **appraisal(story)
         )
 
@@ -108,7 +108,7 @@ def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> 
     duty = Duty.objects.get(number="").uuid
     actions.record_duty_done(number=story.resolution, duty=duty, text="数了", by=story.keeper, now=timezone.now())
     with pytest.raises(Refusal, match="不能替人记评议"):
-        actions.record_appraisal(by=story.keeper, duty=duty, **appraisal(story))
+        actions.record_duty_appraisal(by=story.keeper, duty=duty, **appraisal(story))
 
 
 def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
@@ -121,7 +121,7 @@ def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
         meetings.sign_in_attendee(name="老范", unit=duty.owner, **how),
     ):
         with pytest.raises(Refusal, match="不参加评议"):
-            actions.record_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
+            actions.record_duty_appraisal(by=story.keeper, duty=duty.uuid, **judgement | {"seat": seat.uuid})
 
 
 def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:

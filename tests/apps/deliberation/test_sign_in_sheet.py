@@ -6,7 +6,7 @@ from datetime import datetime
 
 import pytest
 
-from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_meeting_time
+from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_clock_time_near_meeting
 from mulin.core.parsing import ZONE
 
 BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
@@ -28,7 +28,10 @@ BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 def test_the_times_of_a_line(written: str, came: str, went: str) -> None:
     [line] = parse_sign_in_sheet(f"李 志 强 5-702 {written}")
     assert (line.who, line.door) == ("李志强", "5-702")
-    assert [f"{resolve_meeting_time(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [came, went]
+    assert [f"{resolve_clock_time_near_meeting(BEGINS, at):%H:%M}" if at else "" for at in (line.came, line.went)] == [
+        came,
+        went,
+    ]
 
 
 @pytest.mark.parametrize(

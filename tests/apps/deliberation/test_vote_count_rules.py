@@ -33,33 +33,36 @@ def with_one_aside(**more):
 )
 def test_the_majority_is_of_those_who_do_not_stand_aside_or_of_all_entitled(base, item, yes, expected):
     meeting = with_one_aside(procedure=replace(COUNCIL, base=base)).meeting
-    made = vote_counts.compute_vote(meeting, item, OPENED, (hand(yes),))
+    made = vote_counts.compute_motion_vote_result(meeting, item, OPENED, (hand(yes),))
     conflicted, *verdict = expected
     assert made == Vote(OPENED, (hand(yes),), 9, 8, conflicted, "council@2000-01-01", *verdict)
-    assert f"的 {verdict[2]} 人：赞成 {yes}，" in vote_counts.describe_verdict(meeting, made)
+    assert f"的 {verdict[2]} 人：赞成 {yes}，" in vote_counts.describe_vote_verdict(meeting, made)
 
 
 def test_two_thirds_are_counted_without_those_who_stand_aside():
     rules = with_one_aside()
     rules.leaves(1, 5)
     rules.leaves(2, 10)
-    assert vote_counts.compute_vote(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
+    assert (
+        vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=9), (hand(6),)).counted == 6
+    )
     with pytest.raises(Refusal, match="19:10 起不足法定人数：应到 9，在场 6，其中回避 1，至少要 6"):
-        vote_counts.compute_vote(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
+        vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED + timedelta(minutes=10), (hand(5),))
 
 
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
     meeting, paper = with_one_aside().meeting, ChannelCount("paper", 1, 1, 0, issued=4)
-    made = vote_counts.compute_vote(meeting, 1, OPENED, (hand(3), paper))
+    made = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
     assert (made.passed, vote_counts.count_non_voters(made)) == (True, 2)
     with pytest.raises(Refusal, match="一共 8 人，多于有表决权的 7 人"):
-        vote_counts.compute_vote(meeting, 1, OPENED, (hand(4), paper))
+        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(4), paper))
 
 
 def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
     meeting = with_one_aside().meeting
     first, second, last = (
-        vote_counts.compute_vote(meeting, 1, OPENED, (one,)) for one in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
+        vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (one,))
+        for one in (hand(1, 2, 3), hand(2, 5), hand(4, 2))
     )
     motion = Motion(1, "装道闸", "", OPENED, vote=last, earlier=((first, ""), (second, "抄错了。")))
     assert vote_counts.describe_motion_result(meeting, motion) == (
@@ -71,16 +74,19 @@ def test_the_account_of_a_motion_gives_the_silent_and_every_replaced_count():
 def test_a_vote_is_questioned_when_a_late_note_turns_its_result():
     rules = Rules(8, 9)
     close, clear = (
-        Motion(1, "", "", OPENED, vote=vote_counts.compute_vote(rules.meeting, 1, OPENED, (hand(yes),)))
+        Motion(1, "", "", OPENED, vote=vote_counts.compute_motion_vote_result(rules.meeting, 1, OPENED, (hand(yes),)))
         for yes in (4, 5)
     )
     rules.leaves(8, 0)
-    assert [bool(vote_counts.find_vote_invalidity(rules.meeting, motion)) for motion in (close, clear)] == [True, False]
+    assert [bool(vote_counts.find_reason_vote_is_invalid(rules.meeting, motion)) for motion in (close, clear)] == [
+        True,
+        False,
+    ]
 
 
 def test_a_count_keeps_its_areas_in_its_entry():
     counts = (ChannelCount("paper", 5, 4, 3, 2, 15, area=600_00, area_yes=300_01), hand(1))
-    assert vote_counts.parse_counts(map(vote_counts.serialize_count, counts)) == counts
+    assert vote_counts.parse_vote_counts(map(vote_counts.serialize_vote_count, counts)) == counts
 
 
 def listed(most=2):
@@ -131,5 +137,5 @@ def test_a_corrected_slip_keeps_its_number_and_a_struck_one_is_not_counted():
             rules.say("slip_corrected", 6, item=1, slip=number, ticks=[1])
     for number, ticks in ((1, [2, 3]), (3, "struck")):
         rules.say("slip_corrected", 6, item=1, slip=number, ticks=ticks)
-    held = option_ballots.get_option_poll(rules.room, 1)
+    held = option_ballots.get_spending_option_poll(rules.room, 1)
     assert (held.slips, held.returned) == (((2, 3), (2,), "struck"), 2)

@@ -16,14 +16,14 @@ AUTHOR = "author"
     {
         entries.save_diary_entry: "voice.record",
         entries.save_note_as_voice: "voice.record",
-        entries.lock_own_entry: AUTHOR,
+        entries.lock_own_diary_entry: AUTHOR,
         entries.update_diary_entry: AUTHOR,
         entries.append_to_diary_entry: AUTHOR,
         entries.tag_diary_entry: AUTHOR,
-        entries.record_diary_resolution: AUTHOR,
+        entries.record_diary_issue_resolution: AUTHOR,
         entries.set_follow_up_date: AUTHOR,
         entries.mark_diary_item_done: AUTHOR,
-        entries.create_voice_from_entry: AUTHOR,
+        entries.create_voice_from_diary_entry: AUTHOR,
         handover.hand_over_diary: "signed in but not successor",
         handover.revoke_diary_handover: AUTHOR,
     }
@@ -40,13 +40,13 @@ def test_a_diary(s: Scene) -> None:
     s.do(handover.hand_over_diary, successor=UUID(s.colleague.ref.removeprefix("login:")), by=s.worker)
 
     do = partial(s.do, uuid=note.uuid, by=s.worker)
-    do(entries.lock_own_entry)
+    do(entries.lock_own_diary_entry)
     do(entries.update_diary_entry, text="王阿婆说三楼的灯坏了", community=place, door="", heard_at=s.now)
     do(entries.append_to_diary_entry, text="是上个月坏的")
     do(entries.tag_diary_entry, people=[], household="")
     do(entries.tag_diary_entry, people=[str(s.world.wang.uuid)], household="", allowed="author and people.read")
-    do(entries.record_diary_resolution, settled=entries.Resolution(Way.WATCHED, "去看看", due_on=s.today))
+    do(entries.record_diary_issue_resolution, settled=entries.Resolution(Way.WATCHED, "去看看", due_on=s.today))
     do(entries.set_follow_up_date, on=s.today)
     do(entries.mark_diary_item_done, thing=None)
-    do(entries.create_voice_from_entry, words="灯坏了", place=place, person=None)
+    do(entries.create_voice_from_diary_entry, words="灯坏了", place=place, person=None)
     s.do(handover.revoke_diary_handover, handover=DiaryHandOver.objects.get().uuid, by=s.worker)

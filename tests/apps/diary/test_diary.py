@@ -153,7 +153,9 @@ def test_a_line_of_keywords_finds_its_door_and_who_is_meant_there(world: World) 
     said = "3幢201王奶奶 水管漏 已联系物业"
     entry = entries.save_diary_entry(note=note(world, said, door=""), by=world.worker, now=NOON)
     assert (entry.text, entry.door, entry.place) == (said, "3幢201", world.door)
-    assert queries.guess_mentioned_person(queries.list_residents_at_entry(entry, world.worker)[1], said) == [world.wang]
+    assert queries.guess_mentioned_person(queries.list_residents_at_diary_address(entry, world.worker)[1], said) == [
+        world.wang
+    ]
     elsewhere = entries.save_diary_entry(note=note(world, "9-909 水管漏", door=""), by=world.worker, now=NOON)
     assert (elsewhere.door, elsewhere.place) == ("", world.gh)
 
@@ -171,7 +173,7 @@ def test_nobody_else_reads_changes_or_takes_over_an_entry(world: World) -> None:
         lambda by: entries.append_to_diary_entry(uuid=entry.uuid, text="多嘴", by=by, now=NOON),
         lambda by: entries.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=by, now=NOON),
         lambda by: entries.tag_diary_entry(uuid=entry.uuid, people=[], household="", by=by, now=NOON),
-        lambda by: entries.create_voice_from_entry(
+        lambda by: entries.create_voice_from_diary_entry(
             uuid=entry.uuid, words="灯", place=world.door, person=None, by=by, now=NOON
         ),
     ):
@@ -200,7 +202,7 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
         note=note(world, "王桂芳说灯不亮；她儿子欠着债", heard_at=later(hours=-5)), by=world.worker, now=NOON
     )
     slips = [
-        entries.create_voice_from_entry(
+        entries.create_voice_from_diary_entry(
             uuid=entry.uuid, words=words, place=world.door, person=world.wang, by=world.worker, now=NOON, key=words
         )
         for words in ("灯不亮", "石阶松了", "灯不亮")
@@ -221,7 +223,7 @@ def test_voices_are_drawn_from_an_entry_and_do_not_point_back(world: World) -> N
 
 def test_a_voice_of_another_diary_is_found_by_the_check(world: World) -> None:
     entry = entries.save_diary_entry(note=note(world), by=world.worker, now=NOON)
-    entries.create_voice_from_entry(
+    entries.create_voice_from_diary_entry(
         uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
     )
     DiaryEntry.objects.update(author=world.colleague.ref)
@@ -259,7 +261,9 @@ def test_who_is_forgotten_is_struck_from_the_diary(world: World) -> None:
 
 def test_a_diary_goes_after_ten_years(world: World) -> None:
     old = entries.save_diary_entry(note=note(world, "十年前"), by=world.worker, now=NOON)
-    entries.create_voice_from_entry(uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON)
+    entries.create_voice_from_diary_entry(
+        uuid=old.uuid, words="灯", place=world.door, person=None, by=world.worker, now=NOON
+    )
     entries.save_diary_entry(note=note(world, "昨天", heard_at=later(days=3652)), by=world.worker, now=later(days=3653))
     before = Findable.objects.count()
     gone = {
@@ -278,7 +282,7 @@ def test_people_of_elsewhere_are_not_tagged(world: World) -> None:
     for unknown in (uuid4(), UUID(int=0)):
         with pytest.raises(Http404):
             entries.tag_diary_entry(uuid=entry.uuid, people=[str(unknown)], household="", by=world.worker, now=NOON)
-    households, people = queries.list_residents_at_entry(entry, world.worker)
+    households, people = queries.list_residents_at_diary_address(entry, world.worker)
     assert (len(households), people) == (1, [world.wang])
 
 

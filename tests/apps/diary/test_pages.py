@@ -34,7 +34,7 @@ def fill(world: World, count: int) -> None:
         )
         entry = entries.save_diary_entry(note=note, by=world.worker, now=now)
         entries.tag_diary_entry(uuid=entry.uuid, people=[str(world.wang.uuid)], household="", by=world.worker, now=now)
-        entries.create_voice_from_entry(
+        entries.create_voice_from_diary_entry(
             uuid=entry.uuid, words="灯", place=world.door, person=None, by=world.worker, now=now
         )
 

@@ -97,7 +97,7 @@ def test_a_successor_gets_what_stood_there_when_it_was_handed_over(world: World,
     hand_over_diary(successor=UUID(world.colleague.ref.removeprefix("login:")), by=world.worker, now=later(minutes=1))
     entries.append_to_diary_entry(uuid=written.uuid, text="后来补的", by=world.worker, now=later(minutes=2))
     later_way = Resolution("together", whom="后来的人")
-    entries.record_diary_resolution(uuid=written.uuid, settled=later_way, by=world.worker, now=later(minutes=2))
+    entries.record_diary_issue_resolution(uuid=written.uuid, settled=later_way, by=world.worker, now=later(minutes=2))
     wrote(world.worker, "后来写的", later(minutes=2), community=world.gh)
     other = signed_in("gh-colleague", "worker", world.gh)
     there = f"/desk/diary/of/{written.author.removeprefix('login:')}/"

@@ -27,7 +27,7 @@ from tests.access.town import HOUR, NOW, TODAY
         after the handover      worker
         any other               NOBODY
     """,
-    handed_at=lambda viewer, entry: entries.get_handover_time(viewer, entry.author),
+    handed_at=lambda viewer, entry: entries.get_diary_handover_time(viewer, entry.author),
     due=lambda viewer: [
         due.entry for due in entries.load_due_diary_items(entries.select_open_diary_items(viewer), today=TODAY)
     ],

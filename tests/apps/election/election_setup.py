@@ -82,7 +82,9 @@ class Poll:
     def representatives(self, listed=41, came=41):
         how = self.how | {"number": self.row.meeting.thread.number}
         names = (f"代表{n:02} 不在册" for n in range(listed))  # any other name is looked up among the residents
-        lines = meetings.add_to_roll(lines=[meetings.NewRollLine("representative", name=name) for name in names], **how)
+        lines = meetings.add_to_meeting_roll(
+            lines=[meetings.NewRollLine("representative", name=name) for name in names], **how
+        )
         meetings.record_sign_in_sheet(lines=[meetings.SignInLine(listed=line.uuid) for line in lines[:came]], **how)
         return self.hang("list", 20)
 
@@ -111,7 +113,7 @@ class Poll:
 
     def open(self, issued, returned=None, **more):
         left = self.state.running.printed - issued
-        ballot_boxes.record_box_opened(
+        ballot_boxes.record_ballot_box_opened(
             issued=issued, spoiled=0, left=left, returned=issued if returned is None else returned, **more, **self.how
         )
         return self
@@ -136,7 +138,7 @@ class Poll:
     def add_up(self, sums, crew=CREW):
         self.table(crew, on_paper=True)
         for role in counting.TYPISTS:
-            counting.enter_paper_totals(seat=self.seats[role], sums=sums, now=self.now)
+            counting.enter_tally_sheet_totals(seat=self.seats[role], sums=sums, now=self.now)
         return self
 
     def vote(self, papers, **known):

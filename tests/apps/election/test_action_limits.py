@@ -168,7 +168,7 @@ def test_in_a_meeting_that_has_begun_enough_are_printed_for_a_valid_vote(world):
 def test_only_listed_representatives_count_and_too_few_make_the_vote_void(world):
     poll = Poll(world.committee).representatives(9, 6)
     how = poll.how | {"number": poll.row.meeting.thread.number}
-    (member,) = meetings.add_to_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
+    (member,) = meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("committee", name="老主任 不在册")], **how)
     meetings.sign_in_attendee(listed=member.uuid, **how)
     assert poll.file.headcount == (9, 6)
     ballot_boxes.begin_ballot_count(mixed=False, **poll.seven().print().open(6).how)
@@ -181,7 +181,7 @@ def test_the_time_of_a_hand_over_is_corrected_within_the_order_of_hand_overs(tow
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     town.seven().print()
     for hours in (5, 2):
-        ballot_boxes.record_box_custody(
+        ballot_boxes.record_ballot_box_custody(
             box=1, seal="7", keepers="甲一、乙二", at=town.now - timedelta(hours=hours), **town.how
         )
 
@@ -208,7 +208,9 @@ def test_a_box_has_two_keepers_and_changes_hands_in_order_of_time(town):
     town.seven().print()
 
     def hand(keepers="甲一、乙二", **after):
-        ballot_boxes.record_box_custody(box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how)
+        ballot_boxes.record_ballot_box_custody(
+            box=1, seal="7", keepers=keepers, at=town.now + timedelta(**after), **town.how
+        )
 
     for keepers in ("甲一", "甲一、甲一", "甲一、乙二、甲一"):
         with refused("至少两位"):
@@ -232,7 +234,7 @@ def test_ballots_are_typed_in_order_up_to_the_number_returned(three):
     with refused("一共只收回 3 张票，没有第 4 张"):
         three.type("first", [ALL_WIN], 4)
     file = three.file
-    assert count.list_table_progress(file, file.state.running) == [
+    assert count.list_counting_table_progress(file, file.state.running) == [
         count.TableProgress(order=1, first=3, second=2, settled=1, disputed=1, closed=False)
     ]
     assert count.compute_vote_totals(file, file.state.running).papers == 1
@@ -254,7 +256,7 @@ def test_the_result_lists_the_elected_first_and_then_by_votes(three):
 
 
 def test_a_void_votes_sheets_are_not_counted_in_the_next(three):
-    ballot_boxes.void_running_vote(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
+    ballot_boxes.declare_running_vote_void(reason="唱错了", **three.print().open(3).count(["-oooo-o"] * 3).how)
     three.print().open(3).count([ALL_WIN] * 3)
     results.announce_vote_result(**three.how)
     assert [line.yes for line in three.state.votes[1].sums.lines] == [3, 0, 3, 3, 3, 3, 0]

@@ -38,9 +38,9 @@ def nominate_a_resident(s: Scene, poll: Poll) -> None:
         voters.remove_voter: RUNNER,
         voters.record_proxy: RUNNER,
         voters.revoke_proxy: RUNNER,
-        voters.assign_mobile_box: RUNNER,
+        voters.assign_mobile_ballot_box: RUNNER,
         voters.object_to_voter_list: "election.run or voter but not candidate or candidate's family",
-        voters.rule_on_list_objection: RUNNER,
+        voters.rule_on_voter_list_objection: RUNNER,
         ballot_boxes.add_ballot_box: RUNNER,
         ballot_boxes.remove_ballot_box: RUNNER,
         candidates.nominate_candidate: RUNNER,
@@ -61,11 +61,11 @@ def test_preparing_an_election(s: Scene) -> None:
     do(voters.remove_voter, voter=third)
     do(scheduling.post_election_notices, kind="list", on=s.today, where="公告栏")
     do(voters.object_to_voter_list, person=poll.people[0], text="漏了我老伴")
-    do(voters.rule_on_list_objection, order=1, upheld=True, text="补上")
+    do(voters.rule_on_voter_list_objection, order=1, upheld=True, text="补上")
     do(voters.record_proxy, voter=first, holder=second, on=s.today)
     do(voters.revoke_proxy, voter=first)
     do(ballot_boxes.add_ballot_box, name="流动票箱", mobile=True)
-    do(voters.assign_mobile_box, voter=first, box=1)
+    do(voters.assign_mobile_ballot_box, voter=first, box=1)
     do(ballot_boxes.remove_ballot_box, box=1)
     do(candidates.nominate_candidate, who="丁一", posts=["member"], woman=False, proposer="party")
     do(candidates.update_candidate_profile, order=2, woman=False, speech="多走动")
@@ -96,15 +96,15 @@ def test_preparing_an_election(s: Scene) -> None:
 @who_may(
     {
         ballot_boxes.record_ballots_printed: RUNNER,
-        ballot_boxes.void_running_vote: RUNNER,
-        ballot_boxes.record_box_custody: RUNNER,
-        ballot_boxes.record_box_opened: RUNNER,
+        ballot_boxes.declare_running_vote_void: RUNNER,
+        ballot_boxes.record_ballot_box_custody: RUNNER,
+        ballot_boxes.record_ballot_box_opened: RUNNER,
         ballot_boxes.begin_ballot_count: RUNNER,
         counting.create_counting_table: RUNNER,
-        counting.replace_table_member: RUNNER,
+        counting.replace_counting_table_member: RUNNER,
         results.announce_vote_result: RUNNER,
         results.install_elected_officers: RUNNER,
-        results.record_handover: "election.run",
+        results.record_committee_handover: "election.run",
         result_objections.object_to_result: RUNNER,
         result_objections.rule_on_result_objection: RUNNER,
         result_objections.order_recount: RUNNER,
@@ -120,14 +120,14 @@ def test_voting_and_counting(s: Scene) -> None:
     ballot_boxes.add_ballot_box(name="一号票箱", mobile=False, **poll.how)
     do = partial(s.do, number=poll.number, by=s.secretary)
     do(ballot_boxes.record_ballots_printed, printed=3)
-    do(ballot_boxes.void_running_vote, reason="印错了")
+    do(ballot_boxes.declare_running_vote_void, reason="印错了")
     poll.print(3)
-    do(ballot_boxes.record_box_custody, box=1, seal="A1", keepers="老周、老严")
-    do(ballot_boxes.record_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
+    do(ballot_boxes.record_ballot_box_custody, box=1, seal="A1", keepers="老周、老严")
+    do(ballot_boxes.record_ballot_box_opened, issued=3, spoiled=0, left=0, returned=3, seal="A1")
     do(ballot_boxes.begin_ballot_count, mixed=True)
     do(counting.create_counting_table, **dict(zip(Seat.Role.values, CREW, strict=True)), declared=True)
     poll.seats = {seat.role: seat for seat in Seat.objects.all()}
-    do(counting.replace_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
+    do(counting.replace_counting_table_member, seat=poll.seats["caller"].uuid, who="唱票小钱", declared=True)
     papers = ["-ooooo-"] * 3
     poll.type("first", papers).type("second", papers)
     counting.close_counting_table(seat=poll.seats["scrutineer"], now=s.now)
@@ -137,5 +137,5 @@ def test_voting_and_counting(s: Scene) -> None:
     results.announce_vote_result(**poll.count(papers).how)
     do(result_objections.rule_on_result_objection, order=1, upheld=False, reason="重计的票数一样")
     do(results.install_elected_officers, where="公告栏")
-    do(results.record_handover, on=s.today)
+    do(results.record_committee_handover, on=s.today)
     do(result_objections.annul_election, reason="查实贿选", by=s.world.clerk)

@@ -73,7 +73,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert [
         task.due for task in tasks.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
     ] == [hall.today + timedelta(days=10)]
-    results.record_handover(on=hall.today, **hall.how)
+    results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
     (piece,) = (
         one
@@ -104,7 +104,7 @@ def test_more_returned_than_issued_is_void_and_a_new_vote_is_offered(hall):
 def test_ballots_have_to_add_up_and_nobody_gets_one_without_signing_in(hall):
     hall.seven().print()
     with pytest.raises(Refusal, match="= 44 张，印的是 45 张"):
-        ballot_boxes.record_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
+        ballot_boxes.record_ballot_box_opened(issued=41, spoiled=1, left=2, returned=41, **hall.how)
     hall.open(42)
     with pytest.raises(Refusal, match="能领票的只有 41 位"):
         ballot_boxes.begin_ballot_count(mixed=False, **hall.how)
@@ -115,7 +115,7 @@ def test_an_open_difference_or_a_missing_ballot_blocks_the_result(hall):
     judge = {"seat": hall.seats["scrutineer"], "now": hall.now}
     file = hall.file
     (sheet,) = count.list_disputed_ballots()
-    assert (sheet.number, count.list_reading_differences(file, file.state.running, sheet)[0]) == (
+    assert (sheet.number, count.list_typist_differences_on_ballot(file, file.state.running, sheet)[0]) == (
         17,
         ("主任 丁一", "赞成", "没画"),
     )
@@ -187,11 +187,11 @@ def test_nobody_sits_twice_or_lives_with_a_candidate(hall, world):
         with pytest.raises(Refusal, match=why):
             hall.table(crew)
     hall.open(41).table()
-    counting.replace_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
+    counting.replace_counting_table_member(seat=hall.seats["first"].uuid, who=world.li, declared=True, **hall.how)
     with pytest.raises(Http404):
         hall.type("first", ["void"])
     with pytest.raises(Refusal, match="只能坐一个位子"):
-        counting.replace_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
+        counting.replace_counting_table_member(seat=hall.seats["second"].uuid, who=CREW[1], declared=True, **hall.how)
 
 
 def test_whoever_stands_or_lives_with_a_candidate_runs_nothing(hall, world):

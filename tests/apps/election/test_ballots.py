@@ -147,7 +147,7 @@ def test_the_fifth_more_is_asked_of_a_branchs_first_vote_only():
 
 
 def against(state):
-    return "".join(ballots.list_candidate_obstacles(state))
+    return "".join(ballots.list_candidate_problems_blocking_vote(state))
 
 
 def test_unchecked_candidates_hold_the_ballot_up_unless_they_withdrew():

@@ -98,7 +98,7 @@ def test_rules_are_read_back_from_an_entry_with_their_sources(code):
     ],
 )
 def test_each_figure_in_words(code, name, words):
-    assert {one.name: one.words for one in rules_text.list_rule_figures(SHIPPED[code])}.get(name) == words
+    assert {one.name: one.words for one in rules_text.list_election_rule_descriptions(SHIPPED[code])}.get(name) == words
 
 
 @pytest.mark.parametrize(
@@ -111,7 +111,9 @@ def test_each_figure_in_words(code, name, words):
     ],
 )
 def test_each_figure_names_its_source(code, name, local, expected):
-    figure = rules_text.get_rule_figure(replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name)
+    figure = rules_text.get_election_rule_description(
+        replace(SHIPPED[code], sources={**SHIPPED[code].sources, **local}), name
+    )
     assert (figure.source, figure.checked, figure.since) == expected
 
 

@@ -27,7 +27,7 @@ from tests.staff_pages import read_rows
 
 def seated(poll, role, client=None):
     client = client or Client()
-    client.post("/count/", {"code": counting.compute_seat_code(poll.seats[role]).lower()})
+    client.post("/count/", {"code": counting.compute_counting_seat_access_code(poll.seats[role]).lower()})
     return client, reverse("election:seat", args=[poll.seats[role].uuid])
 
 
@@ -47,23 +47,30 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
     second, other_page = seated(hall, "second")
     second.post(other_page, marked(1, "o------", member="赵六。"))
     assert Sheet.objects.get().agreed == "o------\nmember 赵六"
-    ballot_boxes.void_running_vote(reason="停电", **hall.how)
+    ballot_boxes.declare_running_vote_void(reason="停电", **hall.how)
     assert first.post(page, marked(2, "o------")).status_code == 404
     assert (
         "已经结束了"
-        in Client().post("/count/", {"code": counting.compute_seat_code(hall.seats["first"])}).content.decode()
+        in Client()
+        .post("/count/", {"code": counting.compute_counting_seat_access_code(hall.seats["first"])})
+        .content.decode()
     )
 
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
     hall.seven().print().open(41).table()
-    code, tables = counting.compute_seat_code(hall.seats["first"]), reverse("election:tables", args=[hall.number])
+    code, tables = (
+        counting.compute_counting_seat_access_code(hall.seats["first"]),
+        reverse("election:tables", args=[hall.number]),
+    )
     keeper = signed_in("office-1", "office", world.street)
     assert code in keeper.get(tables).text
     _keeper, page = seated(hall, "first", keeper)
     assert code not in keeper.get(tables).text
     assert code not in repr(
-        voting.build_seat_code_sheets(ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, ""))
+        voting.build_counting_access_code_printouts(
+            ElectionLetterhead(hall.file, "", "https://example.org/", hall.today, "")
+        )
     )
     typist = Client()
     assert "已经在另一台设备上入座" in typist.post("/count/", {"code": code}).text
@@ -96,8 +103,10 @@ def test_the_result_of_four_boxes_and_two_votes_takes_one_page(town):
     for papers in (["o-ooo---"] * 7 + ["o-ooo-o-"] * 3 + ["o-oooo--"] * 2, ["o-"] * 12):
         town.print(12)
         for box in range(1, 5):
-            ballot_boxes.record_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
-            ballot_boxes.record_box_opened(box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how)
+            ballot_boxes.record_ballot_box_custody(box=box, seal=str(box), keepers="甲一、乙二、丙三", **town.how)
+            ballot_boxes.record_ballot_box_opened(
+                box=box, seal=str(box), issued=3, spoiled=0, left=0, returned=3, **town.how
+            )
         ballot_boxes.begin_ballot_count(mixed=True, **town.how)
         results.announce_vote_result(**town.count(papers).how)
     made = notices.build_election_result_notice(
@@ -156,11 +165,11 @@ def counting_town(world):
     poll.seven().nominate("𠮷安", note="东院")
     early = poll.state.find_first_posting_date("list")
     voters.object_to_voter_list(person=world.wang, text="漏了", on=early, **poll.how)
-    voters.rule_on_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
+    voters.rule_on_voter_list_objection(order=1, upheld=False, text="户籍不在这里", **poll.how)
     voters.record_proxy(voter=poll.lines[0], holder=poll.lines[1], on=early, **poll.how)
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
     poll.hang("rulings").hang("proxies").print(14)
-    ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
+    ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(12, seal="7").how)
     return poll.table().type("first", ["o-o-----"] * 2).type("second", ["o-o-----", "void"])
 

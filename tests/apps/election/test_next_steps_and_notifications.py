@@ -41,7 +41,7 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
     for name in ("王桂芳", "王小军"):
         hers = how | {"by": replace(world.clerk, name=name)}
         with pytest.raises(Refusal, match="别的同事来办"):
-            meetings.add_to_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
+            meetings.add_to_meeting_roll(lines=[meetings.NewRollLine("representative", name="自己人")], **hers)
         with pytest.raises(Refusal, match="别的同事来办"):
             meetings.sign_in_attendee(listed=line.uuid, **hers)
     meetings.sign_in_attendee(listed=line.uuid, by=world.clerk, **how)
@@ -98,13 +98,13 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
 def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
-    voters.assign_mobile_box(voter=town.lines[0], box=2, **town.how)
+    voters.assign_mobile_ballot_box(voter=town.lines[0], box=2, **town.how)
     for giver in town.lines[1:3]:
         voters.record_proxy(voter=giver, holder=town.lines[0], on=town.today - timedelta(days=2), **town.how)
     sizes = voter_register.StationAssigner(town.file).count_ballots_by_box(town.row.voters.all())
     assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
     town.hang("proxies").seven().print(15)
-    ballot_boxes.record_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
+    ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
     office, day = signed_in("office-1", "office", world.street), reverse("election:day", args=[town.number])
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
@@ -118,7 +118,7 @@ def test_voters_hear_of_proxies_and_of_the_mobile_box(town):
     voters.record_proxy(voter=town.lines[0], holder=town.lines[1], on=town.today - timedelta(days=2), **town.how)
     voters.revoke_proxy(voter=town.lines[0], **town.how)
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
-    voters.assign_mobile_box(voter=town.lines[2], box=1, **town.how)
+    voters.assign_mobile_ballot_box(voter=town.lines[2], box=1, **town.how)
     ballot_boxes.remove_ballot_box(box=1, **town.how)
     assert heard(giver)[-1] == heard(holder)[-1] == "选民00的委托撤回了，由本人投票。"
     assert "选民00委托您" in heard(holder)[0]
@@ -134,7 +134,7 @@ def test_a_holder_hears_that_her_proxy_ended_with_its_giver(town):
 def test_candidates_hear_that_they_are_checked_and_that_a_vote_is_void(hall, world):
     hall.seven().nominate(world.wang, checker="")
     candidates.confirm_candidate_eligible(order=8, checker="选举委员会", **hall.how)
-    ballot_boxes.void_running_vote(reason="印错了", **hall.print().how)
+    ballot_boxes.declare_running_vote_void(reason="印错了", **hall.print().how)
     assert heard(world.wang)[1:] == ["经选举委员会审查，您是正式候选人了。", "这次投票作废了，要重新投，您还是候选人。"]
 
 
@@ -159,7 +159,9 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
     voters.register_voters(people=[she], ground="hukou", **poll.how)
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
-    ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how)
+    ballot_boxes.record_ballot_box_custody(
+        box=1, seal="7", keepers="甲一、乙二", **poll.hang("list", 20).seven().print().how
+    )
     ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3, seal="7").how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 2 + [Reading("o-ooo--", (("member", name),))]).how)
     assert "还是候选人" in heard(she)[-1]

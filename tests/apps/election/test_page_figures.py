@@ -60,7 +60,7 @@ def test_the_posted_list_names_its_length_and_the_last_day_for_objections(world)
 
 def test_the_published_figures_of_a_vote(world):
     poll = Poll(world.committee).representatives(9, 8).seven().print(12)
-    ballot_boxes.record_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
+    ballot_boxes.record_ballot_box_opened(issued=8, spoiled=1, left=3, returned=7, **poll.how)
     results.announce_vote_result(**poll.count(["o-ooo--"] * 6 + ["void"]).how)
     (vote,) = Client().get(reverse("election:sums", args=[poll.number])).json()["votes"]
     figures = {

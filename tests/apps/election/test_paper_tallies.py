@@ -118,7 +118,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
 def test_sums_that_no_ballots_can_give_are_refused(hall, change, why):
     hall.seven().print().open(41).table(on_paper=True)
     with pytest.raises(Refusal, match=why):
-        counting.enter_paper_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
+        counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, **change), now=hall.now)
 
 
 def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall):
@@ -141,9 +141,9 @@ def test_tables_of_both_kinds_must_add_up_and_verify_notices_a_changed_sum(hall)
 def test_a_reopened_table_takes_both_entries_anew(hall):
     hall.seven().print().open(41).add_up(SUMS)
     with pytest.raises(Refusal, match="已经计完了"):
-        counting.enter_paper_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
+        counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=replace(SUMS, void=0), now=hall.now)
     counting.reopen_counting_table(seat=hall.seats["scrutineer"], now=hall.now)
-    counting.enter_paper_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
+    counting.enter_tally_sheet_totals(seat=hall.seats["first"], sums=SUMS, now=hall.now)
     assert hall.state.running.tables == {1: None}
 
 
@@ -170,7 +170,7 @@ def test_the_wall_draws_every_vote_on_one_scale(hall):
         ]
         rows = [
             row
-            for post in count.build_post_results(hall.file, vote, replace(sums, papers=most, lines=lines))
+            for post in count.build_vote_results_per_office(hall.file, vote, replace(sums, papers=most, lines=lines))
             for row in post.rows
         ]
         assert [row.strokes.count("M") for row in rows] == [50, 51, most, 0, 1, 49, 99]

@@ -36,8 +36,10 @@ def stand(town, phase="preparing", **candidate):
         the office's namesake's housemate stands    office
         any other                                   NOBODY
     """,
-    run_by=policies.list_runnable_elections,
-    recused=lambda viewer, row: row.pk in policies.list_recusing_candidacies(viewer).values_list("election", flat=True),
+    run_by=policies.list_elections_viewer_may_run,
+    recused=lambda viewer, row: (
+        row.pk in policies.list_candidacies_forcing_recusal(viewer).values_list("election", flat=True)
+    ),
 )
 def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
     her, neighbour = town.people["secretary"], town.people["neighbour"]

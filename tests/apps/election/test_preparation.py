@@ -309,4 +309,4 @@ def test_the_work_is_handed_over_once_and_not_before_election_day():
     assert handed.handed_on == iso(DAY)
     for other in (handed, elected()):
         with refused("没有要移交的"):
-            preparation.apply_work_handed_over(other, {"on": DAY}, moment(DAY))
+            preparation.apply_committee_handover(other, {"on": DAY}, moment(DAY))

@@ -129,7 +129,7 @@ def test_a_province_says_whether_every_post_needs_a_rival(world, office, margin,
     poll = Poll(world.committee).nominate("丁一", "head")
     for name in ("王二", "冯三", "刘四", "李五", "陈六"):
         poll.nominate(name)
-    assert (not list(ballots.list_candidate_obstacles(poll.state))) == enough
+    assert (not list(ballots.list_candidate_problems_blocking_vote(poll.state))) == enough
 
 
 def test_where_relatives_have_to_agree_the_offices_wait(world, office):

@@ -87,7 +87,7 @@ def take(poll, step, chance):
     elif state.open_seats and not state.over:
         poll.print()
         if step == "void":
-            ballot_boxes.void_running_vote(reason="印错了", **poll.how)
+            ballot_boxes.declare_running_vote_void(reason="印错了", **poll.how)
         elif step == "too few":
             ballot_boxes.begin_ballot_count(mixed=True, **poll.open(3).how)
         else:

@@ -37,13 +37,16 @@ def test_the_record_names_the_next_step_from_the_empty_list_to_the_handover(worl
         ("确定候选人", poll.seven),
         ("新增投票站或流动票箱", lambda: ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)),
         ("确定选票", lambda: poll.print(12)),
-        ("登记封箱或交接", lambda: ballot_boxes.record_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how)),
+        (
+            "登记封箱或交接",
+            lambda: ballot_boxes.record_ballot_box_custody(box=1, seal="7", keepers="甲一、乙二", **poll.how),
+        ),
         ("登记开箱票数", lambda: poll.open(12, seal="7")),
         ("确认票数", lambda: ballot_boxes.begin_ballot_count(mixed=True, **poll.how)),
         ("设置计票桌", lambda: poll.count(["o-oooo-"] * 12)),
         ("公布票数", lambda: results.announce_vote_result(**poll.how)),
         ("确认新班子上任", poll.conclude),
-        ("登记工作移交", lambda: results.record_handover(on=poll.today, **poll.how)),
+        ("登记工作移交", lambda: results.record_committee_handover(on=poll.today, **poll.how)),
     ):
         assert next_step() == label
         advance()

@@ -13,7 +13,7 @@ from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.apps.election.rules.defaults import SHIPPED
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Grant, Viewer
-from mulin.core.groups.actions import add_group_member, appoint_without_overlap, create_group
+from mulin.core.groups.actions import add_group_member, appoint_unless_terms_overlap, create_group
 from mulin.core.groups.models import Office
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
@@ -83,14 +83,14 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
     term = {"title": "委员", "starts_on": NOON.date(), **ACTING}
     wife = add_person(name="赵秀英", place=world.li.place, birth_year=1960, **ACTING)
     wife.household = world.li.household
-    appoint_without_overlap(group=world.committee, person=world.li, **term)
+    appoint_unless_terms_overlap(group=world.committee, person=world.li, **term)
     for group, person, why in (
         (world.committee, wife, "近亲属不能同时"),
         (world.committee, add_person(name="赵小宝", place=world.gh, birth_year=2009, **ACTING), "不满 18 周岁"),
         (branch, world.wang, "不在本支部的党员名单上"),
     ):
         with pytest.raises(Refusal, match=why):
-            appoint_without_overlap(group=group, person=person, **term)
+            appoint_unless_terms_overlap(group=group, person=person, **term)
 
 
 def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approved_offices(world, branch):

@@ -94,7 +94,7 @@ def test_an_objection_holds_the_ballots_up_until_its_ruling_hangs(world):
     assert poll.file.row.due_on == poll.today + timedelta(days=3)
     with pytest.raises(Refusal, match="1 件申诉没有处理"):
         poll.print()
-    voters.rule_on_list_objection(order=1, upheld=True, text="补上", **poll.how)
+    voters.rule_on_voter_list_objection(order=1, upheld=True, text="补上", **poll.how)
     voters.register_voters(people=[world.wang], ground="hukou", **poll.how)
     with pytest.raises(Refusal, match=r"请重新贴出来.*处理结果还没有贴出来"):
         poll.print()
@@ -121,7 +121,7 @@ def test_stations_and_a_mobile_box(town, world):
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
     ballot_boxes.add_ballot_box(name="三幢", mobile=False, places=[world.door.parent], **town.how)
     ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
-    voters.assign_mobile_box(voter=town.lines[5], box=3, **town.how)
+    voters.assign_mobile_ballot_box(voter=town.lines[5], box=3, **town.how)
     town.lines.append(town.row.voters.get(person=world.wang).uuid)
     proxy(town, 0, 12)
     town.hang("list").hang("proxies").seven().print(15)
@@ -131,16 +131,16 @@ def test_stations_and_a_mobile_box(town, world):
         proxy(town, 1, 2)
     for facts, why in (({"keepers": "甲一、乙二"}, "只写了 2 位"), ({"keepers": "甲一 乙二 丁一"}, "丁一 是候选人")):
         with pytest.raises(Refusal, match=why):
-            ballot_boxes.record_box_custody(box=3, seal="A3", **facts, **town.how)
+            ballot_boxes.record_ballot_box_custody(box=3, seal="A3", **facts, **town.how)
     figures = {1: (9, 1, 2, 9), 2: (2, 0, 0, 2), 3: (1, 0, 0, 1)}
     for box, papers in figures.items():
         counted = dict(zip(("issued", "spoiled", "left", "returned"), papers, strict=True)) | {"box": box} | town.how
         with pytest.raises(Refusal, match="没有封箱的记录"):
-            ballot_boxes.record_box_opened(seal="", **counted)
-        ballot_boxes.record_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
+            ballot_boxes.record_ballot_box_opened(seal="", **counted)
+        ballot_boxes.record_ballot_box_custody(box=box, seal=f"A{box}", keepers=THREE, **town.how)
         with pytest.raises(Refusal, match="和封箱时记的不一样"):
-            ballot_boxes.record_box_opened(seal="B7", **counted)
-        ballot_boxes.record_box_opened(seal=f"ａ{box}", **counted)
+            ballot_boxes.record_ballot_box_opened(seal="B7", **counted)
+        ballot_boxes.record_ballot_box_opened(seal=f"ａ{box}", **counted)
     with pytest.raises(Refusal, match="混匀"):
         ballot_boxes.begin_ballot_count(mixed=False, **town.how)
     ballot_boxes.begin_ballot_count(mixed=True, **town.how)

@@ -208,11 +208,11 @@ def test_a_table_decides_ballots_only_while_it_is_open():
     ],
 )
 def test_the_tables_add_up_to_the_ballots_returned(sizes, why):
-    assert voting.describe_result_obstacle(tables(counting(ready(), 14, 12), *sizes).running) == why
+    assert voting.describe_obstacle_to_announcing_result(tables(counting(ready(), 14, 12), *sizes).running) == why
 
 
 def test_no_result_without_a_table_even_if_no_ballot_came_back():
-    assert "计了 0 张" in voting.describe_result_obstacle(counting(ready("party"), 1, 0).running)
+    assert "计了 0 张" in voting.describe_obstacle_to_announcing_result(counting(ready("party"), 1, 0).running)
 
 
 @pytest.mark.parametrize(
@@ -229,7 +229,7 @@ def test_no_result_without_a_table_even_if_no_ballot_came_back():
     ],
 )
 def test_a_table_of_fewer_than_ten_ballots_is_published_with_the_next_smallest(sizes, together):
-    assert voting.pool_small_tables(tables(counting(ready(), 12), *sizes).running) == together
+    assert voting.pool_small_counting_tables(tables(counting(ready(), 12), *sizes).running) == together
 
 
 def test_the_result_is_the_sum_of_the_published_piles():

@@ -57,7 +57,9 @@ class Sitting:
         before = self.how | {"now": early}
         actions.add_agenda_item(title="一年的事", about=about, **before)
         actions.call_meeting(starts_at=start, room="礼堂", **call, **before)
-        actions.add_to_roll(lines=[actions.NewRollLine(capacity, name=f"代表{n:02}") for n in range(listed)], **before)
+        actions.add_to_meeting_roll(
+            lines=[actions.NewRollLine(capacity, name=f"代表{n:02}") for n in range(listed)], **before
+        )
         actions.record_notice_posted(posted_at=early, where="公开栏", **before)
 
     def open(self, chair: Office | None = None) -> Sitting:
@@ -81,5 +83,5 @@ class Sitting:
 
     def close(self) -> None:
         self.how["now"] += timedelta(hours=1)
-        actions.record_item_result(order=1, text="议完了", **self.how)
+        actions.record_agenda_item_result(order=1, text="议完了", **self.how)
         actions.close_meeting(**self.how)

@@ -47,19 +47,22 @@ def test_demanding_a_meeting(s: Scene) -> None:
 @who_may(
     {
         mandates.record_mandate: "meeting.call",
-        mandates.classify_item_with_mandate: "meeting.call",
+        mandates.set_agenda_item_topic_category: "meeting.call",
         mandates.end_mandate: "meeting.call",
         appraisals.record_committee_ratings: "meeting.call but not rated",
     }
 )
 def test_mandates_and_ratings(s: Scene) -> None:
     do, place = partial(s.do, by=s.secretary), s.world.gh
-    subject, term = next(iter(mandates.list_delegable_subjects(place.kind))), {"starts_on": s.today, "ends_on": s.today}
+    subject, term = (
+        next(iter(mandates.list_topics_assembly_may_delegate(place.kind))),
+        {"starts_on": s.today, "ends_on": s.today},
+    )
     mandate = do(mandates.record_mandate, place=place, subjects=[subject], record="居民会议记录", **term)
     do(mandates.end_mandate, number=mandate.thread.number, reason="收回")
     planned = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number
     meetings.add_agenda_item(number=planned, title="一年的事", **s.system)
-    do(mandates.classify_item_with_mandate, number=planned, order=1, subject=subject)
+    do(mandates.set_agenda_item_topic_category, number=planned, order=1, subject=subject)
 
     appoint_to_office(group=s.world.committee, title="主任", person=s.world.li, starts_on=date(2024, 1, 1), **s.system)
     s.party("rated", s.world.li)

@@ -120,11 +120,11 @@ def test_an_appraisal_needs_two_thirds_present_and_is_graded_by_those(town):
 
 def test_the_correction_form_keeps_votes_with_their_member_when_the_list_has_changed(town):
     sitting = Sitting(town.gh, "yearly_appraisal", "representative", 15).open(supervisor(town.gh))
-    meetings.add_to_roll(
+    meetings.add_to_meeting_roll(
         lines=[meetings.NewRollLine("committee", name=name) for name in ("王委员", "李委员")], **sitting.how
     )
     head, first, second = sitting.row.roll.filter(capacity="committee").order_by("pk")
     appraisals.record_committee_ratings(votes={head: (6, 0, 0), first: (1, 2, 3), second: (5, 1, 0)}, **sitting.how)
-    meetings.remove_from_roll(listed=first.uuid, **sitting.how)
+    meetings.remove_from_meeting_roll(listed=first.uuid, **sitting.how)
     form = client("secretary", town.gh).get(reverse("governance:rate", args=[sitting.number])).context["form"]
     assert [form.initial[f"{second.uuid}-{grade}"] for grade in ("fit", "fair", "unfit")] == [5, 1, 0]

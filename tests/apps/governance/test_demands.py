@@ -137,7 +137,8 @@ def test_a_signer_counts_until_the_day_she_leaves_and_without_a_door_for_no_hous
     demands.sign_meeting_demand(number=start(town, people[20]), people=[person("没有门牌", town.gh)], **ACTING)
     Person.objects.filter(pk=people[20].pk).update(left_on=date(2026, 12, 1))
     before, after = (
-        list(queries.count_demand_support(Demand.objects.get(), day)) for day in (date(2026, 11, 30), date(2026, 12, 1))
+        list(queries.count_valid_demand_signatures(Demand.objects.get(), day))
+        for day in (date(2026, 11, 30), date(2026, 12, 1))
     )
     assert before == [DemandSupport("adults", 2, 22, 3), DemandSupport("households", 1, 11, 2)]
     assert after == [DemandSupport("adults", 1, 21, 3), DemandSupport("households", 0, 10, 1)]

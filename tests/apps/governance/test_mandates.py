@@ -21,7 +21,7 @@ def grant(place, **more):
 
 
 def discussed(sitting):
-    mandates.classify_item_with_mandate(
+    mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY, party_record="支委会记录", **sitting.how
     )
     return sitting
@@ -73,7 +73,7 @@ def test_a_mandate_is_given_today_at_the_latest_and_covers_no_earlier_meeting(to
     with pytest.raises(Refusal, match="不能在将来"):
         grant(town.gh, starts_on=TODAY + DAY, ends_on=TODAY + DAY)
     sitting = Sitting(town.gh, "delegates", "representative", 4, later(days=-1)).open()
-    mandates.classify_item_with_mandate(
+    mandates.set_agenda_item_topic_category(
         order=1, subject="everybody", party_on=TODAY - DAY, party_record="支委会记录", **sitting.how
     )
     grant(town.gh)

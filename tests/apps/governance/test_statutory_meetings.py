@@ -75,7 +75,7 @@ def test_short_notice_needs_a_reason(town):
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
     sitting, child = Sitting(town.gh, "assembly", "resident", 1), person("小孩", town.door, birth_year=2009)
     with pytest.raises(Refusal, match="不满 18"):
-        actions.add_to_roll(
+        actions.add_to_meeting_roll(
             lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
         )
     with pytest.raises(Refusal, match="不满 18"):

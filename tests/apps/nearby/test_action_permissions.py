@@ -44,11 +44,11 @@ UNCHECKED = {
         positions.set_facility_position: EDITOR,
         facilities.close_facility: EDITOR,
         facilities.reopen_facility: EDITOR,
-        errands.add_errand: EDITOR,
-        errands.remove_errand: EDITOR,
+        errands.add_facility_errand: EDITOR,
+        errands.remove_facility_errand: EDITOR,
         errands.add_facility_photo: EDITOR,
         errands.remove_facility_photo: EDITOR,
-        error_reports.record_facility_check: EDITOR,
+        error_reports.record_facility_error_check: EDITOR,
         home_services.add_home_service: EDITOR,
         home_services.end_home_service: EDITOR,
     }
@@ -60,11 +60,11 @@ def test_facilities(s: Scene) -> None:
     do(facilities.update_facility, facility=facility, said=replace(said, phone="000-1234"))
     do(positions.set_facility_position, facility=facility, point=None)
     do(positions.set_building_position, building=s.world.door.parent, point=(street_map.LON, street_map.LAT))
-    do(errands.add_errand, facility=facility, name="配药", papers="医保卡")
-    do(errands.remove_errand, errand=Errand.objects.get())
+    do(errands.add_facility_errand, facility=facility, name="配药", papers="医保卡")
+    do(errands.remove_facility_errand, errand=Errand.objects.get())
     do(errands.add_facility_photo, facility=facility, data=photo(), caption="门口")
     do(errands.remove_facility_photo, picture=Picture.objects.get())
-    do(error_reports.record_facility_check, facility=facility, right=True)
+    do(error_reports.record_facility_error_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
     moved = {"said": replace(said, place_path=s.world.yx.path), "allowed": "map.edit and map.edit elsewhere"}
@@ -84,8 +84,8 @@ def test_facilities(s: Scene) -> None:
         map_corrections.add_map_correction: EDITOR,
         map_corrections.end_map_correction: EDITOR,
         siting.request_siting_study: EDITOR,
-        siting.request_room_plan: EDITOR,
-        siting.publish_study: "meeting.call",
+        siting.request_community_centre_room_plan: EDITOR,
+        siting.publish_siting_study: "meeting.call",
     }
 )
 def test_ways_and_studies(s: Scene) -> None:
@@ -102,17 +102,19 @@ def test_ways_and_studies(s: Scene) -> None:
     )
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
     study = do(
-        siting.request_room_plan, asked=RoomPlanQuestion(500, point, tuple((code, MAY) for code in ROOMS)), place=place
+        siting.request_community_centre_room_plan,
+        asked=RoomPlanQuestion(500, point, tuple((code, MAY) for code in ROOMS)),
+        place=place,
     )
     Thread.objects.filter(pk=study.thread_id).update(state=FOUND)  # spares the reckoning
-    do(siting.publish_study, number=study.thread.number, by=s.secretary)
+    do(siting.publish_siting_study, number=study.thread.number, by=s.secretary)
 
 
 @who_may(
     {
         map_files.upload_map: "rules.set",
         map_files.reclip_map_file: "rules.set",
-        map_files.adopt_map: "rules.set",
+        map_files.activate_uploaded_map: "rules.set",
         map_files.revert_to_previous_map: "rules.set",
         map_files.delete_map_file: "rules.set",
     }
@@ -123,6 +125,6 @@ def test_map_files(s: Scene) -> None:
     row = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
     do(map_files.reclip_map_file, row=row, where="东湖", radius_km=2)
     MapFile.objects.update(state=MapFile.READY, data=Survey.objects.get().data)  # spares the reading
-    do(map_files.adopt_map, row=row)
+    do(map_files.activate_uploaded_map, row=row)
     do(map_files.revert_to_previous_map, survey=Survey.objects.latest("pk").pk, place=place)
     do(map_files.delete_map_file, row=row)

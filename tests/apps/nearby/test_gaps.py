@@ -7,8 +7,12 @@ import pytest
 from django.core.cache import cache
 
 from mulin.apps.nearby.queries import population, walking_times, wall_gates
-from mulin.apps.nearby.queries.coverage import compute_community_coverage, compute_coverage, count_reachable_needs
-from mulin.apps.nearby.queries.gaps import compute_need_shortfalls, find_service_gaps
+from mulin.apps.nearby.queries.coverage import (
+    compute_community_coverage,
+    compute_walking_coverage,
+    count_reachable_service_types,
+)
+from mulin.apps.nearby.queries.gaps import count_unserved_people_per_service, find_service_gaps
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.core.places import walking_network
 from mulin.core.places.walking_network import load_walking_map
@@ -31,28 +35,30 @@ def known() -> WalkingTimes:
 def test_everybody_is_counted_once(known: WalkingTimes) -> None:
     mine = population.count_residents_by_building(known.ground, NOON)
     assert mine.sum() == 2
-    told = {lack.need.code: (lack.people, lack.total) for lack in compute_need_shortfalls(known, mine, ["BG/GH/"])}
+    told = {
+        lack.need.code: (lack.people, lack.total) for lack in count_unserved_people_per_service(known, mine, ["BG/GH/"])
+    }
     assert told["market"] == (0, 2)
     assert told["pharmacy"] == told["clinic"] == (2, 2)
-    assert {lack.total for lack in compute_need_shortfalls(known, mine, ["BG/YX/"])} == {0}
+    assert {lack.total for lack in count_unserved_people_per_service(known, mine, ["BG/YX/"])} == {0}
 
 
 def test_a_way_round_the_stairs_would_help_both(known: WalkingTimes) -> None:
     mine = population.count_residents_by_building(known.ground, NOON)
     (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
     assert (gap.part, gap.people, gap.old, gap.nearest, gap.straight_m) == ("BG/GH/", 2, 1, None, 125)
-    gate = wall_gates.simulate_new_gate(known, mine, gap, "pharmacy")
+    gate = wall_gates.simulate_new_wall_gate(known, mine, gap, "pharmacy")
     assert gate
     assert (gate.people, gate.gains) == (2, 2)
     (far,) = find_service_gaps(known, mine, ["BG/GH/"], "clinic")
-    assert wall_gates.simulate_new_gate(known, mine, far, "clinic") is None
+    assert wall_gates.simulate_new_wall_gate(known, mine, far, "clinic") is None
 
 
 def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
     """The trial and the map with the path drawn on it agree."""
     mine = population.count_residents_by_building(known.ground, NOON)
     (gap,) = find_service_gaps(known, mine, ["BG/GH/"], "pharmacy")
-    gate = wall_gates.simulate_new_gate(known, mine, gap, "pharmacy")
+    gate = wall_gates.simulate_new_wall_gate(known, mine, gap, "pharmacy")
     assert gate
     ends = [known.ground.doors.take([gate.building]), known.ground.places.take([gate.facility])]
     course = [[int(end.lon7[0]), int(end.lat7[0])] for end in ends]
@@ -69,8 +75,8 @@ def test_what_a_gate_promises_is_what_it_brings(known: WalkingTimes) -> None:
 
 def test_needs_for_one_person_are_two_whole_numbers(known: WalkingTimes) -> None:
     mine = population.count_residents_by_building(known.ground, NOON).sum(axis=1)
-    served = count_reachable_needs(known)
-    whole = compute_coverage(served, mine)
+    served = count_reachable_service_types(known)
+    whole = compute_walking_coverage(served, mine)
     assert (whole.needs, whole.people, whole.text) == (2, 2, "1.0")
     assert compute_community_coverage(known, served, mine, ["BG/GH/", "BG/YX/"])["BG/YX/"].text == "—"
     assert np.array_equal(served[mine > 0], [1])

@@ -48,7 +48,8 @@ def minutes(need: str, pace: str = "old", days: int = 0) -> int | None:
 
 def told() -> list[str]:
     return [
-        entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(Thread.objects.get(kind="circle"))
+        entry_text.describe_map_or_facility_entry(line)[0]
+        for line in load_thread_entries(Thread.objects.get(kind="circle"))
     ]
 
 
@@ -116,8 +117,8 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
     error_reports.report_facility_error(facility=shop, what="hours", words="中午也关门", by=ANONYMOUS, now=NOON)
     assert Report.objects.count() == 2
     with pytest.raises(Http404):
-        error_reports.record_facility_check(facility=shop, right=True, by=world.stranger, now=NOON)
-    error_reports.record_facility_check(facility=shop, right=False, by=world.worker, now=later(days=1))
+        error_reports.record_facility_error_check(facility=shop, right=True, by=world.stranger, now=NOON)
+    error_reports.record_facility_error_check(facility=shop, right=False, by=world.worker, now=later(days=1))
     assert set(Report.objects.values_list("right", "words")) == {(False, "")}
     assert told()[-1] == "去看了桂花菜场，不是这样"
     assert "中午也关门" not in "".join(Entry.objects.values_list("payload", flat=True))
@@ -125,10 +126,10 @@ def test_what_somebody_noticed_is_looked_at_and_her_words_go(world: World) -> No
 
 def test_errands_are_listed_with_their_papers(world: World) -> None:
     shop = Facility.objects.get(need="clinic")
-    errands.add_errand(facility=shop, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
+    errands.add_facility_errand(facility=shop, name="配药", papers="身份证\n医保卡\n", by=world.worker, now=NOON)
     errand = shop.errands.get()
     assert errand.to_bring == ["身份证", "医保卡"]
-    errands.remove_errand(errand=errand, by=world.worker, now=NOON)
+    errands.remove_facility_errand(errand=errand, by=world.worker, now=NOON)
     assert told() == ["卫生服务站可以办：配药", "卫生服务站不再办：配药"]
 
 

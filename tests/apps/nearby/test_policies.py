@@ -67,7 +67,7 @@ def test_study(town):
     query: buildings_without_a_point
         any     STAFF
     """,
-    buildings_without_a_point=map_quality.list_unplaced_buildings,
+    buildings_without_a_point=map_quality.list_buildings_without_coordinates,
 )
 def test_gaps_of_the_map(town):
     return {"building": town.building}

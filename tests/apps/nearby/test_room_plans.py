@@ -13,7 +13,7 @@ from django.utils import timezone
 from mulin.apps.nearby import checks, entry_text
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
+from mulin.apps.nearby.queries.study import build_siting_study_context, is_stored_siting_study_verified
 from mulin.apps.nearby.rules.room_plans import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
 from mulin.apps.surveys.rules.questions import Question
 from mulin.core.jobs.running import run_next_job
@@ -52,7 +52,7 @@ def world() -> World:
 
 
 def worked_out(world: World, asked: RoomPlanQuestion) -> Study:
-    study = siting.request_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
+    study = siting.request_community_centre_room_plan(asked=asked, place=world.gh, by=world.worker, now=NOON)
     job = run_next_job(lambda: NOON)
     assert job
     assert (job.state, job.failure) == ("done", "")
@@ -70,9 +70,9 @@ def test_rooms_take_turns_and_seat_those_who_can_walk_there(world: World) -> Non
     assert sum(found["area"].values()) <= found["usable"] == 3500
     in_the_hall = {(code, slot) for code, slot, _area, _people in found["open"] if ROOMS[code].share == "hall"}
     assert {("canteen", 0), ("dancing", 2)} <= in_the_hall
-    page = build_study_context(study, NOON, everybody=True)
+    page = build_siting_study_context(study, NOON, everybody=True)
     assert len(page["walls"][0]["slots"]) == len(SLOTS)
-    assert [entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(study.thread)][
+    assert [entry_text.describe_map_or_facility_entry(line)[0] for line in load_thread_entries(study.thread)][
         1
     ] == "算好了中心里放什么，并且证明没有更好的"
 
@@ -90,11 +90,17 @@ def test_a_small_house_holds_what_is_wanted_most(world: World) -> None:
 @pytest.mark.django_db
 def test_what_does_not_fit_is_said_in_words(world: World) -> None:
     with pytest.raises(Refusal):
-        siting.request_room_plan(asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON)
+        siting.request_community_centre_room_plan(
+            asked=RoomPlanQuestion(50, HERE, WISHES), place=world.gh, by=world.worker, now=NOON
+        )
     with pytest.raises(Refusal):
-        siting.request_room_plan(asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON)
+        siting.request_community_centre_room_plan(
+            asked=RoomPlanQuestion(500, HERE, ()), place=world.gh, by=world.worker, now=NOON
+        )
     everything = tuple((code, FIRST) for code in ROOMS)
-    siting.request_room_plan(asked=RoomPlanQuestion(200, HERE, everything), place=world.gh, by=world.worker, now=NOON)
+    siting.request_community_centre_room_plan(
+        asked=RoomPlanQuestion(200, HERE, everything), place=world.gh, by=world.worker, now=NOON
+    )
     job = run_next_job(lambda: NOON)
     assert job
     assert job.refused
@@ -104,10 +110,10 @@ def test_what_does_not_fit_is_said_in_words(world: World) -> None:
 @pytest.mark.django_db
 def test_the_night_looks_through_the_plan_again(world: World) -> None:
     study = worked_out(world, RoomPlanQuestion(5000, HERE, WISHES))
-    assert is_study_proof_valid(study)
-    assert list(checks._verify_studies()) == [1]
+    assert is_stored_siting_study_verified(study)
+    assert list(checks._verify_siting_studies()) == [1]
     Study.objects.update(proof=bytes(study.proof).replace(b'"centre"', b'"elsewhere"'))
-    assert [step.what for step in checks._verify_studies() if not isinstance(step, int)] == [
+    assert [step.what for step in checks._verify_siting_studies() if not isinstance(step, int)] == [
         "选址的证明和台账里的校验码不一致"
     ]
 

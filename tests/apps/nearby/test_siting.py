@@ -19,7 +19,7 @@ from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.site_moves import evaluate_moved_site
 from mulin.apps.nearby.queries.siting_proof import (
     SitingProblem,
-    compute_proof_code,
+    compute_proof_check_code,
     is_siting_proof_valid,
     pack_siting_proof,
 )
@@ -81,15 +81,15 @@ def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -
         ]
         assert plan.value == min(every)
         data = pack_siting_proof(task, plan)
-        assert is_siting_proof_valid(data, compute_proof_code(data))
+        assert is_siting_proof_valid(data, compute_proof_check_code(data))
 
 
 def test_a_proof_of_something_else_does_not_hold() -> None:
     task = SitingProblem(STEPS, 1, np.array([[100, 300], [400, 100]]), np.array([1, 5]))
     data = pack_siting_proof(task, task.solve())
-    assert not is_siting_proof_valid(data, compute_proof_code(data + b"x"))
+    assert not is_siting_proof_valid(data, compute_proof_check_code(data + b"x"))
     cheap = pack_siting_proof(SitingProblem(STEPS, 1, np.array([[100, 1], [400, 100]]), np.array([1, 5])), task.solve())
-    assert not is_siting_proof_valid(cheap, compute_proof_code(cheap))
+    assert not is_siting_proof_valid(cheap, compute_proof_check_code(cheap))
 
 
 @pytest.mark.django_db
@@ -98,7 +98,7 @@ def test_the_new_canteen_stands_in_the_middle_of_those_without_one(world: World,
     study = worked_out(world, SitingQuestion("canteen", aim=aim, who="old"))
     assert f'"near":"BG/GH/{best}/"' in study.answer
     assert '"proven":true' in study.answer
-    assert [entry_text.describe_nearby_entry(line)[0] for line in load_thread_entries(study.thread)] == [
+    assert [entry_text.describe_map_or_facility_entry(line)[0] for line in load_thread_entries(study.thread)] == [
         "问了一件事：1 处新的放在哪里好",
         "算好了放在哪里，并且证明没有更好的",
     ]
@@ -151,9 +151,9 @@ def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None
     assert client.get(page).status_code == 404
     for by in (world.stranger, ANONYMOUS, world.worker):  # a worker asks; who calls meetings shows
         with pytest.raises(Http404):
-            siting.publish_study(number=number, by=by, now=later(days=1))
+            siting.publish_siting_study(number=number, by=by, now=later(days=1))
     for _twice in range(2):
-        siting.publish_study(number=number, by=world.clerk, now=later(days=1))
+        siting.publish_siting_study(number=number, by=world.clerk, now=later(days=1))
     assert len(load_thread_entries(study.thread)) == 3
     shown = client.get(page, {"check": "1"}).content.decode()
     assert study.code in shown
@@ -164,7 +164,7 @@ def test_residents_see_it_once_it_is_shown(world: World, client: Client) -> None
 def test_of_a_handful_of_people_nothing_is_shown(world: World) -> None:
     study = worked_out(world, SitingQuestion("canteen", who="age2"))
     with pytest.raises(Refusal):
-        siting.publish_study(number=study.thread.number, by=world.clerk, now=NOON)
+        siting.publish_siting_study(number=study.thread.number, by=world.clerk, now=NOON)
 
 
 @pytest.mark.django_db
@@ -175,11 +175,11 @@ def test_the_same_press_asks_once_and_the_night_finds_a_changed_proof(world: Wor
         for _twice in range(2)
     )
     assert one == two
-    siting.compute_study(number=one.thread.number, now=NOON)
-    assert siting.compute_study(number=one.thread.number, now=later(days=1)).found_at == NOON
-    assert list(own_checks._verify_studies()) == [1]
+    siting.compute_siting_study(number=one.thread.number, now=NOON)
+    assert siting.compute_siting_study(number=one.thread.number, now=later(days=1)).found_at == NOON
+    assert list(own_checks._verify_siting_studies()) == [1]
     Study.objects.update(proof=b"better")
-    assert [step.what for step in own_checks._verify_studies() if not isinstance(step, int)] == [
+    assert [step.what for step in own_checks._verify_siting_studies() if not isinstance(step, int)] == [
         "选址的证明和台账里的校验码不一致"
     ]
 

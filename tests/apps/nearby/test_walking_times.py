@@ -55,10 +55,12 @@ def test_only_what_is_open_counts_when_asked(home: Place) -> None:
 
 def test_the_way_is_told_as_a_neighbour_would(home: Place) -> None:
     number = here().number[home.path]
-    way = walking_times.find_route_to_need(walking_times.compute_walking_times(here(), "old"), number, "pharmacy")
+    way = walking_times.find_route_to_nearest_facility(
+        walking_times.compute_walking_times(here(), "old"), number, "pharmacy"
+    )
     assert way
     assert describe_route_steps(way.route.legs) == ["沿桂花路走 100 米", "左转，走台阶 40 米", "右转，沿台上弄走 20 米"]
-    stopped = walking_times.find_route_to_need(
+    stopped = walking_times.find_route_to_nearest_facility(
         walking_times.compute_walking_times(here(), "wheelchair"), number, "pharmacy"
     )
     assert stopped

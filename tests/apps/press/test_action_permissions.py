@@ -41,7 +41,7 @@ NOT_THE_AUTHOR = "press.publish but not author"
 STORY = ArticleContent("灯亮了", (Paragraph("三幢的灯换好了。"),))
 CARD = MethodCard("居民听证会", "没有人听", ("贴图纸", "一条一条听"), "十五人", "一个晚上", "有回音")
 UNCHECKED = {
-    issues.request_new_layout: Step(issues.update_issue_settings),
+    issues.request_new_newspaper_layout: Step(issues.update_newspaper_issue_settings),
     photos.remove_person_photos: Step(withdraw_consent, through=photos),
 }
 
@@ -120,7 +120,11 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
     shot = issue_composition.PiecePhoto(str(file.uuid), "灯", "灯")
     piece = issue_composition.ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
     issue.refresh_from_db()
-    issue.content, issue.sheet, issue.laid = issue_composition.dump_pieces([piece]), b"%PDF-1.4 %%EOF", issue.version
+    issue.content, issue.sheet, issue.laid = (
+        issue_composition.dump_newspaper_pieces([piece]),
+        b"%PDF-1.4 %%EOF",
+        issue.version,
+    )
     issue.permit, issue.licence, issue.state = permit, permit.licence, Issue.State.PROOF
     issue.save()
 
@@ -130,13 +134,13 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
         permits.create_printing_permit: PUBLISHER,
         permits.record_sample_copy_sent: PUBLISHER,
         permits.retire_printing_permit: PUBLISHER,
-        issues.create_issue: PUBLISHER,
-        issues.update_issue_settings: PUBLISHER,
-        issues.update_issue_slot: PUBLISHER,
+        issues.create_newspaper_issue: PUBLISHER,
+        issues.update_newspaper_issue_settings: PUBLISHER,
+        issues.update_newspaper_piece_slot: PUBLISHER,
         photos.record_people_on_photo: PUBLISHER,
-        issue_publishing.print_issue: "press.publish but not rewriter",
-        issue_publishing.unpublish_issue: PUBLISHER,
-        issue_publishing.add_issue_correction: PUBLISHER,
+        issue_publishing.publish_newspaper_issue: "press.publish but not rewriter",
+        issue_publishing.unpublish_newspaper_issue: PUBLISHER,
+        issue_publishing.add_newspaper_correction: PUBLISHER,
     }
 )
 def test_the_newspaper(s: Scene) -> None:
@@ -144,11 +148,11 @@ def test_the_newspaper(s: Scene) -> None:
     term = {"starts_on": s.today, "ends_on": s.today + timedelta(days=300), "readers": "居民", "copies": 500}
     permit = Permit(place=s.world.gh, kind="internal", name="桂花情况", number="001", printer="印刷厂", **term)
     do(permits.create_printing_permit, permit=permit)
-    issue = do(issues.create_issue, place=s.world.gh, shape=shape)
-    do(issues.update_issue_settings, uuid=issue.uuid, shape=replace(shape, motto="大家办"))
+    issue = do(issues.create_newspaper_issue, place=s.world.gh, shape=shape)
+    do(issues.update_newspaper_issue_settings, uuid=issue.uuid, shape=replace(shape, motto="大家办"))
     slot = Slot.objects.create(issue=issue, key="a", offered="灯亮了", offered_weight=5)
     do(
-        issues.update_issue_slot,
+        issues.update_newspaper_piece_slot,
         uuid=issue.uuid,
         slot=slot.uuid,
         edit=issue_composition.PieceEdit(text="好了。"),
@@ -160,22 +164,22 @@ def test_the_newspaper(s: Scene) -> None:
 
     lay_out(s, issue, permit)
     do(photos.record_people_on_photo, issue=issue, key="a", people="nobody", shown=[])
-    do(issue_publishing.print_issue, uuid=issue.uuid, version=issue.version)
-    issue = do(issue_publishing.unpublish_issue, uuid=issue.uuid)
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=s.secretary, now=s.now)
-    do(issue_publishing.add_issue_correction, uuid=issue.uuid, key="a", text="是四幢")
+    do(issue_publishing.publish_newspaper_issue, uuid=issue.uuid, version=issue.version)
+    issue = do(issue_publishing.unpublish_newspaper_issue, uuid=issue.uuid)
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=s.secretary, now=s.now)
+    do(issue_publishing.add_newspaper_correction, uuid=issue.uuid, key="a", text="是四幢")
     do(permits.record_sample_copy_sent, uuid=issue.uuid)
     do(permits.retire_printing_permit, uuid=permit.uuid)
 
 
 @who_may(
     {
-        working_methods.create_method: WRITER,
-        working_methods.update_method: WRITER,
-        working_methods.publish_method: PUBLISHER,
-        working_methods.withdraw_method: PUBLISHER,
-        working_methods.import_method_file: PUBLISHER,
-        working_methods.copy_method: WRITER,
+        working_methods.create_working_method: WRITER,
+        working_methods.update_working_method: WRITER,
+        working_methods.publish_working_method: PUBLISHER,
+        working_methods.withdraw_working_method: PUBLISHER,
+        working_methods.import_working_method_file: PUBLISHER,
+        working_methods.copy_working_method: WRITER,
         branding.choose_logo: PUBLISHER,
         home_photo.set_home_photo: PUBLISHER,
         home_photo.remove_home_photo: PUBLISHER,
@@ -186,17 +190,23 @@ def test_the_newspaper(s: Scene) -> None:
 )
 def test_methods_identity_and_signs(s: Scene) -> None:
     do, place = partial(s.do, by=s.secretary), s.world.gh
-    number = do(working_methods.create_method, card=CARD, place=place).thread.number
-    do(working_methods.update_method, number=number, card=replace(CARD, title="听证会"), based_on=1)
-    do(working_methods.publish_method, number=number)
-    do(working_methods.update_method, number=number, card=CARD, based_on=2, allowed="press.write and press.publish")
-    do(working_methods.withdraw_method, number=number)
-    sent = working_method_file.dump_method_file(
+    number = do(working_methods.create_working_method, card=CARD, place=place).thread.number
+    do(working_methods.update_working_method, number=number, card=replace(CARD, title="听证会"), based_on=1)
+    do(working_methods.publish_working_method, number=number)
+    do(
+        working_methods.update_working_method,
+        number=number,
+        card=CARD,
+        based_on=2,
+        allowed="press.write and press.publish",
+    )
+    do(working_methods.withdraw_working_method, number=number)
+    sent = working_method_file.dump_working_method_file(
         [working_method_file.ExportedMethod(str(uuid4()), 1, "", "别的街道", CARD)], made=s.today
     )
     do(
-        working_methods.copy_method,
-        number=do(working_methods.import_method_file, data=sent, place=place).thread.number,
+        working_methods.copy_working_method,
+        number=do(working_methods.import_working_method_file, data=sent, place=place).thread.number,
         place=place,
     )
     do(branding.choose_logo, place=place, name="桂花", name_en="Osmanthus", hue=40, motif=next(iter(MOTIFS)))

@@ -7,7 +7,16 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.apps.press.rules.article_markup import MarkupVocabulary, format_article_markup, parse_article_markup
-from mulin.apps.press.rules.blocks import Facts, LiveFigure, Paragraph, Picture, Points, Quote, dump_blocks, load_blocks
+from mulin.apps.press.rules.blocks import (
+    Facts,
+    LiveFigure,
+    Paragraph,
+    Picture,
+    Points,
+    Quote,
+    dump_article_blocks,
+    load_article_blocks,
+)
 from mulin.apps.press.rules.text_diff import diff_texts
 from mulin.core.refusals import Refusal
 
@@ -52,7 +61,7 @@ def test_a_figure_may_span_one_day_but_not_run_backwards() -> None:
 def test_what_is_written_back_reads_the_same(typed: str) -> None:
     blocks = parse_article_markup(typed, KNOWN)
     assert parse_article_markup(format_article_markup(blocks, KNOWN), KNOWN) == blocks
-    assert load_blocks(dump_blocks(blocks)) == blocks
+    assert load_article_blocks(dump_article_blocks(blocks)) == blocks
 
 
 @pytest.mark.parametrize(

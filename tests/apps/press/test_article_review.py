@@ -89,16 +89,16 @@ def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
         uuid=row.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
     )
     with pytest.raises(Refusal, match="有了变化"):
-        issue_publishing.print_issue(
+        issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=other(world), now=later(days=1)
         )
     paper.change(world, issue, key, edit, version=2)
     with pytest.raises(Refusal, match="您改写的"):
-        issue_publishing.print_issue(
+        issue_publishing.publish_newspaper_issue(
             uuid=issue.uuid, version=paper.laid(issue).version, by=world.clerk, now=later(days=1)
         )
     assert tasks(other(world)) == [("press.proof", issue.day)]
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=other(world), now=later(days=1))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=other(world), now=later(days=1))
 
 
 @pytest.mark.parametrize("name", ["title", "deck"])

@@ -45,12 +45,12 @@ def published(world: World, title: str, text: str = SAID * 6, **more: object) ->
 
 
 def begun(world: World, shape: IssueSettings = SHAPE) -> Issue:
-    return issues.create_issue(place=world.gh, shape=shape, by=world.clerk, now=later(days=1), key="begin")
+    return issues.create_newspaper_issue(place=world.gh, shape=shape, by=world.clerk, now=later(days=1), key="begin")
 
 
 def laid(issue: Issue) -> Issue:
     issue.refresh_from_db()
-    assert issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
+    assert issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=later(days=1))
     issue.refresh_from_db()
     return issue
 
@@ -61,7 +61,7 @@ def slot(issue: Issue, key: str) -> Slot:
 
 def change(world: World, issue: Issue, key: str, edit: PieceEdit, version: int = 1) -> Slot:
     row = slot(issue, key)
-    return issues.update_issue_slot(
+    return issues.update_newspaper_piece_slot(
         uuid=issue.uuid, slot=row.uuid, edit=edit, version=version, by=world.clerk, now=later(days=1)
     )
 
@@ -73,7 +73,7 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
     assert {piece.key for piece in issue.pieces} >= set(keys)
     assert issue.pictures.count() == 2
     seen = hashlib.sha256(bytes(issue.sheet)).hexdigest()
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     paper = issue.outputs.get(kind="paper").file
     assert paper.sha256 == seen, "printed is what was looked at"
     assert seen in Entry.objects.get(verb="issue_printed").payload
@@ -97,7 +97,9 @@ def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
     seen = laid(issue)
     change(world, issue, two, PieceEdit(weight=8), version=2)
     with pytest.raises(Changed, match="看过以后"):
-        issue_publishing.print_issue(uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2))
+        issue_publishing.publish_newspaper_issue(
+            uuid=issue.uuid, version=seen.version, by=world.clerk, now=later(days=2)
+        )
     assert Job.objects.filter(kind=issues.JOB).count() == 3
 
 
@@ -105,7 +107,7 @@ def test_a_late_job_lays_nothing_over_a_newer_decision(world: World) -> None:
     key = published(world, "楼道灯亮了")
     issue = begun(world)
     change(world, issue, key, PieceEdit(title="新标题"))
-    assert not issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=1))
+    assert not issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=1))
     assert laid(issue).pieces[0].title == "新标题"
 
 
@@ -142,17 +144,17 @@ def test_an_article_withdrawn_after_printing_is_put_right_on_the_web(world: Worl
     issue = laid(begun(world))
     address = "/newspaper/GH/1/"
     assert Client().get(address).status_code == 404
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     article = articles.Article.objects.get(thread__number=key.removeprefix("article:"))
     article_review.withdraw_article(uuid=article.uuid, why="灯其实没有修好", by=world.clerk, now=later(days=3))
-    issue_publishing.add_issue_correction(
+    issue_publishing.add_newspaper_correction(
         uuid=issue.uuid, key=other, text="是四幢，不是三幢", by=world.clerk, now=later(days=3)
     )
     page = Client().get(address).content.decode()
     assert "灯其实没有修好" in page
     assert "是四幢，不是三幢" in page
     assert "楼道灯亮了" in page
-    following = issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=4))
+    following = issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=4))
     assert "是四幢，不是三幢" in slot(following, "corrections").offered_text
 
 
@@ -169,12 +171,14 @@ def test_who_takes_back_her_yes_is_in_no_newspaper_any_more(world: World) -> Non
     article_review.submit_article_for_review(uuid=row.uuid, by=world.worker, now=NOON)
     article_review.approve_article(uuid=row.uuid, by=world.clerk, now=NOON)
     issue = laid(begun(world))
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     page = "/newspaper/GH/1/"
     assert taken.alt in Client().get(page).content.decode()
     assert reds(issue) > 0
     old = issue.outputs.get(kind="paper").file
-    coming = laid(issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=3), since=NOON))
+    coming = laid(
+        issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=3), since=NOON)
+    )
 
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
 
@@ -202,7 +206,7 @@ def reds(issue: Issue) -> int:
 def test_a_correction_comes_back_with_its_words(world: World) -> None:
     key = published(world, "楼道灯亮了")
     issue = laid(begun(world))
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     browser, send = (
         signed_in("gh-colleague", "secretary", world.gh),
         reverse("press:issue_act", args=[issue.uuid, "correct"]),
@@ -217,7 +221,7 @@ def test_a_correction_comes_back_with_its_words(world: World) -> None:
 def test_every_edition_says_what_the_paper_says(world: World) -> None:
     published(world, "10月9日的灯")
     issue = laid(begun(world))
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     found = {way: Client().get(f"/newspaper/GH/1/{way}.txt").content.decode() for way in ("aloud", "letter")}
     assert "十月九日的灯" in found["aloud"]
     assert "10月9日的灯" in found["letter"]
@@ -232,8 +236,8 @@ def test_every_edition_says_what_the_paper_says(world: World) -> None:
 def test_only_those_who_publish_there_make_a_newspaper(world: World) -> None:
     for somebody in (world.worker, world.stranger, world.unit):
         with pytest.raises(Http404):
-            issues.create_issue(place=world.gh, shape=SHAPE, by=somebody, now=NOON)
+            issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=somebody, now=NOON)
     issue = begun(world)
     assert begun(world) == issue
     with pytest.raises(Refusal, match="上一期"):
-        issues.create_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))
+        issues.create_newspaper_issue(place=world.gh, shape=SHAPE, by=world.clerk, now=later(days=1))

@@ -86,8 +86,8 @@ def test_permit(town):
     may: press.publish
         any         secretary office system
     """,
-    shown=working_methods.list_published_methods,
-    own=working_methods.list_editable_methods,
+    shown=working_methods.list_published_working_methods,
+    own=working_methods.list_editable_working_methods,
 )
 def test_method_card(town):
     return {state: town.make(Method, state=state) for state in ("draft", "shown", "withdrawn")}

@@ -35,7 +35,9 @@ from tests.world import NOON, World, later, photo
 
 def printed(world: World) -> Issue:
     issue = laid(begun(world))
-    return issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    return issue_publishing.publish_newspaper_issue(
+        uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2)
+    )
 
 
 def on_paper(issue: Issue) -> list[str]:
@@ -82,7 +84,7 @@ def test_the_files_go_even_when_the_issue_cannot_be_set_anew(world: World) -> No
     assert not list(checks.run_integrity_checks())
     pages = Job.objects.get(kind=redaction.JOB).asked["pages"]
     for _again in range(2):
-        redaction.reprint_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
+        redaction.reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=later(days=4))
     assert (issue.outputs.count(), issue.pictures.count()) == (2, 2)
 
 
@@ -90,8 +92,8 @@ def test_a_helper_takes_her_name_out_of_the_thanks(world: World) -> None:
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(hours=30))
     record_consent(person=world.li, purpose="news", wording="可以写到我", by=world.worker, now=NOON)
     issue = begun(world)
-    issues.lay_out_issue(uuid=issue.uuid, version=1, now=later(days=2))
-    issue_publishing.print_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
+    issues.lay_out_newspaper_issue(uuid=issue.uuid, version=1, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=1, by=world.clerk, now=later(days=2))
     assert all("李志强" in text for text in on_paper(issue))
     withdraw_consent(person=world.li, purpose="news", by=world.worker, now=later(days=4))
     assert not any("李志强" in text for text in on_paper(issue))
@@ -128,7 +130,7 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     issue.refresh_from_db()
     issue = laid(issue)
     assert not any("上面有谁" in remark for remark in issue.noted)
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
     assert "照片上：王桂芳" in on_paper(issue)[0]
     withdraw_consent(person=world.wang, purpose="photo", subject=number, by=world.worker, now=timezone.now())
     for text in (*on_paper(issue), Client().get("/newspaper/GH/1/").text):

@@ -48,19 +48,19 @@ def sent(**changes: Any) -> list[files.ExportedMethod]:
 
 def test_a_card_says_everything_that_is_missing_at_once() -> None:
     with pytest.raises(Refusal) as said:
-        rules.require_valid_card(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
+        rules.require_valid_working_method(replace(HEARING, problem=" ", steps=("贴", ""), cost="钱" * 301))
     assert all(part in str(said.value) for part in ("为了什么", "第 2 步是空的", "最多 300 个字"))
-    rules.require_valid_card(HEARING)
+    rules.require_valid_working_method(HEARING)
 
 
 def test_a_copy_stands_beside_its_original_step_by_step() -> None:
-    changed = [tuple(one) for one in rules.compare_method_cards(HEARING, THREE) if not one.same]
+    changed = [tuple(one) for one in rules.compare_working_method_cards(HEARING, THREE) if not one.same]
     assert changed == [("第 2 步", "每幢楼推一位代表", "请有权的人到场"), ("原第 3 步", "一条一条听", "")]
 
 
 @given(st.lists(st.sampled_from("abcd"), max_size=6), st.lists(st.sampled_from("abcd"), max_size=6))
 def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
-    beside = rules.compare_method_cards(replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new)))
+    beside = rules.compare_working_method_cards(replace(HEARING, steps=tuple(old)), replace(HEARING, steps=tuple(new)))
     steps = beside[:-2]
     assert [one.before for one in steps if one.before] == old
     assert [one.after for one in steps if one.after] == new
@@ -69,24 +69,24 @@ def test_no_step_is_lost_beside_another(old: list[str], new: list[str]) -> None:
 @given(st.lists(st.integers(-1, 6), max_size=8))
 def test_a_tree_shows_every_card_once_below_the_one_it_came_from(above: list[int]) -> None:
     came_from = {str(n): str(one) if 0 <= one < n else "" for n, one in enumerate(above)}
-    shown = rules.flatten_copy_tree(came_from)
+    shown = rules.flatten_working_method_tree(came_from)
     assert sorted(name for _depth, name in shown) == sorted(came_from)
-    assert all(depth == len(rules.list_method_ancestry(name, came_from)) - 1 for depth, name in shown)
+    assert all(depth == len(rules.list_working_method_ancestry(name, came_from)) - 1 for depth, name in shown)
 
 
 def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
-    assert rules.compute_next_method_state("withdrawn", "method_shown") == "shown"
+    assert rules.compute_next_working_method_state("withdrawn", "method_shown") == "shown"
     with pytest.raises(Refusal):
-        rules.compute_next_method_state("shown", "method_written")
+        rules.compute_next_working_method_state("shown", "method_written")
 
 
 def test_a_file_brings_back_what_was_sent() -> None:
-    assert files.parse_method_file(files.dump_method_file(sent(), made=DAY)) == sent()
+    assert files.parse_working_method_file(files.dump_working_method_file(sent(), made=DAY)) == sent()
 
 
 def sealed(change: Any) -> bytes:
     """A file that was changed and sealed again, as another program would make it."""
-    whole = json.loads(files.dump_method_file(sent(), made=DAY))
+    whole = json.loads(files.dump_working_method_file(sent(), made=DAY))
     del whole["code"]
     change(whole)
     return json.dumps(whole | {"code": canon.compute_check_code(canon.to_canonical_json(whole))}).encode()
@@ -104,7 +104,7 @@ def first(**changes: Any) -> Any:
         (b'{"format":"mulin.method"}', "不是工作法的文件"),
         (b"[]", "不是工作法的文件"),
         (b" " * (files.MAX_FILE_BYTES + 1), "太大"),
-        (files.dump_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被人改过"),
+        (files.dump_working_method_file(sent(), made=DAY).replace("十天".encode(), "一天".encode()), "被人改过"),
         (sealed(lambda whole: whole.update(version=2)), "先升级"),
         (sealed(lambda whole: whole.update(cards=[])), "没有工作法"),
         (sealed(lambda whole: whole.update(cards=whole["cards"][:1])), "从哪里学来的对不上"),
@@ -122,4 +122,4 @@ def first(**changes: Any) -> Any:
 )
 def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:
     with pytest.raises(Refusal, match=why):
-        files.parse_method_file(data)
+        files.parse_working_method_file(data)

@@ -39,18 +39,18 @@ def _nothing_remembered() -> Iterator[None]:
 
 
 def shown(world: World, card: MethodCard = CARD) -> Method:
-    row = working_methods.create_method(card=card, place=world.gh, by=world.worker, now=NOON)
-    return working_methods.publish_method(number=row.thread.number, by=world.clerk, now=NOON)
+    row = working_methods.create_working_method(card=card, place=world.gh, by=world.worker, now=NOON)
+    return working_methods.publish_working_method(number=row.thread.number, by=world.clerk, now=NOON)
 
 
 def learnt(world: World, original: Method) -> Method:
     """What the other community made of it."""
-    number = working_methods.copy_method(
+    number = working_methods.copy_working_method(
         number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
     ).thread.number
     said = replace(CARD, title="三会", steps=("贴图纸", "请做主的人来"), why="要当场定")
-    working_methods.update_method(number=number, card=said, based_on=1, by=world.stranger, now=NOON)
-    return working_methods.publish_method(number=number, by=world.clerk, now=NOON)
+    working_methods.update_working_method(number=number, card=said, based_on=1, by=world.stranger, now=NOON)
+    return working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
 
 
 def wrong() -> list[str]:
@@ -68,17 +68,17 @@ def held(world: World, days: int) -> None:
 
 
 def test_nobody_reads_a_card_before_it_is_shown_by_who_may_publish(world: World) -> None:
-    row = working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
-    assert working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == row
+    row = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a")
+    assert working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON, key="a") == row
     number = row.thread.number
     assert Client().get(f"/methods/{number}/").status_code == 404
     with pytest.raises(Http404):
-        working_methods.publish_method(number=number, by=world.worker, now=NOON)
+        working_methods.publish_working_method(number=number, by=world.worker, now=NOON)
     with pytest.raises(Http404):
-        working_methods.update_method(number=number, card=CARD, based_on=1, by=world.stranger, now=NOON)
-    working_methods.publish_method(number=number, by=world.clerk, now=NOON)
+        working_methods.update_working_method(number=number, card=CARD, based_on=1, by=world.stranger, now=NOON)
+    working_methods.publish_working_method(number=number, by=world.clerk, now=NOON)
     assert "一条一条听" in Client().get(f"/methods/{number}/").content.decode()
-    working_methods.withdraw_method(number=number, by=world.clerk, now=NOON)
+    working_methods.withdraw_working_method(number=number, by=world.clerk, now=NOON)
     assert Client().get(f"/methods/{number}/").status_code == 404
     assert not wrong()
 
@@ -87,22 +87,24 @@ def test_a_figure_is_counted_when_it_is_read(world: World) -> None:
     row = shown(world)
     held(world, 3)
     held(world, 400)
-    assert [one.value for one in queries.list_method_figures(row, TODAY)] == ["1"]
+    assert [one.value for one in queries.list_working_method_statistics(row, TODAY)] == ["1"]
     cache.clear()
     held(world, 5)
-    assert [one.value for one in queries.list_method_figures(row, TODAY)] == ["2"]
+    assert [one.value for one in queries.list_working_method_statistics(row, TODAY)] == ["2"]
 
 
 def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World) -> None:
     original = shown(world)
     held(world, 3)
     copy = learnt(world, original)
-    working_methods.update_method(
+    working_methods.update_working_method(
         number=original.thread.number, card=replace(CARD, cost="两个晚上"), based_on=1, by=world.clerk, now=NOON
     )
     changed = [(one.before, one.after) for one in queries.list_changes_from_original(copy)]
     assert changed == [("一条一条听", "请做主的人来")], "what it was copied from does not change"
-    table = queries.build_results_table([one for _depth, one in queries.list_related_methods(copy)], TODAY)
+    table = queries.build_statistics_comparison_table(
+        [one for _depth, one in queries.list_related_working_methods(copy)], TODAY
+    )
     assert [(row.whose, cells) for row, cells in table.rows] == [("桂花新村社区", ["1"]), ("银杏里社区", ["0"])]
     page = Client().get(f"/methods/{copy.thread.number}/").content.decode()
     assert "要当场定" in page
@@ -113,19 +115,21 @@ def test_a_copy_says_what_it_changed_and_stands_beside_its_original(world: World
 def test_a_card_is_learnt_once_and_not_from_oneself(world: World) -> None:
     original = shown(world)
     first = learnt(world, original)
-    again = working_methods.copy_method(number=original.thread.number, place=world.yx, by=world.stranger, now=NOON)
+    again = working_methods.copy_working_method(
+        number=original.thread.number, place=world.yx, by=world.stranger, now=NOON
+    )
     assert again == first
     with pytest.raises(Refusal, match="你们自己"):
-        working_methods.copy_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
+        working_methods.copy_working_method(number=original.thread.number, place=world.gh, by=world.worker, now=NOON)
 
 
 def test_the_second_of_two_writers_is_told(world: World) -> None:
-    number = working_methods.create_method(card=CARD, place=world.gh, by=world.worker, now=NOON).thread.number
-    working_methods.update_method(
+    number = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON).thread.number
+    working_methods.update_working_method(
         number=number, card=replace(CARD, cost="她的"), based_on=1, by=world.colleague, now=NOON
     )
     with pytest.raises(Changed):
-        working_methods.update_method(
+        working_methods.update_working_method(
             number=number, card=replace(CARD, cost="我的"), based_on=1, by=world.worker, now=NOON
         )
 
@@ -146,25 +150,29 @@ def test_a_file_brings_the_card_with_all_it_came_from(world: World) -> None:
     held(world, 3)
     original = shown(world)
     copy = learnt(world, original)
-    data = queries.export_method_file(copy, TODAY)
+    data = queries.export_working_method_file(copy, TODAY)
     with pytest.raises(Refusal, match="已经有了"):
-        working_methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
+        working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     elsewhere()
-    brought = working_methods.import_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
+    brought = working_methods.import_working_method_file(data=data, place=world.gh, by=world.clerk, now=NOON)
     assert (brought.card, brought.original, brought.whose) == (copy.card, copy.original, "百果街道银杏里社区")
     assert brought.came_from is not None
-    assert [one.value for one in queries.list_method_figures(brought.came_from, TODAY)] == ["1"]
+    assert [one.value for one in queries.list_working_method_statistics(brought.came_from, TODAY)] == ["1"]
     with pytest.raises(Refusal, match="别处的"):
-        working_methods.update_method(number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON)
+        working_methods.update_working_method(
+            number=brought.thread.number, card=CARD, based_on=2, by=world.clerk, now=NOON
+        )
     assert (
-        working_methods.copy_method(number=brought.thread.number, place=world.gh, by=world.worker, now=NOON).state
+        working_methods.copy_working_method(
+            number=brought.thread.number, place=world.gh, by=world.worker, now=NOON
+        ).state
         == "draft"
     )
     assert not wrong()
 
 
 def test_a_file_that_cannot_be_used_leaves_nothing(world: World) -> None:
-    data = queries.export_method_file(learnt(world, shown(world)), TODAY)
+    data = queries.export_working_method_file(learnt(world, shown(world)), TODAY)
     elsewhere()
     browser = signed_in("gh-colleague", "secretary", world.gh)
     entries = Entry.objects.count()

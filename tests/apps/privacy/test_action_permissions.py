@@ -16,7 +16,7 @@ RULES = "rules.set anywhere"
     {
         actions.set_data_controller: RULES,
         actions.create_compliance_sheet: RULES,
-        actions.approve_or_return_sheet: f"{RULES} but not author",
+        actions.approve_or_return_compliance_sheet: f"{RULES} but not author",
         actions.record_audit_filing: RULES,
     }
 )
@@ -27,5 +27,5 @@ def test_sheets(s: Scene) -> None:
         actions.create_compliance_sheet, kind=SheetKind.AUDIT, subject="年度审计", year=s.today.year, answers=answers
     )
     s.party("author", s.clerk)
-    do(actions.approve_or_return_sheet, uuid=sheet.uuid, approved=True, note="", by=s.steward)
+    do(actions.approve_or_return_compliance_sheet, uuid=sheet.uuid, approved=True, note="", by=s.steward)
     do(actions.record_audit_filing, uuid=sheet.uuid, authority="区网信办", on=s.today)

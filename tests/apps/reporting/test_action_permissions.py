@@ -10,7 +10,7 @@ from tests.actions.scenarios import Scene, who_may
 @who_may(
     {
         actions.create_mandatory_report: "signed in",
-        actions.record_report_made: "care.work or witness but not family",
+        actions.record_report_to_authority: "care.work or witness but not family",
         actions.dismiss_mandatory_report: "care.work but not witness or family",
     }
 )
@@ -28,5 +28,12 @@ def test_a_report(s: Scene) -> None:
     )
     s.party("witness", s.world.callback)
     s.party("family", s.person("王小芳", s.world.door))
-    s.do(actions.record_report_made, uuid=first.uuid, authority=Authority.POLICE, at=s.now, text="报警了", by=s.worker)
+    s.do(
+        actions.record_report_to_authority,
+        uuid=first.uuid,
+        authority=Authority.POLICE,
+        at=s.now,
+        text="报警了",
+        by=s.worker,
+    )
     s.do(actions.dismiss_mandatory_report, uuid=second.uuid, text="重复了", by=s.worker)

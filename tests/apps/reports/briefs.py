@@ -37,7 +37,7 @@ def a_matter(world: World, words: str, speaker: Speaker, *, public: bool = False
     ).voice
     number = voice.thread.number
     if public:
-        intake.set_words_public(number=number, public=True, by=world.worker, now=later())
+        intake.set_voice_publication_consent(number=number, public=True, by=world.worker, now=later())
     matters.open_matter(
         number=number, title="楼道灯", description="灯不亮", category="shared", klass="ordinary", ask=world.property,
         by=world.worker, now=later(hours=1),

@@ -22,7 +22,7 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
         brief.remove_matter_from_brief: AUTHOR_OR_OFFICE,
         brief.publish_brief: AUTHOR_OR_OFFICE,
         brief.record_brief_answer: AUTHOR_OR_OFFICE,
-        month.save_month_note: "community.see",
+        month.save_monthly_report_comment: "community.see",
     }
 )
 def test_briefs_and_the_month(s: Scene) -> None:
@@ -36,4 +36,4 @@ def test_briefs_and_the_month(s: Scene) -> None:
     do(brief.publish_brief)
     do(brief.record_brief_answer, text="列入明年的计划", on=s.today)
     note = {"month": Month(202603, place.path), "section": "heard", "text": "比上月多", "version": 0}
-    s.do(month.save_month_note, **note, within=place.path, by=s.clerk)
+    s.do(month.save_monthly_report_comment, **note, within=place.path, by=s.clerk)

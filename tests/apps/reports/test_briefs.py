@@ -15,7 +15,11 @@ from mulin.apps.reports.actions import brief
 from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.paper import build_brief_document
-from mulin.apps.reports.queries.brief import compute_brief_evidence, list_brief_figure_rows, list_brief_rate_rounds
+from mulin.apps.reports.queries.brief import (
+    compute_brief_evidence,
+    list_records_behind_brief_figure,
+    list_rounds_behind_brief_rate,
+)
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.reports.rules.brief import COUNTS
 from mulin.apps.voice.actions import intake, linking
@@ -85,12 +89,14 @@ def test_every_figure_is_as_many_rows_as_its_link_shows(world: World) -> None:
     found = compute_brief_evidence(one, now=later(days=9))
     assert (found.figures["voices"], found.figures["people"], found.figures["nameless"]) == (3, 2, 1)
     for name in COUNTS:
-        assert list_brief_figure_rows(one, name).count() == found.figures[name], name
+        assert list_records_behind_brief_figure(one, name).count() == found.figures[name], name
         shown = Client().get(reverse("reports:brief_rows", args=[one.thread.number, name])).content.decode()
         assert shown.count('<th scope="row">') == found.figures[name], name
     for which, rate in found.three.list_rates_with_kinds():
         counts = {"good": rate.good, "all": rate.n, "silent": rate.silent, "rest": rate.n - rate.good}
-        assert {part: list_brief_rate_rounds(one, which, part, now=later(days=9)).count() for part in PARTS} == counts
+        assert {
+            part: list_rounds_behind_brief_rate(one, which, part, now=later(days=9)).count() for part in PARTS
+        } == counts
 
 
 def test_the_page_says_when_later_entries_changed_a_figure(world: World) -> None:
@@ -110,7 +116,7 @@ def test_quoted_is_who_agrees_and_only_as_long_as_she_does(world: World) -> None
     one, numbers = published(world)
     assert QUOTED in page_of(one)
     assert PRIVATE not in page_of(one)
-    intake.set_words_public(number=numbers[0], public=False, by=world.worker, now=later(days=9))
+    intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     assert QUOTED not in page_of(one)
     assert not compute_brief_evidence(one, now=later(days=9)).quotes
     assert QUOTED not in one.figures + "".join(
@@ -161,7 +167,7 @@ def test_paper_says_and_quotes_what_the_page_does_and_leads_back_to_it(
     monkeypatch.setattr(typeset, "sheet", lambda name, piece: sheets.append(piece) or real(name, piece))
     address = reverse("reports:brief_pdf", args=[one.thread.number])
     assert Client().get(address).content.startswith(b"%PDF")
-    intake.set_words_public(number=numbers[0], public=False, by=world.worker, now=later(days=9))
+    intake.set_voice_publication_consent(number=numbers[0], public=False, by=world.worker, now=later(days=9))
     Client().get(address)
     first = {section.way: section.rows for section in sheets[0].sections}
     assert [row[0] for row in first["quotes"]] == [QUOTED]

@@ -20,7 +20,7 @@ from django.urls import reverse
 from django.utils import timezone
 from docx.shared import Emu
 
-from mulin.apps.reports.actions.month import save_month_note
+from mulin.apps.reports.actions.month import save_monthly_report_comment
 from mulin.apps.reports.models import MonthNote
 from mulin.apps.reports.queries import month as counting
 from mulin.apps.reports.queries.month_report import build_month_report
@@ -74,7 +74,7 @@ def test_a_month_that_is_over_stays_when_a_voice_goes_to_another_community(world
     def heard(place: str, days: int) -> tuple[int, int]:
         month = Month(202603, place)
         figure = counting.get_month_figures(month, "heard", now=later(days=days)).get_count("heard")
-        return figure, counting.list_counted_rows("heard", month, "", now=later(days=days)).count()
+        return figure, counting.list_records_counted_in_month("heard", month, "", now=later(days=days)).count()
 
     assert heard("BG/GH/", 40) == (1, 1)
     location.transfer_voice_to_community(
@@ -87,7 +87,9 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
     found = build_month_report(MARCH, [world.gh, world.yx], world.clerk, now=later(days=20))
     checked = 0
     for _section, line in found.iter_lines():
-        rows = counting.list_counted_rows(line.what, Month(MARCH.number, line.place), line.key, now=later(days=20))
+        rows = counting.list_records_counted_in_month(
+            line.what, Month(MARCH.number, line.place), line.key, now=later(days=20)
+        )
         assert rows.count() == line.n, line
         checked += line.n > 0
     assert checked > 12
@@ -100,14 +102,14 @@ def test_every_figure_is_as_many_rows_as_its_link_leads_to(world: World, office:
 
 def test_a_voice_taken_out_of_its_matter_is_no_longer_counted_under_its_category(world: World, office: Client) -> None:
     found = counting.get_month_figures(MARCH, now=later(days=20))
-    voice = counting.list_counted_rows("about", MARCH, "", now=later(days=20)).get(channel="phone")
+    voice = counting.list_records_counted_in_month("about", MARCH, "", now=later(days=20)).get(channel="phone")
     matter = voice.links.get().matter.thread.number
     before = found.get_count("about")
     linking.unlink_voice_from_matter(
         voice=voice.thread.number, matter=matter, reason="别的灯", by=world.worker, now=later(days=2)
     )
     assert counting.get_month_figures(MARCH, now=later(days=20)).get_count("about") == before - 1
-    assert counting.list_counted_rows("about", MARCH, "shared", now=later(days=20)).count() == before - 1
+    assert counting.list_records_counted_in_month("about", MARCH, "shared", now=later(days=20)).count() == before - 1
 
 
 def test_one_community_alone(world: World, office: Client) -> None:
@@ -132,7 +134,7 @@ def parts(document: bytes) -> dict[str, ET.Element]:
 
 
 def test_the_document_opens_with_headings_tables_comments_and_chinese_fonts(world: World, office: Client) -> None:
-    save_month_note(
+    save_monthly_report_comment(
         month=MARCH, section="heard", text="<灯> & 路\n第二段", version=0, within="BG/", by=world.clerk, now=later()
     )
     answer = office.get("/office/month/2026-03/month.docx")
@@ -255,9 +257,11 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
     assert office.post(address, {**said, "text": "改好的", "version": "1"}).status_code == 302
     assert MonthNote.objects.get().text == "改好的"
     with pytest.raises(Changed):
-        save_month_note(month=MARCH, section="late", text="x", version=1, within="BG/", by=world.clerk, now=later())
+        save_monthly_report_comment(
+            month=MARCH, section="late", text="x", version=1, within="BG/", by=world.clerk, now=later()
+        )
     with pytest.raises(Refusal):
-        save_month_note(
+        save_monthly_report_comment(
             month=MARCH,
             section="late",
             text="长" * (LONGEST_NOTE + 1),
@@ -267,7 +271,9 @@ def test_a_comment_is_saved_and_never_overwritten_unseen(world: World, office: C
             now=later(),
         )
     with pytest.raises(Http404):
-        save_month_note(month=MARCH, section="late", text="x", version=2, within="BG/", by=world.worker, now=later())
+        save_monthly_report_comment(
+            month=MARCH, section="late", text="x", version=2, within="BG/", by=world.worker, now=later()
+        )
 
 
 def test_only_the_office_and_only_real_months(world: World, office: Client) -> None:

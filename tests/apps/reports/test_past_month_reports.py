@@ -55,7 +55,9 @@ def test_what_is_judged_merged_or_moved_later_changes_no_figure(world: World, cl
     matter_merging.merge_matters(number=joined, into=silent, by=world.worker, now=after, reason="同一处")
     categories.recategorise_matter(number=other, category="noise", reason="是噪声", by=world.worker, now=after)
     linking.link_voice_to_matter(voice=waiting.voice.thread.number, matter=silent, by=world.worker, now=after)
-    unit_actions.explain_cannot_be_done(number=silent, text="等大修", ground="维修计划", by=world.unit, now=after)
+    unit_actions.explain_why_matter_unsolvable(
+        number=silent, text="等大修", ground="维修计划", by=world.unit, now=after
+    )
     unit_actions.propose_commitment_date(number=late, due=date(2026, 5, 1), text="没货", by=world.unit, now=after)
     intake.record_voice(
         by=world.worker, now=after, heard_at=later(days=3), words="纸条", channel="paper", place=world.door

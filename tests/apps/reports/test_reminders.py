@@ -40,9 +40,9 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     before = Matter.objects.get()
     for nobody in (world.worker, world.unit):
         with pytest.raises(Http404):
-            reminders.urge_matter_holder(**said, by=nobody)
+            reminders.remind_responsible_unit(**said, by=nobody)
     for _pressed in range(2):
-        reminders.urge_matter_holder(**said, by=world.clerk, key="k")
+        reminders.remind_responsible_unit(**said, by=world.clerk, key="k")
     after = Matter.objects.get()
     assert (after.due_at, after.holder) == (before.due_at, before.holder)
     assert [told.text for told in build_thread_history(after.thread) if "街道催办" in told.what] == ["请说个日子"]
@@ -73,11 +73,11 @@ def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) ->
 
 def test_a_month_that_is_over_says_with_whom_it_was_late_then(world: World) -> None:
     said = asked(world, days=10)
-    reminders.urge_matter_holder(**said, by=world.clerk)
+    reminders.remind_responsible_unit(**said, by=world.clerk)
     reminders.supervise_matter(**said, by=world.clerk)
     april = later(days=35)
     reminders.end_matter_supervision(number=said["number"], text="换人办", by=world.clerk, now=april)
-    reminders.urge_matter_holder(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
+    reminders.remind_responsible_unit(**said | {"now": april, "due": date(2026, 4, 20)}, by=world.clerk)
     matters.assign_matter_to_unit(number=said["number"], unit=world.water, by=world.worker, now=april)
 
     march, now = (build_month_report(Month(number), [], world.clerk, now=april) for number in (202603, 202604))

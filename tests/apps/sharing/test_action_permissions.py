@@ -27,7 +27,7 @@ from tests.apps.sharing.station_setup import facility
 KEEPERS = "things.lend or keeper"
 UNCHECKED = {
     response_deadlines.notify_of_deadline: Step(waiting_list.request_book),
-    date_notices.notify_reserved_days: Step(reservations.decline_reservation, through=notices),
+    date_notices.notify_reservation_date_outcomes: Step(reservations.decline_reservation, through=notices),
     notices.notify_borrower: Step(reservations.decline_reservation),
     waiting_list.assign_free_copies: Step(waiting_list.request_book),
 }
@@ -51,16 +51,16 @@ def open_station(s: Scene) -> Station:
         stations.open_lending_station: "things.lend",
         stations.set_lending_rule: KEEPERS,
         cataloguing.add_catalogue_item: KEEPERS,
-        cataloguing.add_copies: KEEPERS,
+        cataloguing.add_copies_to_catalogue: KEEPERS,
         cataloguing.update_catalogue_item: KEEPERS,
-        cataloguing.update_copy: KEEPERS,
+        cataloguing.update_copy_state_and_barcode: KEEPERS,
         cataloguing.delete_imported_copies: KEEPERS,
         stocktaking.record_stocktake_scans: KEEPERS,
         stocktaking.finish_stocktake: KEEPERS,
         boxes.create_book_box: KEEPERS,
-        boxes.pack_box: KEEPERS,
+        boxes.pack_book_box: KEEPERS,
         boxes.set_box_destination: KEEPERS,
-        boxes.send_or_receive_box: KEEPERS,
+        boxes.send_or_receive_book_box: KEEPERS,
     }
 )
 def test_keeping_a_station(s: Scene) -> None:
@@ -72,24 +72,24 @@ def test_keeping_a_station(s: Scene) -> None:
     do(stations.set_lending_rule, station=station, starts_on=s.today, **rule, **everywhere)
 
     copy = do(cataloguing.add_catalogue_item, facts=ItemDetails("三国演义"), station=station)
-    _items, spare = do(cataloguing.add_copies, lines=[NewCopy(ItemDetails("水浒传"), station)])
+    _items, spare = do(cataloguing.add_copies_to_catalogue, lines=[NewCopy(ItemDetails("水浒传"), station)])
     do(cataloguing.update_catalogue_item, item=copy.item, facts=ItemDetails("三国演义", author="罗贯中"))
-    do(cataloguing.update_copy, copy=copy, state=copy.state, barcode=copy.barcode)
+    do(cataloguing.update_copy_state_and_barcode, copy=copy, state=copy.state, barcode=copy.barcode)
     do(cataloguing.delete_imported_copies, copies=spare)
     do(stocktaking.record_stocktake_scans, station=station, scans=[copy.barcode])
     do(stocktaking.finish_stocktake, station=station)
 
     box = do(boxes.create_book_box, station=station, target=other)
-    do(boxes.pack_box, box=box, copies=[copy])
+    do(boxes.pack_book_box, box=box, copies=[copy])
     do(boxes.set_box_destination, box=box, target=other)
-    do(boxes.send_or_receive_box, box=box, station=station)
-    do(boxes.send_or_receive_box, box=box, station=other, allowed="things.lend")
+    do(boxes.send_or_receive_book_box, box=box, station=station)
+    do(boxes.send_or_receive_book_box, box=box, station=other, allowed="things.lend")
 
 
 @who_may(
     {
         waiting_list.request_book: f"{KEEPERS} or borrower",
-        waiting_list.request_home_collection: f"{KEEPERS} or borrower",
+        waiting_list.request_book_pickup_from_home: f"{KEEPERS} or borrower",
         waiting_list.cancel_loan_request: f"{KEEPERS} or borrower",
         lending.hand_over_reservation: KEEPERS,
         lending.lend_copy: KEEPERS,
@@ -113,7 +113,7 @@ def test_lending_a_book(s: Scene) -> None:
     s.wait(days=10)
     do(lending.renew_loan, loan=loan)
     do(lending.renew_loan, loan=loan, override=True, allowed=KEEPERS)
-    do(waiting_list.request_home_collection, loan=loan)
+    do(waiting_list.request_book_pickup_from_home, loan=loan)
     do(lending.return_copy, copy=copy, station=station)
     do(lending.record_return_condition, loan=loan, condition_note="封面破了")
     do(lending.mark_loan_lost, loan=do(lending.lend_copy, copy=copy, person=wang, station=station).loan)

@@ -94,19 +94,19 @@ def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
 
 
 def test_fifty_books_travel_with_one_scan_and_what_is_lent_stays(town: Town) -> None:
-    _items, copies = cataloguing.add_copies(
+    _items, copies = cataloguing.add_copies_to_catalogue(
         lines=[NewCopy(ItemDetails(f"书{n}"), town.city) for n in range(60)], **town.how
     )
     box = boxes.create_book_box(station=town.city, target=town.village, fill=50, **town.how)
     town.lend(copies[0], town.world.wang)
-    assert boxes.pack_box(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
+    assert boxes.pack_book_box(box=box, copies=[copies[0], copies[55]], **town.how) == [copies[0]]
     for station in (town.city, town.city):
-        assert boxes.send_or_receive_box(box=box, station=station, **town.how)[1] == 50
+        assert boxes.send_or_receive_book_box(box=box, station=station, **town.how)[1] == 50
     assert Copy.objects.filter(state="travelling").count() == 50
     with pytest.raises(Http404):
-        boxes.send_or_receive_box(box=box, station=town.city, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_book_box(box=box, station=town.city, by=own(town.keeper), now=town.now)
     for station in (town.village, town.village):
-        boxes.send_or_receive_box(box=box, station=station, by=own(town.keeper), now=town.now)
+        boxes.send_or_receive_book_box(box=box, station=station, by=own(town.keeper), now=town.now)
     assert Copy.objects.filter(station=town.village, home=town.city, state="kept").count() == 50
     assert sound()
 

@@ -9,7 +9,7 @@ import pytest
 from mulin.apps.sharing.actions import cataloguing, lending, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.gate import SYSTEM
-from mulin.core.groups.actions import appoint_to_office, end_office
+from mulin.core.groups.actions import appoint_to_office, end_office_term
 from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
@@ -45,7 +45,7 @@ def tasks(town: Town) -> list[str]:
 
 
 def set_state(town: Town, copy: Copy, state: str) -> None:
-    cataloguing.update_copy(copy=copy, state=state, barcode=copy.barcode, **town.how)
+    cataloguing.update_copy_state_and_barcode(copy=copy, state=state, barcode=copy.barcode, **town.how)
 
 
 def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
@@ -241,7 +241,7 @@ def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) 
 
 def test_a_station_whose_last_keeper_steps_down(town: Town) -> None:
     town.lend(town.add("老街", town.village), town.world.wang)
-    end_office(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
+    end_office_term(office=Office.objects.get(person=town.keeper), by=SYSTEM, now=town.now)
     assert tasks(town) == ["银杏书屋 · 借用点没有管理员"]
     assert "没有人值守" in hears(town, town.world.wang)[0]
     appoint_to_office(

@@ -158,7 +158,7 @@ def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> 
         town.record(ladder, person=li, starts_at=moment(when))
     town.record(ladder, person=li, group=town.world.committee, starts_at=moment("2027-06-01"))
     Turn.objects.bulk_create(Turn(item=ladder.item, person=li, year=year) for year in (2026, 2027))
-    assert loans.count_turns(ladder.item, 2027) == {
+    assert loans.count_item_uses_per_borrower(ladder.item, 2027) == {
         ("person", wang.pk): 4,
         ("person", li.pk): 3,
         ("group", town.world.committee.pk): 1,
@@ -195,7 +195,7 @@ def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town:
     assert town.due_days("sharing.asked") == ["2027-03-02"]
     sizes = {name: size for name, _title, size in loans.count_loans_per_tab(town.city, day("2027-03-04"))}
     assert sizes == {"asked": 2, "held": 0, "late": 0, "agreed": 0, "waiting": 1, "out": 1}
-    assert [count for _loan, count in loans.collapse_loan_series(loans.list_open_loans(ladder.item))] == [3, 1]
+    assert [count for _loan, count in loans.group_loans_by_request(loans.list_open_loans(ladder.item))] == [3, 1]
 
 
 def count_reminders(when: str) -> int:

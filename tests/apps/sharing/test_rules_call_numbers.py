@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from mulin.apps.sharing.rules import call_numbers
-from mulin.apps.sharing.rules.call_numbers import compute_shelf_key, parse_call_number
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_sort_key, parse_call_number
 from tests.boundary_values import refusal_of
 
 
 def test_call_numbers_are_kept_in_one_form() -> None:
-    call_numbers._map_class_names_to_letters.cache_clear()
+    call_numbers._map_library_classes_to_letters.cache_clear()
     read = {
         " ": "",
         "ｉ247.5 ／ 12": "I247.5/12",
@@ -40,10 +40,10 @@ def test_a_call_number_has_at_most_forty_signs() -> None:
 
 def test_books_stand_by_class_sign_by_sign_and_then_by_the_value_of_their_number() -> None:
     shelf = ["H", "I", "I-49", "I2/3/9", "I2/3/10", "I247.5", "I247.5/9", "I247.5/12", "I247.57", "I25", "T1", "TP3"]
-    keys = [compute_shelf_key(call) for call in shelf]
+    keys = [compute_shelf_sort_key(call) for call in shelf]
     assert sorted(set(keys)) == keys
 
 
 def test_shelf_keys_stay_as_they_are_stored() -> None:
-    assert [compute_shelf_key(call) for call in ("", "I", "I2.5/12")] == ["", "41", "411821001616161718"]
-    assert len(compute_shelf_key("I/" + "1A" * 19)) == 160
+    assert [compute_shelf_sort_key(call) for call in ("", "I", "I2.5/12")] == ["", "41", "411821001616161718"]
+    assert len(compute_shelf_sort_key("I/" + "1A" * 19)) == 160

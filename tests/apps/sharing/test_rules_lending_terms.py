@@ -11,8 +11,8 @@ from mulin.apps.sharing.models import Loan, Rule
 from mulin.apps.sharing.rules.lending_terms import (
     LendingTerms,
     count_spare_copies,
-    get_requested_span,
-    overlaps_period,
+    get_requested_loan_period,
+    is_loan_overlapping_period,
     select_lending_terms,
 )
 
@@ -95,8 +95,8 @@ def test_the_day_of_lending_is_the_first_day(days: int, today: date, due: date) 
 
 
 def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> None:
-    assert get_requested_span(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
-    assert get_requested_span(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
+    assert get_requested_loan_period(Loan(asked_at=may(1, 9), due_on=date(2027, 5, 10))) == (may(1, 9), may(11))
+    assert get_requested_loan_period(loan(may(3, 14), may(3, 16))) == (may(3, 14), may(3, 16))
 
 
 @pytest.mark.parametrize(
@@ -110,7 +110,7 @@ def test_a_loan_without_hours_runs_from_asking_to_the_end_of_its_due_day() -> No
     ],
 )
 def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *, expected: bool) -> None:
-    assert overlaps_period(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
+    assert is_loan_overlapping_period(loan(may(10, 14), may(10, 16)), starts, ends, may(1)) is expected
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,7 @@ def test_times_that_only_meet_do_not_overlap(starts: datetime, ends: datetime, *
     ids=["due today", "late: today", "late: tomorrow", "never fetched"],
 )
 def test_a_late_thing_is_gone_until_midnight(state: str, now: datetime, starts: datetime, *, expected: bool) -> None:
-    assert overlaps_period(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
+    assert is_loan_overlapping_period(loan(may(10, 14), may(10, 16), state, due=10), starts, may(13), now) is expected
 
 
 @pytest.mark.parametrize(

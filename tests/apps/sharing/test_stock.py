@@ -83,15 +83,15 @@ def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Tow
     town.add("老街", count=200)
     many, one_more = list(Copy.objects.all()), town.add("渡口")
     box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
-    assert "空的" in refusal_of(boxes.send_or_receive_box, box=box, station=town.village, **town.how)
+    assert "空的" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
     box = boxes.create_book_box(station=town.city, target=town.village, **town.how)
-    assert boxes.pack_box(box=box, copies=many, **town.how) == []
-    assert refusal_of(boxes.pack_box, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
-    boxes.pack_box(box=box, copies=many[:3], out=True, **town.how)
+    assert boxes.pack_book_box(box=box, copies=many, **town.how) == []
+    assert refusal_of(boxes.pack_book_box, box=box, copies=[one_more], **town.how) == "一个书箱最多装 200 本。"
+    boxes.pack_book_box(box=box, copies=many[:3], out=True, **town.how)
     assert town.due_days("sharing.box") == []
-    assert boxes.send_or_receive_box(box=box, station=town.city, **town.how)[1] == 197
+    assert boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)[1] == 197
     assert town.due_days("sharing.box") == ["2027-03-08"]
-    assert boxes.send_or_receive_box(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
+    assert boxes.send_or_receive_book_box(box=box, station=town.village, **town.at("2027-03-03 10:00").how)[1] == 197
     assert (town.due_days("sharing.box"), Copy.objects.filter(seen_at=town.now).count()) == ([], 197)
 
 
@@ -101,7 +101,7 @@ def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: 
     town.back(first, town.village)
     town.back(second)
     assert titles(box) == ["丙", "乙"]
-    boxes.send_or_receive_box(box=box, station=town.city, **town.how)
+    boxes.send_or_receive_book_box(box=box, station=town.city, **town.how)
     town.back(second)
     assert titles(box) == ["丙"]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from mulin.apps.sheets.actions import collections, fills
 from mulin.apps.sheets.models import Answer, Fill
-from mulin.apps.sheets.queries.fills import open_stored_fill
+from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sheets.form_filling import build_sheet
@@ -14,7 +14,7 @@ MAKER, OFFICE = "maker and people.edit", "office.see at street"
 
 
 def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:
-    return {"fill": fill, "opened": open_stored_fill(fill, by, s.now), "by": by}
+    return {"fill": fill, "opened": open_stored_form_file(fill, by, s.now), "by": by}
 
 
 @who_may(
@@ -39,12 +39,12 @@ def test_a_fill(s: Scene) -> None:
 @who_may(
     {
         collections.send_form_to_communities: f"sender and people.edit at street and {OFFICE}",
-        collections.start_collection_answer: "people.edit",
-        collections.submit_collection_answer: MAKER,
-        collections.merge_collection_answers: OFFICE,
-        collections.return_collection_answer: OFFICE,
-        collections.set_collection_deadline: OFFICE,
-        collections.close_collection: OFFICE,
+        collections.start_filling_requested_form: "people.edit",
+        collections.submit_requested_form_to_office: MAKER,
+        collections.merge_submitted_community_forms: OFFICE,
+        collections.return_submitted_form_to_community: OFFICE,
+        collections.set_form_collection_deadline: OFFICE,
+        collections.close_form_collection: OFFICE,
     }
 )
 def test_a_collection(s: Scene) -> None:
@@ -58,10 +58,12 @@ def test_a_collection(s: Scene) -> None:
         **read(s, draft, s.clerk),
     )
     s.dismiss("sender")
-    fill = s.do(collections.start_collection_answer, answer=Answer.objects.get(), by=s.worker)
+    fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
     s.party("maker", s.worker)
-    s.do(collections.submit_collection_answer, **read(s, fill, s.worker))
-    s.do(collections.merge_collection_answers, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk)
-    s.do(collections.return_collection_answer, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
-    s.do(collections.set_collection_deadline, collection=sent, due_on=s.today, by=s.clerk)
-    s.do(collections.close_collection, collection=sent, by=s.clerk)
+    s.do(collections.submit_requested_form_to_office, **read(s, fill, s.worker))
+    s.do(
+        collections.merge_submitted_community_forms, collection=sent, recipient="区民政局", purpose="发津贴", by=s.clerk
+    )
+    s.do(collections.return_submitted_form_to_community, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
+    s.do(collections.set_form_collection_deadline, collection=sent, due_on=s.today, by=s.clerk)
+    s.do(collections.close_form_collection, collection=sent, by=s.clerk)

@@ -11,8 +11,8 @@ from django.utils import timezone
 
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Fill, RememberedForm
-from mulin.apps.sheets.queries.fills import open_stored_fill
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.fills import open_stored_form_file
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.core.exports import row_sources
 from mulin.core.exports.row_sources import RowSource, SourceColumn, SourceRow
 from mulin.core.people.models import SENSITIVE, Handover
@@ -113,8 +113,10 @@ def test_a_blank_form_with_people_on_a_hidden_sheet_is_not_kept(worker, tmp_path
 def test_without_the_permission_no_number_matches_and_no_mark_is_written(worker, world):
     worker.upload(build_sheet("核对表", "姓名 身份证号 是否低保 性别", "沈桂英 990101193503080124 _ _", "周德明 _ _ _"))
     plain = replace(world.worker, grants=tuple(one for one in world.worker.grants if one.verb != SENSITIVE))
-    opened = open_stored_fill(Fill.objects.get(), plain, timezone.now(), worker.client.cookies[encryption.COOKIE].value)
-    cells = [{key: one for key, one in line.cells.items() if one} for line in build_fill_plan(opened).lines]
+    opened = open_stored_form_file(
+        Fill.objects.get(), plain, timezone.now(), worker.client.cookies[encryption.COOKIE].value
+    )
+    cells = [{key: one for key, one in line.cells.items() if one} for line in compute_form_fill_values(opened).lines]
     assert cells == [{}, {"性别": "男"}]
 
 

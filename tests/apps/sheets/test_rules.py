@@ -44,7 +44,9 @@ def test_headings_of_other_people_get_nothing_of_hers(catalogue, heads, expected
     def find(heading: str) -> str:
         return getattr(facts.find_fact_by_heading(heading, catalogue), "key", "")
 
-    proposed = headings.propose_slot_sources([build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find)
+    proposed = headings.propose_data_sources_for_fields(
+        [build_slot(one, n) for n, one in enumerate(heads.split(), 1)], find
+    )
     assert " ".join(one.removeprefix("fact:") or "-" for one in proposed.values()) == expected
 
 
@@ -86,7 +88,7 @@ def test_a_title_selects_only_where_every_word_is_understood(catalogue, title, e
     ],
 )
 def test_labels_of_counts(catalogue, label, expected):
-    read = labels.parse_count_label(label, labels.build_condition_vocabulary(catalogue))
+    read = labels.parse_count_table_label(label, labels.build_condition_vocabulary(catalogue))
     assert (read and (" ".join(map(str, read.conditions)), read.households)) == expected
 
 
@@ -107,7 +109,7 @@ def test_labels_of_counts(catalogue, label, expected):
     ],
 )
 def test_spellings(value, column, expected):
-    spelt = value_formats.format_value_for_slot(value, build_slot("某列", **column), SlotAssignment())
+    spelt = value_formats.format_value_for_form_field(value, build_slot("某列", **column), SlotAssignment())
     assert (spelt.value, spelt.asks) == expected
 
 

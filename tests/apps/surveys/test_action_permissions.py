@@ -32,7 +32,7 @@ def plan(s: Scene) -> lifecycle.SurveyPlan:
         lifecycle.open_survey: RUNNER,
         editing.extend_survey_deadline: RUNNER,
         editing.correct_question_typos: RUNNER,
-        sampling.issue_counter_code: RECORDER,
+        sampling.issue_walk_in_survey_code: RECORDER,
         sampling.record_visit_outcome: RECORDER,
         answers.record_survey_answer: RECORDER,  # at the counter; on the web the invitation's code is the permission
         answers.convert_comment_to_voice: RECORDER,
@@ -57,12 +57,12 @@ def test_a_survey(s: Scene) -> None:
     do(editing.extend_survey_deadline, closes_on=s.today + timedelta(days=20))
     do(editing.correct_question_typos, question="q1", texts=["还想对社区说点什么？"])
 
-    invitation, code = do(sampling.issue_counter_code, place=s.world.gh, by=s.worker)
+    invitation, code = do(sampling.issue_walk_in_survey_code, place=s.world.gh, by=s.worker)
     s.do(sampling.record_visit_outcome, pk=invitation.pk, outcome="refused", by=s.worker)
     filled = answers.FilledForm("60-74", {}, words={"q1": "想有个食堂"})
     do(answers.record_survey_answer, code=code, filled=filled, door="counter", by=s.worker)
     for _more in range(9):  # fewer than ten answers are never published
-        code = sampling.issue_counter_code(number=number, place=s.world.gh, by=s.worker)[1]
+        code = sampling.issue_walk_in_survey_code(number=number, place=s.world.gh, by=s.worker)[1]
         answers.record_survey_answer(number=number, code=code, filled=filled, door="web", **s.system)
     carry_on = partial(
         s.do, answers.convert_comment_to_voice, pk=SurveyWords.objects.earliest("pk").pk, speaker=ANONYMOUS

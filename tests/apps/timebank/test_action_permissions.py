@@ -35,13 +35,13 @@ KEEPER_OR_SERVED = "hours.keep or served"
 NEITHER_SIDE = "hours.keep but not helper or served"
 NO_PART = "hours.keep but not helper or served or arranger"
 UNCHECKED = {
-    accounts.get_or_open_account: Step(account_closure.close_card),
+    accounts.get_or_open_account: Step(account_closure.close_time_bank_card),
     accounts.get_or_open_accounts: Step(claims.approve_help),
     accounts.get_or_open_account_atomically: Step(desk.show_card_account),
     helping.call_off_help: Step(helping.cancel_help),
-    notices.notify_help_planned: Step(helping.plan_help),
+    notices.notify_help_planned: Step(helping.schedule_help_session),
     notices.notify_help_called_off: Step(helping.cancel_help),
-    notices.notify_help_parties: Step(helping.plan_help),
+    notices.notify_help_parties: Step(helping.schedule_help_session),
     corrections.reverse_help_credit: Step(corrections.correct_help_times),
 }
 
@@ -59,7 +59,7 @@ def plan_for_tomorrow(s: Scene, helper: Person | None = None, served: Person | N
 
 def confirmed_help(s: Scene, **people: Person) -> Help:
     said = plan_for_tomorrow(s, **people)
-    row = helping.plan_help(plan=said, place_path=s.world.gh.path, by=s.worker, now=s.now)
+    row = helping.schedule_help_session(plan=said, place_path=s.world.gh.path, by=s.worker, now=s.now)
     s.now = said.ends
     helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=resident(said.helper), now=s.now)
     return helping.confirm_help(row=row, by=resident(said.recipient), now=s.now)
@@ -73,7 +73,7 @@ def earn(s: Scene, **people: Person) -> Help:
     {
         helping.request_or_offer_help: KEEPER_OR_SERVED,
         helping.cancel_help: KEEPER_OR_SERVED,
-        helping.plan_help: KEEPER,
+        helping.schedule_help_session: KEEPER,
         helping.record_help_given: KEEPER_OR_HELPER,
         helping.confirm_help: "hours.keep or served but not helper or arranger",
         objections.object_to_help: KEEPER_OR_SERVED,
@@ -82,7 +82,7 @@ def earn(s: Scene, **people: Person) -> Help:
         skills.request_skill: KEEPER_OR_SERVED,
         skills.withdraw_skill: KEEPER_OR_HELPER,
         skills.volunteer_for_service: KEEPER_OR_HELPER,
-        rule_sets.adopt_rule_pack: "rules.set anywhere",
+        rule_sets.adopt_time_bank_rule_pack: "rules.set anywhere",
     }
 )
 def test_asking_and_helping(s: Scene) -> None:
@@ -93,7 +93,7 @@ def test_asking_and_helping(s: Scene) -> None:
         row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False),
     )
     said = plan_for_tomorrow(s)
-    row = do(helping.plan_help, plan=said, place_path=path)
+    row = do(helping.schedule_help_session, plan=said, place_path=path)
     s.now = said.ends
     do(helping.record_help_given, row=row, began=said.starts, ended=said.ends)  # so the arranger is its recorder too
     do(helping.confirm_help, row=row, by=s.colleague)
@@ -105,14 +105,14 @@ def test_asking_and_helping(s: Scene) -> None:
         do(skills.request_skill, skill=Skill.objects.get(), person=wang, words="电扇坏了")
         do(skills.volunteer_for_service, person=li, service="errands", path=path)
     do(skills.withdraw_skill, skill=Skill.objects.get())
-    do(rule_sets.adopt_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
+    do(rule_sets.adopt_time_bank_rule_pack, pack="nanjing", starts_on=s.today + timedelta(days=9), by=s.clerk)
 
 
 @who_may(
     {
         claims.approve_help: NO_PART,
         claims.approve_help_batch: NO_PART,
-        claims.review_held_help: f"{NO_PART} or approver",
+        claims.review_help_on_hold: f"{NO_PART} or approver",
         claims.reject_help: NEITHER_SIDE,
         corrections.correct_help_times: f"{NEITHER_SIDE} or approver",
         corrections.correct_help_people: f"{NEITHER_SIDE} or right helper",
@@ -148,21 +148,21 @@ def test_deciding_on_claims(s: Scene) -> None:
 
     row = earn(s, helper=s.world.wang, served=s.world.li)  # held, because they serve each other
     assert row.state == Help.State.HELD
-    do(claims.review_held_help, row=row, accept=True, by=s.secretary)
+    do(claims.review_help_on_hold, row=row, accept=True, by=s.secretary)
 
 
 @who_may(
     {
         accounts.freeze_or_thaw_account: KEEPER,
         accounts.replace_lost_card: KEEPER,
-        transfers.donate_to_pool: KEEPER_OR_HELPER,
-        transfers.reverse_posting: "hours.keep but not helper or arranger",
-        transfers.repay_debt: KEEPER_OR_HELPER,
+        transfers.donate_minutes_to_public_pool: KEEPER_OR_HELPER,
+        transfers.reverse_ledger_posting: "hours.keep but not helper or arranger",
+        transfers.repay_time_bank_debt: KEEPER_OR_HELPER,
         applications.create_card_application: KEEPER_OR_HELPER,
         applications.approve_card_application: "hours.keep but not helper or arranger",
         applications.decline_card_application: "hours.keep but not helper or arranger",
         redemptions.redeem_hours: KEEPER,
-        account_closure.close_card: KEEPER,
+        account_closure.close_time_bank_card: KEEPER,
     }
 )
 def test_a_card(s: Scene) -> None:
@@ -172,8 +172,8 @@ def test_a_card(s: Scene) -> None:
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")
     do(accounts.replace_lost_card, row=card, lost=card.number)
-    do(transfers.donate_to_pool, holder=card, minutes=10)
-    do(transfers.reverse_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
+    do(transfers.donate_minutes_to_public_pool, holder=card, minutes=10)
+    do(transfers.reverse_ledger_posting, holder=card, number=Posting.objects.get(kind="donate").pk, by=s.colleague)
     gift = {"person": li, "kind": "gift", "minutes": 10, "to": s.person("李小强"), "relation": "child"}
     do(applications.approve_card_application, row=do(applications.create_card_application, **gift), by=s.colleague)
     asked = do(applications.create_card_application, person=li, kind="close", minutes=0, allowed=KEEPER)
@@ -185,9 +185,9 @@ def test_a_card(s: Scene) -> None:
     )
     claims.reject_help(row=first, reason="没有去", by=s.colleague, now=s.now)
     earn(s)
-    do(transfers.repay_debt, holder=card)
+    do(transfers.repay_time_bank_debt, holder=card)
     helping.cancel_help(row=do(redemptions.redeem_hours, holder=card, minutes=30), by=s.worker, now=s.now)
-    do(account_closure.close_card, row=card)
+    do(account_closure.close_time_bank_card, row=card)
 
 
 @who_may(
@@ -195,7 +195,7 @@ def test_a_card(s: Scene) -> None:
         settlements.create_settlement: "hours.keep at street",
         settlements.discard_settlement: "hours.keep at street",
         settlements.sign_settlement: "hours.keep but not drawer or other keeper",
-        settlements.post_settlement: "hours.keep at street but not drawer or keeper or other keeper",
+        settlements.post_settlement_to_ledger: "hours.keep at street but not drawer or keeper or other keeper",
     }
 )
 def test_clearing_between_communities(s: Scene) -> None:
@@ -206,4 +206,4 @@ def test_clearing_between_communities(s: Scene) -> None:
     other = s.party("other keeper", _viewer("yx-keeper", "worker", s.world.yx, None))
     settlements.sign_settlement(row=row, path=s.world.yx.path, by=other, now=s.now)
     s.do(settlements.sign_settlement, row=row, path=s.world.gh.path, by=s.worker)
-    s.do(settlements.post_settlement, row=row, by=_viewer("office-2", "office", s.world.street, None))
+    s.do(settlements.post_settlement_to_ledger, row=row, by=_viewer("office-2", "office", s.world.street, None))

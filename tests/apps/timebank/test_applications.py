@@ -39,7 +39,7 @@ NOW = later(days=3)
 
 
 def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(world: World, card: Holder) -> None:  # noqa: F811
-    transfers.donate_to_pool(holder=card, minutes=90, by=as_resident(world.li), now=NOW, key="gave")
+    transfers.donate_minutes_to_public_pool(holder=card, minutes=90, by=as_resident(world.li), now=NOW, key="gave")
     ask = {"person": world.wang, "kind": "grant", "words": "腿摔了", "now": NOW}
     row = applications.create_card_application(**ask, minutes=60, by=world.worker, key="once")
     assert applications.create_card_application(**ask, minutes=60, by=world.worker, key="once") == row
@@ -54,7 +54,7 @@ def test_hours_from_the_public_pool_are_asked_for_and_given_by_somebody_else(wor
     with pytest.raises(Refusal, match="只有 30 分钟"):
         applications.approve_card_application(row=more, by=world.worker, now=NOW)
     applications.decline_card_application(row=more, why="先用完上次的", by=world.worker, now=NOW)
-    assert totals.compute_pool_year(2026) == totals.PoolYear(90, 0, 60, None)
+    assert totals.compute_public_pool_yearly_totals(2026) == totals.PoolYear(90, 0, 60, None)
     shown = Client().get("/hours/?year=2026").content.decode()
     assert "1\u00a0小时 30\u00a0分钟" in shown
     assert "王桂芳" not in shown
@@ -78,7 +78,7 @@ def test_hours_go_to_a_relative_the_rules_name_when_a_second_person_agrees(world
 
 def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Holder) -> None:  # noqa: F811
     said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=1), from_card=True)
-    row = helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    row = helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
     over = row.planned_until
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
     row = claims.approve_help(row=row, by=world.colleague, now=over)
@@ -94,7 +94,7 @@ def test_whoever_was_helped_may_pay_with_hours_of_her_own(world: World, card: Ho
 
 def test_who_has_too_few_hours_is_helped_all_the_same(world: World, card: Holder) -> None:  # noqa: F811
     said = HelpPlan("errands", world.wang, world.li, later(days=5), later(days=5, hours=3), from_card=True)
-    row = helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    row = helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
     over = row.planned_until
     helping.record_help_given(row=row, began=row.planned_from, ended=over, by=world.worker, now=over, signed=True)
     with pytest.raises(Refusal, match="最多还能用 2 小时"):
@@ -119,15 +119,17 @@ def test_the_card_of_somebody_who_died_goes_to_an_heir_the_rest_to_the_pool(worl
     assert [balance(card.account), balance(Holder.objects.get(person=world.wang).account)] == [0, 120]
     assert Account.objects.get(pk=card.account).status == "closed"
     with pytest.raises(Refusal, match="已经注销"):
-        account_closure.close_card(row=card, by=world.colleague, now=NOW)
+        account_closure.close_time_bank_card(row=card, by=world.colleague, now=NOW)
     with pytest.raises(Http404):
         applications.create_card_application(**{**ask, "by": as_resident(world.li)})
     assert not findings()
 
 
 def test_an_heir_stores_no_more_than_allowed(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
-    monkeypatch.setattr(account_closure, "_compute_storage_room", lambda heir, now: 50)
-    assert account_closure.close_card(row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent") == (
+    monkeypatch.setattr(account_closure, "_compute_heir_remaining_minute_limit", lambda heir, now: 50)
+    assert account_closure.close_time_bank_card(
+        row=card, by=world.worker, now=NOW, heir=world.wang, relation="parent"
+    ) == (
         50,
         70,
     )
@@ -141,22 +143,24 @@ def test_a_wrong_entry_is_taken_back_by_a_colleague_and_a_debt_is_paid_or_let_of
     )
     applications.approve_card_application(row=row, by=world.colleague, now=NOW)
     hers = Holder.objects.get(person=world.wang)
-    transfers.donate_to_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
+    transfers.donate_minutes_to_public_pool(holder=hers, minutes=90, by=world.worker, now=NOW, key="used")
     line = next(line for line in build_card_statement(card.account).lines if line.undo)
     with pytest.raises(Refusal, match="另一位同事"):
-        transfers.reverse_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
-    transfers.reverse_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
+        transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.colleague, now=NOW)
+    transfers.reverse_ledger_posting(holder=card, number=line.undo, by=world.worker, now=NOW)
     assert not any(line.undo for line in build_card_statement(card.account).lines)
     assert [balance(card.account), build_card_statement(hers.account).owed] == [120, 90]
     with pytest.raises(Refusal, match="还欠着 1 小时 30 分钟"):
-        account_closure.close_card(row=hers, by=world.worker, now=NOW)
+        account_closure.close_time_bank_card(row=hers, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="没有可以还的"):
-        transfers.repay_debt(holder=hers, by=world.worker, now=NOW)
+        transfers.repay_time_bank_debt(holder=hers, by=world.worker, now=NOW)
     off = applications.create_card_application(person=world.wang, kind="writeoff", minutes=90, by=world.worker, now=NOW)
     applications.approve_card_application(row=off, by=world.colleague, now=NOW)
-    assert account_closure.close_card(row=hers, by=world.worker, now=NOW) == (0, 0)
+    assert account_closure.close_time_bank_card(row=hers, by=world.worker, now=NOW) == (0, 0)
     with pytest.raises(Http404):
-        transfers.reverse_posting(holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW)
+        transfers.reverse_ledger_posting(
+            holder=card, number=Posting.objects.get(kind="earn").number, by=world.worker, now=NOW
+        )
     assert not findings()
 
 
@@ -170,12 +174,12 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
         settlements.create_settlement(by=world.worker, now=NOW)
     row = settlements.create_settlement(by=world.clerk, now=NOW)
     with pytest.raises(Refusal, match="另一位同事"):
-        settlements.post_settlement(row=row, by=world.clerk, now=NOW)
+        settlements.post_settlement_to_ledger(row=row, by=world.clerk, now=NOW)
     settlements.sign_settlement(row=row, path=world.gh.path, by=world.worker, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     street = replace(third(world), grants=world.clerk.grants)
     for _ in range(2):
-        settlements.post_settlement(row=row, by=street, now=NOW)
+        settlements.post_settlement_to_ledger(row=row, by=street, now=NOW)
     assert not any(one.open for one in community_balances.compute_community_balances())
     assert sorted(Account.objects.filter(kind="partner").values_list("posted", flat=True)) == [-120, 120]
     with pytest.raises(Refusal, match="不能作废"):
@@ -187,7 +191,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
 def test_rules_on_trial_say_when_they_end(world: World) -> None:  # noqa: F811
     assert find_rules_end_date() is None
     day = later(days=10).date()
-    rule_sets.adopt_rule_pack(
+    rule_sets.adopt_time_bank_rule_pack(
         pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
     )
     assert find_rules_end_date() == day + timedelta(days=9)

@@ -24,7 +24,7 @@ def plan(world: World, starts: str, minutes: int, helper: Person | None = None, 
     helper, begins = helper or world.li, moment(starts)
     other = world.li if helper == world.wang else world.wang
     said = HelpPlan("visit", helper, other, begins, begins + timedelta(minutes=minutes), from_card="row" in more)
-    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
+    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
 
 
 def credit(world: World, row: Help, *, early: int = 0, late: int = 0) -> Help:
@@ -100,11 +100,11 @@ def test_a_card_covers_its_balance_less_what_is_promised(world: World, card: Hol
     how = {"holder": card, "by": world.worker, "now": moment("2026-03-05")}
     redeemed = [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (0, 121, 50, 71, 1)]
     assert redeemed == [False, False, True, False, True]
-    assert "卡里要留下 51 分钟" in refusal_of(transfers.donate_to_pool, minutes=70, key="a", **how)
-    transfers.donate_to_pool(minutes=60, key="b", **how)
-    transfers.donate_to_pool(minutes=8, key="c", **how)
+    assert "卡里要留下 51 分钟" in refusal_of(transfers.donate_minutes_to_public_pool, minutes=70, key="a", **how)
+    transfers.donate_minutes_to_public_pool(minutes=60, key="b", **how)
+    transfers.donate_minutes_to_public_pool(minutes=8, key="c", **how)
     assert [not refusal_of(redemptions.redeem_hours, minutes=minutes, **how) for minutes in (2, 1)] == [False, True]
-    assert (build_card_statement(card.account).balance, totals.get_pool_balance()) == (52, 68)
+    assert (build_card_statement(card.account).balance, totals.get_public_pool_balance()) == (52, 68)
 
 
 def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder) -> None:
@@ -115,7 +115,9 @@ def test_no_more_is_planned_or_paid_than_was_redeemed(world: World, card: Holder
 
 def test_what_is_held_lapses_after_thirty_days(world: World, card: Holder) -> None:
     assert credit(world, plan(world, "2026-03-05 09:00", 60, world.wang)).state == "held"
-    assert [claims.expire_held_help(now=moment(now)) for now in ("2026-04-04 10:00", "2026-04-04 10:01")] == [0, 1]
+    assert [
+        claims.reject_expired_help_on_hold(now=moment(now)) for now in ("2026-04-04 10:00", "2026-04-04 10:01")
+    ] == [0, 1]
 
 
 def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
@@ -136,8 +138,13 @@ def test_help_belongs_to_the_year_in_which_it_began(world: World) -> None:
 def test_the_pool_is_summed_from_new_year_to_new_year(world: World, card: Holder) -> None:
     edges = ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00")
     for now, minutes in zip(edges, (1, 2, 4, 8), strict=True):
-        transfers.donate_to_pool(holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now))
-    assert (totals.compute_pool_year(2027), totals.get_pool_balance()) == (totals.PoolYear(6, 0, 0, None), 15)
+        transfers.donate_minutes_to_public_pool(
+            holder=card, minutes=minutes, key=f"gift-{minutes}", by=world.worker, now=moment(now)
+        )
+    assert (totals.compute_public_pool_yearly_totals(2027), totals.get_public_pool_balance()) == (
+        totals.PoolYear(6, 0, 0, None),
+        15,
+    )
 
 
 def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) -> None:
@@ -148,7 +155,7 @@ def test_hours_are_published_from_ten_helpers_on_and_rounded_down(world: World) 
         for last in ("2026-03-18", "2026-03-19")
     ]
     assert hours == [None, 10]
-    assert totals.compute_year_totals(2026) == (
+    assert totals.compute_yearly_help_totals(2026) == (
         totals.HoursTotal(10, 650, 10),
         [("桂花新村社区", totals.HoursTotal(10, 650, 10))],
     )
@@ -166,7 +173,7 @@ def test_new_rules_begin_tomorrow_at_the_earliest_and_the_old_ones_end_the_day_b
     def choose(first: str, last: str = "2026-06-30") -> str:
         days = {"starts_on": day(first), "ends_on": day(last)}
         return refusal_of(
-            rule_sets.adopt_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
+            rule_sets.adopt_time_bank_rule_pack, pack="nanjing", by=world.clerk, now=moment("2026-03-02 07:00"), **days
         )
 
     assert "最早从明天起" in choose("2026-03-02")

@@ -16,7 +16,7 @@ from mulin.apps.timebank import checks, ledger_store, news
 from mulin.apps.timebank.actions import account_closure, accounts, anchoring, certificates, claims, rule_sets, transfers
 from mulin.apps.timebank.models import Account, Help, Holder, Posting, Proof
 from mulin.apps.timebank.queries import totals
-from mulin.apps.timebank.queries.anchored_head import AnchoredHead, find_anchored_head
+from mulin.apps.timebank.queries.anchored_head import AnchoredHead, find_last_sealed_ledger_hash
 from mulin.apps.timebank.queries.person_lookup import resolve_person_or_card
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core.groups import actions as groups
@@ -48,24 +48,26 @@ def balance(number: int) -> int:
 def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) -> None:  # noqa: F811
     key, now, by = str(uuid.uuid4()), later(days=3), as_resident(world.li)
     for _ in range(2):
-        transfers.donate_to_pool(holder=card, minutes=30, by=by, now=now, key=key)
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=by, now=now, key=key)
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
     assert [balance(number) for number in (card.account, ledger_store.POOL)] == [90, 30], (
         "redeemed hours stay until she is helped"
     )
     with pytest.raises(Refusal, match="最多还能用 1 小时 30 分钟"):
-        transfers.donate_to_pool(holder=card, minutes=91, by=by, now=now, key="more")
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=91, by=by, now=now, key="more")
     with pytest.raises(Http404):
-        transfers.donate_to_pool(holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief")
+        transfers.donate_minutes_to_public_pool(
+            holder=card, minutes=1, by=as_resident(world.wang), now=now, key="thief"
+        )
     assert not findings()
 
 
 def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, card: Holder) -> None:  # noqa: F811
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=later(days=3))
     with pytest.raises(Refusal, match="暂停了"):
-        transfers.donate_to_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=1, by=world.worker, now=later(days=3), key="x")
     accounts.freeze_or_thaw_account(row=card, kind="thaw", by=world.worker, now=later(days=3))
-    account_closure.close_card(row=card, by=world.worker, now=later(days=4))
+    account_closure.close_time_bank_card(row=card, by=world.worker, now=later(days=4))
     assert (balance(card.account), balance(ledger_store.POOL)) == (0, 120)
     with pytest.raises(Refusal, match="已经注销"):
         claims.approve_help(row=confirmed(world, 1, 200), by=world.colleague, now=later(days=20))
@@ -102,10 +104,10 @@ def test_a_certificate_is_taken_from_the_ledger_and_tells_of_later_corrections(w
 
 
 def test_few_helpers_are_no_public_figure(world: World, card: Holder, monkeypatch: pytest.MonkeyPatch) -> None:  # noqa: F811
-    assert totals.compute_year_totals(2026) == (None, [])
+    assert totals.compute_yearly_help_totals(2026) == (None, [])
     assert "不到 10 位" in Client().get("/hours/?year=2026").content.decode()
     monkeypatch.setattr(totals, "MIN_PUBLIC_HELPERS", 1)
-    assert totals.compute_year_totals(2026) == (
+    assert totals.compute_yearly_help_totals(2026) == (
         totals.HoursTotal(1, 120, 1),
         [("桂花新村社区", totals.HoursTotal(1, 120, 1))],
     )
@@ -126,13 +128,13 @@ def test_forgetting_her_leaves_the_ledger_whole_and_without_her(world: World, ca
 
 
 def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: World, card: Holder) -> None:  # noqa: F811
-    anchoring.anchor_ledger_head()
+    anchoring.anchor_latest_ledger_hash()
     assert Chain.objects.get(name="hours").seq == Posting.objects.count()
     day = record_daily_checksum(NOON.date(), now=later(days=3))
     assert '"hours"' in day.heads
     last = Posting.objects.order_by("number").last()
     assert last is not None
-    assert find_anchored_head() == AnchoredHead(day.date, last.number, last.hash[:16], day.code)
+    assert find_last_sealed_ledger_hash() == AnchoredHead(day.date, last.number, last.hash[:16], day.code)
     assert last.hash[:16] in Client().get(f"/hours/?row={last.number}").content.decode()
     assert last.hash[:16] in "".join(
         text
@@ -154,8 +156,8 @@ def test_nobody_changes_the_ledger_and_who_takes_the_locks_away_is_found(world: 
 def test_what_was_held_and_forgotten_does_not_count(world: World, card: Holder) -> None:  # noqa: F811
     world.li, world.wang = world.wang, world.li
     row = claims.approve_help(row=confirmed(world, 1, 60), by=world.colleague, now=later(days=4))
-    assert claims.expire_held_help(now=later(days=20)) == 0
-    assert claims.expire_held_help(now=later(days=35)) == 1
+    assert claims.reject_expired_help_on_hold(now=later(days=20)) == 0
+    assert claims.reject_expired_help_on_hold(now=later(days=35)) == 1
     row.refresh_from_db()
     assert (row.state, build_card_statement(Holder.objects.get(person=world.li).account).balance) == ("refused", 0)
     assert not findings()
@@ -178,9 +180,11 @@ def test_whom_the_worker_means(world: World, card: Holder) -> None:  # noqa: F81
 def test_the_rules_of_today_stand_on_the_public_page(world: World) -> None:  # noqa: F811
     now = timezone.now()
     assert "起步规则" in Client().get("/hours/").content.decode()
-    rule_sets.adopt_rule_pack(pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now)
+    rule_sets.adopt_time_bank_rule_pack(
+        pack="nanjing", starts_on=(now + timedelta(days=2)).date(), by=world.clerk, now=now
+    )
     assert "南京" not in Client().get("/hours/").content.decode()
-    assert [step for step in checks._verify_rule_coverage() if not isinstance(step, int)] == []
+    assert [step for step in checks._verify_each_day_has_rules() if not isinstance(step, int)] == []
 
 
 def test_a_team_has_a_sum_and_nobody_in_it_a_figure(world: World, card: Holder) -> None:  # noqa: F811

@@ -159,4 +159,4 @@ def test_an_heir_who_is_gone_herself_gets_nothing(town: Town) -> None:
             now=DIED,
         )
     claims.approve_help(row=town.late, by=third(town.world), now=DIED)
-    assert account_closure.close_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)
+    assert account_closure.close_time_bank_card(row=town.card, by=town.world.worker, now=DIED) == (0, 180)

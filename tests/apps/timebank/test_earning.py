@@ -44,7 +44,7 @@ def third(world: World) -> Viewer:
 
 def planned(world: World, hours: int = 2, start: int = 24) -> Help:
     said = HelpPlan("visit", world.li, world.wang, later(hours=start), later(hours=start + hours))
-    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
 
 
 def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> Help:
@@ -57,7 +57,7 @@ def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> 
 
 
 def findings() -> list[str]:
-    every = [*checks._verify_ledger(), *checks._verify_rule_coverage(), *checks._verify_credited_help()]
+    every = [*checks._verify_ledger(), *checks._verify_each_day_has_rules(), *checks._verify_credited_help()]
     return [step.what for step in every if not isinstance(step, int)]
 
 
@@ -115,9 +115,11 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
 def test_what_was_not_planned_is_not_help(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, later(hours=-2), later(hours=-1))
     with pytest.raises(Refusal, match="事先约好"):
-        helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON)
     with pytest.raises(Refusal, match="同一个人"):
-        helping.plan_help(plan=replace(said, recipient=world.li), place_path=world.gh.path, by=world.worker, now=NOON)
+        helping.schedule_help_session(
+            plan=replace(said, recipient=world.li), place_path=world.gh.path, by=world.worker, now=NOON
+        )
 
 
 def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
@@ -129,10 +131,10 @@ def test_nobody_is_arranged_for_two_doors_at_once(world: World) -> None:
     assert row.planned_until
     half = timedelta(minutes=30)
     said = HelpPlan("visit", world.li, world.wang, row.planned_from - half, row.planned_until - half)
-    again = helping.plan_help(plan=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
+    again = helping.schedule_help_session(plan=said, place_path=world.gh.path, row=row, by=world.worker, now=NOON)
     assert again.planned_from == said.starts, "another time for the same help is no second one"
     with pytest.raises(Refusal, match="不能约两次"):
-        helping.plan_help(
+        helping.schedule_help_session(
             plan=replace(said, ends=said.ends + 2 * half), place_path=world.gh.path, row=row, by=world.worker, now=NOON
         )
 
@@ -153,7 +155,9 @@ def test_a_visit_and_a_favour_are_not_arranged_for_the_same_hour(world: World) -
 
 def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
     day = later(days=2).date()
-    rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON)
+    rule_sets.adopt_time_bank_rule_pack(
+        pack="nanjing", starts_on=day, ends_on=day + timedelta(days=3), by=world.clerk, now=NOON
+    )
     planned(world, start=24 * 5)
     with pytest.raises(Refusal, match="3月8日还没有时间银行的规则"):
         planned(world, start=24 * 6)
@@ -248,8 +252,8 @@ def test_those_who_serve_each_other_are_looked_at_again(world: World) -> None:
     assert (row.state, row.why, build_card_statement(account).balance) == (State.HELD, "circle", 0)
     for involved in (world.colleague, world.worker):
         with pytest.raises(Refusal, match="另一位同事"):
-            claims.review_held_help(row=row, accept=True, by=involved, now=later(days=5))
-    row = claims.review_held_help(row=row, accept=True, by=third(world), now=later(days=5))
+            claims.review_help_on_hold(row=row, accept=True, by=involved, now=later(days=5))
+    row = claims.review_help_on_hold(row=row, accept=True, by=third(world), now=later(days=5))
     assert (row.state, build_card_statement(account).balance) == (State.CREDITED, 60)
     assert not findings()
 
@@ -269,8 +273,10 @@ def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
     day, own = later(days=10).date(), {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="哪次会议"):
-        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON)
-    row = rule_sets.adopt_rule_pack(
+        rule_sets.adopt_time_bank_rule_pack(
+            pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON
+        )
+    row = rule_sets.adopt_time_bank_rule_pack(
         pack="nanjing", starts_on=day, own=own, decided="街道议事会第三次会", by=world.clerk, now=NOON
     )
     shown = summarise_rule_set(row)
@@ -284,17 +290,21 @@ def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None
 
 def test_days_without_rules_are_refused_and_a_new_city_begins_tomorrow(world: World) -> None:
     day = later(days=10).date()
-    rule_sets.adopt_rule_pack(
+    rule_sets.adopt_time_bank_rule_pack(
         pack="changning", starts_on=day, ends_on=day + timedelta(days=9), by=world.clerk, now=NOON
     )
     with pytest.raises(Refusal, match="比开始还早"):
-        rule_sets.adopt_rule_pack(
+        rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day + timedelta(days=15), ends_on=day, by=world.clerk, now=NOON
         )
     with pytest.raises(Refusal, match=r"月\d+日 没有规则"):
-        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON)
+        rule_sets.adopt_time_bank_rule_pack(
+            pack="nanjing", starts_on=day + timedelta(days=15), by=world.clerk, now=NOON
+        )
     with pytest.raises(Http404):
-        rule_sets.adopt_rule_pack(pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON)
+        rule_sets.adopt_time_bank_rule_pack(
+            pack="nanjing", starts_on=day + timedelta(days=10), by=world.worker, now=NOON
+        )
     late = confirmed(world, 3, 24 * 11)
     assert claims.approve_help(row=confirmed(world, 2, 24 * 12), by=world.colleague, now=later(days=15)).minutes == 120
     with pytest.raises(Refusal, match="一天最多记 2 小时"):

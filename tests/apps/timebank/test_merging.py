@@ -51,7 +51,7 @@ def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
     assert [balance(first), balance(second)] == [120, 120]
     assert {name: rows for name, rows in everything().items() if name not in LEDGER} == before
     merge(world, li, again)
-    transfers.donate_to_pool(
+    transfers.donate_minutes_to_public_pool(
         holder=Holder.objects.get(person=li), minutes=200, by=world.worker, now=later(days=5), key="d"
     )
     apart(world)

@@ -21,7 +21,7 @@ from tests.access.tables import access_table
         given there     OTHER_STAFF office
         any other       NOBODY
     """,
-    given=lambda viewer: helps.select_help_in_state(viewer, "given"),
+    given=lambda viewer: helps.select_help_records_in_state(viewer, "given"),
 )
 def test_help(town):
     resident, neighbour = town.resident, town.people["neighbour"]

@@ -39,7 +39,7 @@ def booked(world: World, card: Holder) -> Help:
     )
     applications.approve_card_application(row=asked, by=world.worker, now=NOW)
     said = HelpPlan("hair", person(world, "钱师傅"), card.person, later(days=4), OVER, from_card=True)
-    return helping.plan_help(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
+    return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOW)
 
 
 def give(world: World, row: Help) -> Help:
@@ -113,7 +113,7 @@ def test_a_lost_card_gets_one_new_number_and_keeps_its_savings(world: World, car
 def test_a_helper_wrongly_entered_as_dead_hears_that_her_appointment_is_off(world: World, booked: Help) -> None:
     record_departure(person=booked.helper, by=world.worker, now=NOW)
     other = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
-    helping.plan_help(
+    helping.schedule_help_session(
         plan=other, row=Help.objects.get(pk=booked.pk), place_path=world.gh.path, by=world.worker, now=NOW
     )
     said: list[str] = []
@@ -138,7 +138,9 @@ def test_an_offer_that_meets_a_redemption_settles_it(world: World, card: Holder)
         person=world.wang, service="hair", words="", is_offer=True, by=world.worker, now=NOW
     )
     said = HelpPlan("hair", world.wang, world.li, later(days=4), OVER, from_card=True)
-    assert helping.plan_help(plan=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
+    assert (
+        helping.schedule_help_session(plan=said, row=offer, place_path=world.gh.path, by=world.worker, now=NOW) == asked
+    )
     assert not tasks(world.worker, "hours.asked")
 
 
@@ -176,9 +178,9 @@ def test_hours_that_were_redeemed_are_not_given_away(world: World, card: Holder,
     with pytest.raises(Refusal, match="留下 1 小时"):
         applications.approve_card_application(row=gift, by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="留下 1 小时"):
-        transfers.donate_to_pool(holder=card, minutes=61, key="too-much", **hers)
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=61, key="too-much", **hers)
     for _twice in range(2):
-        transfers.donate_to_pool(holder=card, minutes=60, key="the-rest", **hers)
+        transfers.donate_minutes_to_public_pool(holder=card, minutes=60, key="the-rest", **hers)
     claims.approve_help(row=give(world, booked), by=world.colleague, now=OVER)
     assert accounts.get_account_balance(card.account) == 0
     assert not findings()

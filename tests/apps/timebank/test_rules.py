@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.apps.timebank.queries.community_balances import CommunityBalance, compute_debts_from_balances
 from mulin.apps.timebank.queries.totals import HoursTotal, filter_publishable_totals
 from mulin.apps.timebank.rules.account_numbers import compute_account_number, is_account_number
-from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 
 
@@ -33,7 +33,7 @@ def test_minutes_are_spoken_as_hours_and_minutes() -> None:
 
 def test_the_figures_of_the_rule_packs() -> None:
     names = ("day_cap", "store_cap", "redeem_age", "grace")
-    assert {code: tuple(map(pack.figures.get, names)) for code, pack in load_rule_packs().items()} == {
+    assert {code: tuple(map(pack.figures.get, names)) for code, pack in load_city_rule_packs().items()} == {
         "mulin": (480, None, None, 15),
         "beijing": (480, None, 60, 15),
         "changning": (120, 36_000, None, 15),

@@ -21,7 +21,9 @@ NOW = later(days=3)
 
 def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world: World) -> None:
     said = HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    row = helping.plan_help(plan=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON)
+    row = helping.schedule_help_session(
+        plan=said, row=planned(world), place_path=world.gh.path, by=world.colleague, now=NOON
+    )
     helping.record_help_given(row=row, began=said.starts, ended=said.ends, by=seen_by(world.li), now=NOW)
     helping.confirm_help(row=row, by=seen_by(world.wang), now=NOW)
     for arranger in (world.worker, world.colleague):
@@ -33,9 +35,9 @@ def test_who_arranged_it_does_not_approve_it_even_after_it_was_rearranged(world:
 
 def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> None:
     both = replace(world.clerk, person=str(world.li.uuid))
-    transfers.donate_to_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
+    transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=world.worker, now=NOW, key="given")
     with pytest.raises(Refusal, match="您自己"):
-        transfers.reverse_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
+        transfers.reverse_ledger_posting(holder=card, number=Posting.objects.get(key="given").number, by=both, now=NOW)
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您自己"):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=both, now=NOW)
@@ -55,10 +57,10 @@ def test_each_community_signs_its_own_line(world: World) -> None:
             settlements.sign_settlement(row=row, path=world.yx.path, by=who, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, objection="少算了一次", by=world.stranger, now=NOW)
     with pytest.raises(Refusal, match="银杏里社区还没有签"):
-        settlements.post_settlement(row=row, by=street, now=NOW)
+        settlements.post_settlement_to_ledger(row=row, by=street, now=NOW)
     settlements.sign_settlement(row=row, path=world.yx.path, by=world.stranger, now=NOW)
     for who in (signer, drawer):
         with pytest.raises(Refusal, match="另一位同事"):
-            settlements.post_settlement(row=row, by=who, now=NOW)
-    assert settlements.post_settlement(row=row, by=street, now=NOW).agreed_at
+            settlements.post_settlement_to_ledger(row=row, by=who, now=NOW)
+    assert settlements.post_settlement_to_ledger(row=row, by=street, now=NOW).agreed_at
     assert not findings()

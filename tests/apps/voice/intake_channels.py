@@ -138,7 +138,7 @@ class TypedForm(Line):
     channel = Channel.PAPER
 
     def say(self, words: str, name: str = "") -> Answer:
-        [sheet] = paper_forms.create_paper_sheets(
+        [sheet] = paper_forms.create_coded_paper_forms(
             form=Sheet.Form.SAY, place=self.world.gh, copies=1, by=self.world.worker, now=timezone.now()
         )
         sent = {**self.fields(), "words": words, "name": name, "words_public": "no"}

@@ -94,10 +94,10 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
 @who_may(
     {
         intake.add_voice_supplement: OWN,
-        intake.set_words_public: OWN,
-        intake.confirm_recorded_words: f"{OWN} but not recorder",
+        intake.set_voice_publication_consent: OWN,
+        intake.confirm_transcribed_voice_text: f"{OWN} but not recorder",
         intake.withdraw_voice: OWN,
-        speaker_actions.run_speaker_action: OWN,
+        speaker_actions.run_action_on_own_voice: OWN,
         location.set_voice_location: "voice.record",
         location.transfer_voice_to_community: OPENER,
         speaker_corrections.reassign_voice_speaker: "voice.record and people.read",
@@ -108,10 +108,10 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
         imported.close_imported_voice: OPENER,
         voiding.void_mistaken_voice: "voice.record",
         voiding.replace_mistyped_voice: "recorder",
-        paper_forms.create_paper_sheets: "voice.record",
-        paper_forms.type_in_sheet: "voice.record",
-        tickets.record_ticket: "voice.record",
-        tickets.correct_ticket: OPENER,
+        paper_forms.create_coded_paper_forms: "voice.record",
+        paper_forms.process_paper_form_once: "voice.record",
+        tickets.record_hotline_ticket: "voice.record",
+        tickets.correct_hotline_ticket: OPENER,
         tickets.save_ticket_reply: OPENER,
         tickets.mark_ticket_replied: OPENER,
     }
@@ -121,9 +121,9 @@ def test_a_voice(s: Scene) -> None:
     s.party("recorder", s.worker)
     number = hear(s)
     do(intake.add_voice_supplement, number=number, words="是三楼的灯")
-    do(intake.set_words_public, number=number, public=True)
-    do(speaker_actions.run_speaker_action, number=number, what="hide", text="")
-    do(intake.confirm_recorded_words, number=number, by=s.colleague)
+    do(intake.set_voice_publication_consent, number=number, public=True)
+    do(speaker_actions.run_action_on_own_voice, number=number, what="hide", text="")
+    do(intake.confirm_transcribed_voice_text, number=number, by=s.colleague)
     do(location.set_voice_location, number=number, text="三楼", at_home=False)
     do(speakers.promote_follower_to_evaluator, number=number)
     do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
@@ -135,17 +135,17 @@ def test_a_voice(s: Scene) -> None:
     do(location.transfer_voice_to_community, number=hear(s), community=s.world.yx, text="是银杏里的楼")
     do(voiding.void_mistaken_voice, number=hear(s))
     call = do(
-        tickets.record_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
+        tickets.record_hotline_ticket, ticket=tickets.HotlineTicket("DH01"), words="井盖响", community=s.world.gh
     ).thread.number
-    do(tickets.correct_ticket, number=call, ticket=tickets.HotlineTicket("DH02"))
+    do(tickets.correct_hotline_ticket, number=call, ticket=tickets.HotlineTicket("DH02"))
     do(tickets.save_ticket_reply, number=call, text="已修好")
     do(tickets.mark_ticket_replied, number=call)
 
     wrong = hear(s)
     Voice.objects.filter(thread__number=wrong).update(slip_printed_at=None)
     do(voiding.replace_mistyped_voice, number=wrong, record=lambda: record(s))
-    (sheet,) = do(paper_forms.create_paper_sheets, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
-    do(paper_forms.type_in_sheet, code=sheet.code, act=lambda _sheet: wrong)
+    (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
+    do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: wrong)
 
 
 @who_may(
@@ -155,8 +155,8 @@ def test_a_voice(s: Scene) -> None:
         matters.assign_matter_to_unit: OPENER,
         categories.recategorise_matter: OPENER,
         linking.link_voice_to_matter: OPENER,
-        linking.lock_accompanying_voices: OPENER,
-        linking.link_own_voice: "speaker or slip",
+        linking.lock_voices_to_link_together: OPENER,
+        linking.link_own_voice_to_matter: "speaker or slip",
         linking.unlink_voice_from_matter: OPENER,
         matter_merging.split_matter: OPENER,
         matter_merging.merge_matters: OPENER,
@@ -173,10 +173,10 @@ def test_opening_and_joining(s: Scene) -> None:
     do(categories.recategorise_matter, number=number, category="other", reason="分错了")
 
     second = hear(s, s.world.li)
-    do(linking.lock_accompanying_voices, matter.thread.voice, together=[second])
+    do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second])
     do(linking.link_voice_to_matter, voice=second, matter=number)
     do(linking.unlink_voice_from_matter, voice=second, matter=number, reason="不是一件事")
-    do(linking.link_own_voice, voice=second, matter=number, by=s.party("speaker", s.world.li))
+    do(linking.link_own_voice_to_matter, voice=second, matter=number, by=s.party("speaker", s.world.li))
     do(matter_merging.split_matter, number=number, voices=[second], reason="两件事", **WORDING)
     do(matter_merging.merge_matters, number=second, into=number, reason="还是一件事")
     do(matter_merging.unmerge_matter, number=second, reason="并错了")
@@ -192,23 +192,23 @@ def test_opening_and_joining(s: Scene) -> None:
 @who_may(
     {
         unit_actions.accept_matter: HOLDER,
-        unit_actions.undo_acceptance: HOLDER,
-        unit_actions.request_call_to_speaker: HOLDER,
+        unit_actions.undo_matter_acceptance: HOLDER,
+        unit_actions.request_call_to_reporting_resident: HOLDER,
         unit_actions.set_next_milestone: HOLDER,
         unit_actions.make_commitment: HOLDER,
         unit_actions.propose_commitment_date: HOLDER,
         unit_actions.report_matter_progress: HOLDER,
         unit_actions.deliver_commitment: HOLDER,
         unit_actions.reply_to_evaluation: HOLDER,
-        unit_actions.explain_cannot_be_done: HOLDER,
+        unit_actions.explain_why_matter_unsolvable: HOLDER,
         unit_actions.decline_matter: HOLDER,
-        unit_actions.propose_handover: HOLDER,
-        unit_actions.answer_handover: "matter.open or next unit but not unit",
+        unit_actions.propose_matter_handover: HOLDER,
+        unit_actions.accept_or_refuse_handover: "matter.open or next unit but not unit",
         matters.record_call_outcome: "voice.record",
         matters.decide_extension_request: "matter.open but not unit",
         deadlines.pause_matter_clock: "matter.open but not unit",
         deadlines.resume_matter_clock: OPENER,
-        reminders.urge_matter_holder: "matter.steer",
+        reminders.remind_responsible_unit: "matter.steer",
         reminders.supervise_matter: "matter.steer",
         reminders.end_matter_supervision: "matter.steer",
     }
@@ -217,17 +217,17 @@ def test_answering(s: Scene) -> None:
     number, unit, day = open_matter(s), s.world.unit, s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
     do(unit_actions.accept_matter, by=s.worker)
-    do(unit_actions.undo_acceptance)
+    do(unit_actions.undo_matter_acceptance)
     unit_actions.accept_matter(number=number, by=unit, now=s.now)
-    do(unit_actions.undo_acceptance, allowed="unit")  # what it accepted itself
-    do(reminders.urge_matter_holder, text="请快一点", due=day, by=s.clerk)
+    do(unit_actions.undo_matter_acceptance, allowed="unit")  # what it accepted itself
+    do(reminders.remind_responsible_unit, text="请快一点", due=day, by=s.clerk)
     do(reminders.supervise_matter, text="街道盯着", due=day, by=s.clerk)
     do(reminders.end_matter_supervision, text="不盯了", by=s.clerk)
     do(deadlines.pause_matter_clock, reason=next(iter(deadlines.PAUSE_REASONS)), until=day, text="等配件", by=s.worker)
     do(deadlines.resume_matter_clock, by=s.worker)
     s.do(
         matters.record_call_outcome,
-        request=do(unit_actions.request_call_to_speaker, text="几楼？"),
+        request=do(unit_actions.request_call_to_reporting_resident, text="几楼？"),
         outcome="三楼",
         by=s.worker,
     )
@@ -260,13 +260,19 @@ def test_answering(s: Scene) -> None:
     do(unit_actions.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
     do(unit_actions.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
 
-    do(unit_actions.explain_cannot_be_done, number=open_matter(s), text="不归我们管", ground="物业合同")
+    do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
     do(unit_actions.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)
     unit_actions.accept_matter(number=returned, by=unit, now=s.now)
-    do(unit_actions.propose_handover, number=returned, unit=s.world.water, text="是水管")
+    do(unit_actions.propose_matter_handover, number=returned, unit=s.world.water, text="是水管")
     s.dismiss("other unit")
-    do(unit_actions.answer_handover, number=returned, agreed=True, text="", by=s.party("next unit", s.world.water_unit))
+    do(
+        unit_actions.accept_or_refuse_handover,
+        number=returned,
+        agreed=True,
+        text="",
+        by=s.party("next unit", s.world.water_unit),
+    )
 
 
 @who_may(
@@ -282,7 +288,9 @@ def test_answering(s: Scene) -> None:
 def test_judging(s: Scene) -> None:
     other, number, callback = hear(s, s.world.li), open_matter(s), s.world.callback
     linking.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
-    unit_actions.explain_cannot_be_done(number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now)
+    unit_actions.explain_why_matter_unsolvable(
+        number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now
+    )
     s.party("recorder", replace(s.worker, groups=frozenset()))
     s.party("caller", callback)
     s.party("unit's officer", person := s.person("物业经理"))
@@ -304,14 +312,14 @@ def test_judging(s: Scene) -> None:
     {
         petitions.receive_petition: OPENER,
         petitions.issue_petition_letter: "matter.steer",
-        petitions.record_letter_served: "matter.steer",
+        petitions.record_petition_letter_delivery: "matter.steer",
         petitions.recuse_petition_staff: "matter.steer",
-        petitions.set_petition_limits: "rules.set anywhere",
-        rules.set_response_class: "rules.set anywhere",
-        rules.set_minimum_sample: "rules.set anywhere",
-        routes.add_route: "rules.set",
-        routes.end_route: "rules.set",
-        categories.set_category: "rules.set anywhere",
+        petitions.set_petition_time_limits: "rules.set anywhere",
+        rules.add_response_class_version: "rules.set anywhere",
+        rules.set_minimum_sample_size: "rules.set anywhere",
+        routes.add_assignment_route: "rules.set",
+        routes.end_assignment_route: "rules.set",
+        categories.create_or_reword_category: "rules.set anywhere",
         categories.activate_classifier_version: "system.run anywhere",
     }
 )
@@ -320,19 +328,22 @@ def test_petitions_and_local_rules(s: Scene) -> None:
     do(petitions.receive_petition, number=number, by=s.worker)
     do(petitions.recuse_petition_staff, number=number, aside=[s.party("concerned", s.colleague).ref])
     do(petitions.issue_petition_letter, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")
-    do(petitions.record_letter_served, number=number, on=s.today, way=next(iter(petition.SERVICE_METHODS)))
+    do(petitions.record_petition_letter_delivery, number=number, on=s.today, way=next(iter(petition.SERVICE_METHODS)))
     do(petitions.issue_petition_letter, number=number, verb=petition.ANSWERED, text="答复", authority="区政府")
 
     dated = {"starts_on": s.today + timedelta(days=1), "source": "街道的办法"}
-    do(petitions.set_petition_limits, limits=petition.STATUTORY, **dated)
+    do(petitions.set_petition_time_limits, limits=petition.STATUTORY, **dated)
     do(
-        rules.set_response_class,
+        rules.add_response_class_version,
         code="ordinary",
         version=rules.ResponseClassValues("一般", "Ordinary", 0, 5, 0, 10, 1, 2, 3),
         **dated,
     )
-    do(rules.set_minimum_sample, least=5, **dated)
-    do(routes.end_route, route=do(routes.add_route, place=s.world.gh, category="shared", unit=s.world.water, **dated))
-    do(categories.set_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
+    do(rules.set_minimum_sample_size, least=5, **dated)
+    do(
+        routes.end_assignment_route,
+        route=do(routes.add_assignment_route, place=s.world.gh, category="shared", unit=s.world.water, **dated),
+    )
+    do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
     do(categories.activate_classifier_version, version=1, by=s.steward)

@@ -14,7 +14,7 @@ from django.urls import reverse
 from mulin.apps.voice.actions import evaluations, linking, unit_actions
 from mulin.apps.voice.actions.intake import Receipt, Speaker
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.rates import RateScope, compute_rates, compute_rates_by_group
+from mulin.apps.voice.queries.rates import RateScope, compute_performance_rates, compute_rates_by_group
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import backends, delivery
@@ -172,7 +172,7 @@ def test_nobody_is_told_that_she_may_assess_once_the_case_is_open_again(world):
 def test_an_explanation_asks_her_to_assess_too(world):
     slip = heard(world)
     opened(world, number := slip.voice.thread.number)
-    unit_actions.explain_cannot_be_done(
+    unit_actions.explain_why_matter_unsolvable(
         number=number, text="没有电线", ground="没钱", by=world.unit, now=later(hours=2)
     )
     assert "说明办不了，请反映人评一评。" in ring(world.wang, later(hours=3))[-1]
@@ -184,7 +184,7 @@ def test_an_explanation_asks_her_to_assess_too(world):
 def test_the_rates_follow_a_late_answer_but_an_ended_month_stays(world, solved, after):
     def count(until):
         scope = RateScope((202603,), until=until)
-        whole = compute_rates(scope, now=later(days=70), least=1)
+        whole = compute_performance_rates(scope, now=later(days=70), least=1)
         assert [*compute_rates_by_group("unit", scope, now=later(days=70), least=1).values()] == [whole]
         return [(rate.good, rate.n, rate.silent) for rate in whole[1:]]
 

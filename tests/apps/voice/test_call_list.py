@@ -88,7 +88,7 @@ def test_in_turn_the_next_number_opens_and_the_list_says_what_came_of_each(town:
 
 def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -> None:
     town = settle()
-    call = unit_actions.request_call_to_speaker(
+    call = unit_actions.request_call_to_reporting_resident(
         number=town.first, text="几点在家", by=town.world.unit, now=timezone.now()
     )
     worker, done = signed_in("gh-worker", "worker", town.world.gh), f"/desk/calls/{call.pk}/"

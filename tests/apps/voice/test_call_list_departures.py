@@ -26,7 +26,7 @@ def names(client: Client) -> str:
 
 def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
-    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    unit_actions.explain_why_matter_unsolvable(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller = signed_in("callback", "callback", world.street)
     assert "王桂芳" in names(caller)
     record_departure(person=world.wang, by=world.worker, now=NOON)
@@ -41,7 +41,7 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
 
 def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(name="王桂芳", phone=f"+86 {world.wang.phone}"))
-    unit_actions.explain_cannot_be_done(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
+    unit_actions.explain_why_matter_unsolvable(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
     caller, worker = signed_in("callback", "callback", world.street), signed_in("gh-worker", "worker", world.gh)
     assert "王桂芳" in names(caller)
     assert "王桂芳" in worker.get("/desk/told/").text
@@ -66,7 +66,7 @@ def test_news_reaches_her_once_however_she_wrote_name_and_number(world: World) -
 
 def test_who_is_asked_about_an_explanation_reads_what_her_answer_stands_for(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(person=world.wang))
-    unit_actions.explain_cannot_be_done(
+    unit_actions.explain_why_matter_unsolvable(
         number=number, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
     assert "接受这个说明" in signed_in("callback", "callback", world.street).get(f"/desk/judge/{number}/").text

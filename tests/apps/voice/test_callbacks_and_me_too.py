@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, linking, unit_actions
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.similar import find_similar_items
-from mulin.apps.voice.queries.similarity_index import build_full_index, keeper
+from mulin.apps.voice.queries.similarity_index import build_full_similarity_index, keeper
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
@@ -77,7 +77,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
 def test_a_stranger_is_warned_before_either_me_too_takes_her_say(world: World) -> None:
     number = heard(world, "三楼的楼道灯坏了").voice.thread.number
     opened(world, number, title="三楼的楼道灯不亮")
-    keeper.replace_snapshot(build_full_index(to_local_date(timezone.now())))
+    keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     given = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
     for key, client, warned in (("stranger", Client(), True), ("card", by_card(world.li), False)):
         assert ("办完了不能评" in client.get(f"/say/?about={number}").text) is warned
@@ -138,6 +138,8 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     opened(world, number, title="三楼的楼道灯不亮")
     for _ in range(120):
         intake.record_voice(by=Viewer(), now=NOON, words="楼道灯不亮", channel="web", place=world.gh, with_slip=False)
-    keeper.replace_snapshot(build_full_index(to_local_date(NOON)))  # so many are read in the background otherwise
+    keeper.replace_snapshot(
+        build_full_similarity_index(to_local_date(NOON))
+    )  # so many are read in the background otherwise
     found = find_similar_items("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
     assert [one.number for one in found] == [number]

@@ -49,7 +49,7 @@ def numbers(world: World) -> Numbers:
         wording = {"title": "维修", "description": "维修", "category": "shared", "klass": "ordinary"}
         matters.open_matter(number=number, ask=world.property, **wording, **acting)
     linking.link_voice_to_matter(voice=made.second, matter=made.first, **acting)
-    unit_actions.explain_cannot_be_done(
+    unit_actions.explain_why_matter_unsolvable(
         number=made.first, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
     return made

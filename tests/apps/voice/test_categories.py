@@ -186,19 +186,22 @@ def test_the_office_changes_categories_from_today_on_and_old_matters_stay_readab
     opened(world, number, category="culture")
     given = {"code": "pets", "name": "猫狗", "name_en": "Pets", "words": "猫、狗，遛狗", "order": 5, "now": NOON}
     with pytest.raises(Http404):
-        categories.set_category(by=world.worker, **given)
-    row = categories.set_category(by=world.clerk, **given)
+        categories.create_or_reword_category(by=world.worker, **given)
+    row = categories.create_or_reword_category(by=world.clerk, **given)
     assert (row.words, row.starts_on) == ("猫 狗 遛狗", date(2026, 3, 2))
     for bad, why in (({"code": "Ä"}, "小写字母"), ({"name": " "}, "名称"), ({"code": "cats"}, "已经有一个")):
         with pytest.raises(Refusal, match=why):
-            categories.set_category(by=world.clerk, **{**given, **bad})
+            categories.create_or_reword_category(by=world.clerk, **{**given, **bad})
     with pytest.raises(Refusal, match="今天以前"):
-        categories.set_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
+        categories.create_or_reword_category(by=world.clerk, **given, ends_on=date(2026, 3, 1))
     ended = {**given, "code": "culture", "name": "文体", "now": NOON + timedelta(days=1)}
-    categories.set_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))
-    assert [row.code for row in category_queries.list_categories_on(date(2026, 3, 3))][:2] == ["shared", "utilities"]
-    assert "pets" in {row.code for row in category_queries.list_categories_on(date(2026, 3, 2))}
-    assert "culture" not in {row.code for row in category_queries.list_categories_on(date(2026, 3, 4))}
+    categories.create_or_reword_category(by=world.clerk, **ended, ends_on=date(2026, 3, 3))
+    assert [row.code for row in category_queries.list_categories_on_date(date(2026, 3, 3))][:2] == [
+        "shared",
+        "utilities",
+    ]
+    assert "pets" in {row.code for row in category_queries.list_categories_on_date(date(2026, 3, 2))}
+    assert "culture" not in {row.code for row in category_queries.list_categories_on_date(date(2026, 3, 4))}
     assert category_queries.get_category_name("culture") == "文体"
     assert "culture" not in category_queries.get_current_category_names()
     page = signed_in("gh-worker", "worker", world.gh).get(f"/t/{number}/").content.decode()

@@ -11,12 +11,12 @@ from django.test import Client
 
 from mulin.apps.voice.actions import deadlines, intake, linking, matter_merging, matters, unit_actions
 from mulin.apps.voice.actions.unit_actions import Photo
-from mulin.apps.voice.desk.matter_columns import build_matter_columns
+from mulin.apps.voice.desk.matter_columns import build_matter_list_columns
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.queries.unit import count_unit_matters, list_unit_matters
 from mulin.apps.voice.rules.deadlines import to_deadline_day
-from mulin.apps.voice.rules.matter import fold_matter_entries
+from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.core.events import ResolutionInForce, publish_event
 from mulin.core.records import checks
 from mulin.core.records.writing import EntryData
@@ -199,7 +199,7 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
     now = later(days=3)
     holder, other = (world.property.pk,), (world.water.pk,)
     assert [count_unit_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
-    column = build_matter_columns(now)[-1]
+    column = build_matter_list_columns(now)[-1]
     assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder, other)] == [on(1), on(50)]
     assert count_unit_matters(other, now=later(days=51))["late"] == 1
 
@@ -285,14 +285,16 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     first = line("promised", id="1", owner="u", what="围", due="2026-03-03")
     second = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
     asked, agreed = line("date_proposed", due="2026-05-01", text=""), line("date_agreed", text="")
-    before = fold_matter_entries([opened, first, second])
+    before = compute_matter_state_from_entries([opened, first, second])
     assert before is not None
     assert to_deadline_day(before.due) == date(2026, 4, 11)
-    after = fold_matter_entries([opened, first, second, asked, agreed])
+    after = compute_matter_state_from_entries([opened, first, second, asked, agreed])
     assert after is not None
     assert {promise.due for promise in after.promises} == {date(2026, 5, 1)}
     assert {promise.first for promise in after.promises} == {None}
-    now = fold_matter_entries([opened, first, second, asked, line("date_agreed", text="", id="2", clock="nearest")])
+    now = compute_matter_state_from_entries(
+        [opened, first, second, asked, line("date_agreed", text="", id="2", clock="nearest")]
+    )
     assert now is not None
     assert [promise.due for promise in now.promises] == [date(2026, 3, 3), date(2026, 5, 1)]
     assert to_deadline_day(now.due) == date(2026, 3, 3)

@@ -113,14 +113,14 @@ def test_a_childs_words_are_public_only_with_her_guardian(world: World) -> None:
         said(world, world.wang, public=True)
     voice = said(world, world.wang, public=False)
     with pytest.raises(Refusal):
-        intake.set_words_public(number=voice.thread.number, public=True, by=world.worker, now=now)
+        intake.set_voice_publication_consent(number=voice.thread.number, public=True, by=world.worker, now=now)
     day = timezone.localdate()
     trust = {"principal": world.wang, "delegate": world.li, "purposes": ["words"], "starts_on": day}
     people.create_delegation(**trust, by=world.worker, now=now)
     people.record_consent(
         person=world.wang, purpose="words", wording="可以", given_by=world.li, by=world.worker, now=now
     )
-    assert intake.set_words_public(
+    assert intake.set_voice_publication_consent(
         number=voice.thread.number, public=True, by=world.worker, now=timezone.now()
     ).words_public
 

@@ -115,7 +115,10 @@ def test_each_step_up_hears_after_its_own_hours(told, now, wanted):
 )
 def test_more_than_half_of_those_who_judged_call_it_solved(judged, window_over, verdict):
     said = {speaker: mark == "y" for speaker, mark in zip("abcd", judged, strict=False)}
-    assert rounds.compute_verdict("abcd", said | {"did not speak": True}, window_over=window_over) == verdict
+    assert (
+        rounds.compute_joint_evaluation_verdict("abcd", said | {"did not speak": True}, window_over=window_over)
+        == verdict
+    )
 
 
 def test_a_month_runs_from_local_midnight_to_local_midnight():

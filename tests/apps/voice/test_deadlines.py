@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from mulin.apps.voice.actions import deadlines, evaluations, intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.photos import Photo
-from mulin.apps.voice.actions.rules import ResponseClassValues, set_response_class
+from mulin.apps.voice.actions.rules import ResponseClassValues, add_response_class_version
 from mulin.apps.voice.models import Matter, ResponseClass
 from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.queries.matters import can_report_recurrence
@@ -106,7 +106,7 @@ FIVE = ResponseClassValues("一般的事", "ordinary", 0, 0, 5, 10, 24, 48, 72)
 
 def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: World) -> None:
     before = opened(world)
-    set_response_class(
+    add_response_class_version(
         code="ordinary", version=FIVE, starts_on=date(2026, 3, 3), source="区里的通知", by=world.clerk, now=NOON
     )
     same_day = opened(world)
@@ -121,7 +121,9 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         response_classes.describe_response_class(get(before)).source
         == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
     )
-    unit_actions.explain_cannot_be_done(number=before, text="办不了", ground="没钱", by=world.unit, now=later(days=2))
+    unit_actions.explain_why_matter_unsolvable(
+        number=before, text="办不了", ground="没钱", by=world.unit, now=later(days=2)
+    )
     voice = get(before).links.get().voice
     evaluations.record_evaluation(
         voice=voice.thread.number,
@@ -140,7 +142,7 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
 
 
 def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
-    set_response_class(
+    add_response_class_version(
         code="ordinary", version=FIVE, starts_on=date(2026, 4, 1), source="区里的通知", by=world.clerk, now=NOON
     )
     versions = ResponseClass.objects.filter(code="ordinary").order_by("starts_on")
@@ -164,7 +166,7 @@ def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:
         return ResponseClassValues(**{**{name: getattr(FIVE, name) for name in FIVE.__dataclass_fields__}, **more})
 
     def put(version: ResponseClassValues, day: date = date(2026, 4, 1), source: str = "通知", by=world.clerk) -> None:
-        set_response_class(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
+        add_response_class_version(code="ordinary", version=version, starts_on=day, source=source, by=by, now=NOON)
 
     for wrong in (
         change(hours=2),
@@ -279,7 +281,7 @@ def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(wo
             number=number, commitment=promise, text="修好了", photos=[Photo(photo())], **answer
         )
     else:
-        unit_actions.explain_cannot_be_done(number=number, text="办不了", ground="没钱", **answer)
+        unit_actions.explain_why_matter_unsolvable(number=number, text="办不了", ground="没钱", **answer)
     end, last, second = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
     assert [evaluations.close_evaluation_windows(now=at) for at in (end - second, end)] == [0, 1]
     assert [can_report_recurrence(get(number), now=at) for at in (last, last + second)] == [True, False]

@@ -99,7 +99,9 @@ def entry(world: World) -> Typing:
 
 
 def sheet(world: World) -> Typing:
-    [row] = paper_forms.create_paper_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later())
+    [row] = paper_forms.create_coded_paper_forms(
+        form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=later()
+    )
     return worker(world, f"/desk/paper/{row.code}/", words="石阶松了")
 
 

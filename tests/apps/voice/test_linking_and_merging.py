@@ -378,8 +378,10 @@ def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
     here, there = heard(world), heard(world, place=world.yx, by=world.clerk)
     mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
     with pytest.raises(Refusal, match="别的社区"):
-        linking.link_own_voice(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
+        linking.link_own_voice_to_matter(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))
     delivered(world, number)
     with pytest.raises(Refusal, match="办完或者了结"):
-        linking.link_own_voice(voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1))
+        linking.link_own_voice_to_matter(
+            voice=here.voice.thread.number, matter=number, by=mine, now=NOON + timedelta(days=1)
+        )
     assert clean()

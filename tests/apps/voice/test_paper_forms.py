@@ -27,7 +27,7 @@ from tests.world import NOON, World, photo
 
 
 def printed(world: World, form: str = Sheet.Form.SAY, copies: int = 1, voice: Voice | None = None) -> list[Sheet]:
-    return paper_forms.create_paper_sheets(
+    return paper_forms.create_coded_paper_forms(
         form=form, place=world.gh, copies=copies, voice=voice, by=world.worker, now=NOON
     )
 
@@ -132,9 +132,9 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
     assert stranger.post("/desk/paper/", {"code": sheet.code}).status_code == 422
     assert stranger.get(f"/desk/paper/{sheet.code}/").status_code == 404
     with pytest.raises(Http404):
-        paper_forms.type_in_sheet(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
+        paper_forms.process_paper_form_once(code=sheet.code, act=lambda _sheet: "", by=world.stranger, now=NOON)
     with pytest.raises(Http404):
-        paper_forms.create_paper_sheets(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
+        paper_forms.create_coded_paper_forms(form="say", place=world.gh, copies=1, by=world.stranger, now=NOON)
     with pytest.raises(Refusal):
         printed(world, copies=101)
 
@@ -162,7 +162,7 @@ def test_a_judgement_on_paper_is_typed_in_by_a_colleague_never_by_the_recorder(w
     assert sheet.typed_at is None
     colleague = signed_in("callback", "callback", world.street)
     assert colleague.get(f"/desk/paper/{sheet.code}/").status_code == 404  # she rings people up, she types no paper
-    paper_forms.type_in_sheet(
+    paper_forms.process_paper_form_once(
         code=sheet.code, by=world.colleague, now=timezone.now(), act=lambda found: found.voice.thread.number
     )
     sheet.refresh_from_db()
@@ -199,7 +199,7 @@ def test_at_the_counter_she_adds_confirms_and_takes_back(world: World) -> None:
     page = f"/desk/hers/{number}/"
     refused = client.post(page, {"what": "confirm", "text": "", "key": "1"})  # who wrote it down does not confirm it
     assert refused.status_code == 422
-    intake.confirm_recorded_words(number=number, by=world.colleague, now=timezone.now())
+    intake.confirm_transcribed_voice_text(number=number, by=world.colleague, now=timezone.now())
     assert client.post(page, {"what": "more", "text": "", "key": "2"}).status_code == 422
     for what, text in (("more", "是三楼"), ("show", ""), ("hide", ""), ("withdraw", "")):
         assert client.post(page, {"what": what, "text": text, "key": what}).status_code == 302, what

@@ -21,7 +21,7 @@ def served(day, today="", way="hand"):
 
 
 def fold(*lines):
-    return petition.fold_petition_entries(
+    return petition.compute_petition_state_from_entries(
         [line(RECEIVED, "03-05", on="2026-03-02", limits=list(petition.STATUTORY)), *lines]
     )
 

@@ -213,7 +213,7 @@ def test_printed_form(town):
         about the office        secretary resident
         the secretary's own     office secretary
     """,
-    at_desk=petitions.list_handled_petitions,
+    at_desk=petitions.list_petitions_viewer_handles,
 )
 def test_formal_complaint(town):
     """Here the secretary also has the office's role, so that somebody who lives here handles complaints."""

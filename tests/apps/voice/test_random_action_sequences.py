@@ -238,7 +238,7 @@ class Street:
 
     def do_explain(self) -> None:
         if self.dice.random() < 0.3:
-            unit_actions.explain_cannot_be_done(
+            unit_actions.explain_why_matter_unsolvable(
                 number=self.number(), text="不行", ground="没钱", by=self.who(), now=self.now
             )
 

@@ -16,7 +16,7 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope
-from mulin.apps.voice.rules.rates import Rate, RateKind, list_months_back
+from mulin.apps.voice.rules.rates import Rate, RateKind, list_months_backwards_from
 from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from tests.world import NOON, World, later, photo
@@ -48,7 +48,7 @@ def test_of_too_few_nothing_is_shown() -> None:
 
 
 def test_months_go_back_over_the_year() -> None:
-    assert list_months_back(202601, 2) == [202601, 202512]
+    assert list_months_backwards_from(202601, 2) == [202601, 202512]
 
 
 class Street:
@@ -109,7 +109,7 @@ def street(world: World) -> Street:
 
 
 def three(now, narrow: RateScope = MARCH) -> list[tuple[int, int, int]]:
-    found = rates.compute_rates(narrow, now=now, least=10)
+    found = rates.compute_performance_rates(narrow, now=now, least=10)
     return [(rate.good, rate.n, rate.silent) for rate in found]
 
 
@@ -167,7 +167,9 @@ def test_each_round_counts_and_broken_again_takes_solved_back(street: Street, wo
 
 def test_an_explanation_that_is_taken_is_judged_and_not_solved(street: Street, world: World) -> None:
     number, (voice,) = street.opened()
-    unit_actions.explain_cannot_be_done(number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1))
+    unit_actions.explain_why_matter_unsolvable(
+        number=number, text="没法", ground="管道", by=world.unit, now=later(hours=1)
+    )
     street.judged(voice, solved=True, satisfied=4, now=later(hours=2))
     assert three(later(hours=2)) == [(1, 1, 0), (0, 1, 0), (1, 1, 0)]
 
@@ -199,9 +201,9 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     narrows = [MARCH, RateScope((202603,), place="BG/GH/"), RateScope((202603,), unit=str(world.property.uuid))]
     narrows += [RateScope((202603,), category="noise"), RateScope((202603, 202602))]
     for narrow in narrows:
-        whole = rates.compute_rates(narrow, now=end, least=1)
+        whole = rates.compute_performance_rates(narrow, now=end, least=1)
         for which, rate in whole.list_rates_with_kinds():
-            counted = {part: rates.list_rounds_behind_rate(which, part, narrow, now=end).count() for part in PARTS}
+            counted = {part: rates.list_rounds_counted_in_rate(which, part, narrow, now=end).count() for part in PARTS}
             assert (rate.good, rate.n, rate.silent) == (counted["good"], counted["all"], counted["silent"])
             assert counted["good"] + counted["rest"] == counted["all"]
         for by in GROUPINGS:

@@ -149,7 +149,7 @@ def test_an_exchanged_recording_is_found(world: World) -> None:
     heard(world, recording=wav())
     list_files()[0].write_bytes(wav(2))
     assert len(list(checks.run_integrity_checks())) == 1
-    Attachment.objects.update(sha256=audio.validate_recording(wav(2)).sha256)
+    Attachment.objects.update(sha256=audio.validate_audio_upload(wav(2)).sha256)
     assert len(list(checks.run_integrity_checks())) == 1
 
 

@@ -14,12 +14,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.apps.voice.actions import intake, matters, unit_actions
-from mulin.apps.voice.actions.routes import add_route, end_route
+from mulin.apps.voice.actions.routes import add_assignment_route, end_assignment_route
 from mulin.apps.voice.models import Matter, Route
 from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.queries import routes
 from mulin.apps.voice.queries.timeline import build_thread_history
-from mulin.apps.voice.rules.routing import choose_route
+from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.places.models import Place
 from mulin.core.records import checks
@@ -53,7 +53,7 @@ ways = st.lists(
 
 @given(found=ways, path=st.sampled_from(["BG/GH/3/201/", "BG/GH/4/", "BG/YX/1/"]))
 def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: str) -> None:
-    chosen = choose_route(found, path, "noise")
+    chosen = choose_assignment_route(found, path, "noise")
     fitting = [way for way in found if path.startswith(way.place_path) and way.category in {"", "noise"}]
     if not fitting:
         assert chosen is None
@@ -69,13 +69,13 @@ def test_the_nearest_place_wins_and_there_the_category(found: list[Way], path: s
 def suggested(world: World, category: str, day: date = TODAY) -> routes.UnitSuggestion:
     cache.clear()
     units = list_units_for_place(world.door.path)
-    return routes.suggest_units(world.door.path, category_queries.get_current_category_names(), units=units, day=day)[
-        category
-    ]
+    return routes.suggest_responsible_units(
+        world.door.path, category_queries.get_current_category_names(), units=units, day=day
+    )[category]
 
 
 def add(world: World, place: Place, category: str, unit, *, day: date = TODAY) -> Route:
-    return add_route(
+    return add_assignment_route(
         place=place, category=category, unit=unit, starts_on=day, source="街道会议", by=world.clerk, now=NOON
     )
 
@@ -90,7 +90,7 @@ def test_the_office_is_the_fallback_and_routes_come_and_go_by_day(world: World) 
     assert "街道会议" in suggested(world, "utilities").said
     assert suggested(world, "noise").unit == world.office
     assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.property
-    end_route(route=Route.objects.get(category=""), by=world.clerk, now=NOON)
+    end_assignment_route(route=Route.objects.get(category=""), by=world.clerk, now=NOON)
     assert suggested(world, "utilities", TODAY + timedelta(days=2)).unit == world.water
 
 
@@ -104,7 +104,7 @@ def test_a_later_route_ends_the_one_before_and_nonsense_is_refused(world: World)
     with pytest.raises(Refusal, match="今天"):
         add(world, world.gh, "clean", world.property, day=TODAY - timedelta(days=1))
     with pytest.raises(Http404):
-        add_route(
+        add_assignment_route(
             place=world.gh, category="", unit=world.property, starts_on=TODAY, source="x", by=world.worker, now=NOON
         )
 
@@ -115,7 +115,7 @@ def test_gaps_are_named_place_by_place(world: World) -> None:
     cache.clear()
     found = {
         gap.category: gap
-        for gap in routes.find_route_gaps(category_queries.get_current_category_names().items(), day=TODAY)
+        for gap in routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=TODAY)
     }
     assert "utilities" not in found
     assert [place.name for place in found["noise"].places] == ["银杏里社区"]
@@ -175,7 +175,9 @@ def test_an_entry_of_before_shows_the_text_it_holds() -> None:
             "按分工表"
         )
     assert routes.describe_assignment_reason("") == ""
-    assert "GH-2026-000002-9" in routes.describe_assignment_reason(routes.build_meeting_reason("GH-2026-000002-9"))
+    assert "GH-2026-000002-9" in routes.describe_assignment_reason(
+        routes.build_meeting_assignment_reason("GH-2026-000002-9")
+    )
 
 
 def accepted(world: World) -> str:
@@ -205,21 +207,23 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
     end = get(number).due_at
     with pytest.raises(Refusal, match="先接的负责到底"):
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
-    unit_actions.propose_handover(number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2))
+    unit_actions.propose_matter_handover(
+        number=number, unit=world.water, text="是总管", by=world.unit, now=later(hours=2)
+    )
     assert (get(number).holder, get(number).due_at) == (world.property, end)
     assert "对方答应以前，还由桂花新村物业负责" in build_thread_history(get(number).thread)[-1].what
     for nobody in (world.unit, world.stranger):
         with pytest.raises((Refusal, Http404)):
-            unit_actions.answer_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
+            unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=nobody, now=later(hours=3))
     assert get(number).holder == world.property
-    unit_actions.answer_handover(
+    unit_actions.accept_or_refuse_handover(
         number=number, agreed=False, text="是户内的管", by=world.water_unit, now=later(hours=3)
     )
     assert (get(number).holder, get(number).handover) == (world.property, "")
-    unit_actions.propose_handover(
+    unit_actions.propose_matter_handover(
         number=number, unit=world.water, text="看过了，是总管", by=world.unit, now=later(hours=4)
     )
-    unit_actions.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
+    unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=5))
     assert (get(number).holder, get(number).phase, get(number).due_at) == (world.water, "accepted", end)
     with pytest.raises(Http404):
         unit_actions.make_commitment(number=number, what="修", due=TODAY, by=world.unit, now=later(hours=6))
@@ -228,7 +232,9 @@ def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: W
 
 def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world: World) -> None:
     number = accepted(world)
-    unit_actions.propose_handover(number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2))
+    unit_actions.propose_matter_handover(
+        number=number, unit=world.water, text="是总管", by=world.worker, now=later(hours=2)
+    )
     client = signed_in("unit-water", None, world.street)
     assert number in client.get("/unit/").content.decode()
     page = client.get(f"/unit/matter/{number}/").content.decode()
@@ -238,6 +244,8 @@ def test_a_promise_ends_a_handover_and_the_other_unit_sees_what_is_offered(world
     )
     assert get(number).handover == ""
     with pytest.raises(Refusal):
-        unit_actions.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4))
+        unit_actions.accept_or_refuse_handover(
+            number=number, agreed=True, text="", by=world.water_unit, now=later(hours=4)
+        )
     assert number not in client.get("/unit/").content.decode()
     assert not list(checks.run_integrity_checks())

@@ -59,8 +59,8 @@ def test_a_voice_is_found_by_all_that_was_said(world: World) -> None:
     assert voices("𠮷") == voices("堆 楼道") == [voice.pk]
     intake.add_voice_supplement(number=voice.thread.number, words="还有电瓶车", by=world.worker, now=timezone.now())
     assert voices("电瓶 楼道") == [voice.pk]
-    assert voices("楼道", marks=search.build_community_tags(world.gh.path)) == [voice.pk]
-    assert voices("楼道", marks=search.build_community_tags(world.yx.path)) == []
+    assert voices("楼道", marks=search.build_community_search_tags(world.gh.path)) == [voice.pk]
+    assert voices("楼道", marks=search.build_community_search_tags(world.yx.path)) == []
 
 
 def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
@@ -94,7 +94,7 @@ def test_what_is_shredded_is_found_no_more(world: World) -> None:
 def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> None:
     one, two, three = say(world, "路灯甲"), say(world, "路灯乙"), say(world, "路灯丙")
     assert not wrong()
-    Findable.objects.filter(id=search_index.kinds.compute_key_range_start(search.VOICE) + one.pk).delete()
+    Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + one.pk).delete()
     search_index.index_search_text(search.VOICE, two.pk, "别的话")
     search_index.index_search_text(search.VOICE, three.pk + 7, "多出来的")
     search_index.index_search_text("no such kind", 1, "没人认识")

@@ -55,7 +55,9 @@ def test_none_of_them_holds_for_the_name_it_was_said_of(world: World) -> None:
 
 def test_a_paper_sheet_asks_the_same_and_takes_the_answer(world: World) -> None:
     worker, other = signed_in("gh-worker", "worker", world.gh), namesake(world)
-    (sheet,) = paper_forms.create_paper_sheets(form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=NOON)
+    (sheet,) = paper_forms.create_coded_paper_forms(
+        form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=NOON
+    )
     said = line(world, door="", heard_on=date(2026, 3, 2).isoformat(), words_public="no")
     page = worker.post(f"/desk/paper/{sheet.code}/", said).content.decode()
     assert len(re.findall(r'name="person"', page)) == len(radios(page)) == 3

@@ -52,7 +52,7 @@ def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: W
 
 
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:
-    matter = unit_actions.explain_cannot_be_done(
+    matter = unit_actions.explain_why_matter_unsolvable(
         number=number, text="没有电源", ground="现场情况", by=world.unit, now=moment("2026-09-30 10:00")
     )
     assert matter.window_ends == moment("2026-10-14 00:00")

@@ -51,7 +51,7 @@ def world(db: None) -> Iterator[World]:
 def record(world: World, ticket: str = "DH01", due: datetime | None = None, **more: object) -> str:
     told = HotlineTicket(ticket, due, march(2, 9), bool(more.pop("confidential", False)))
     said = {"words": "井盖半夜响", "community": world.gh, "by": world.worker, "now": NOON, **more}
-    return tickets.record_ticket(ticket=told, **said).thread.number
+    return tickets.record_hotline_ticket(ticket=told, **said).thread.number
 
 
 def accept(world: World, number: str) -> str:
@@ -82,7 +82,9 @@ def judge(number: str, *, solved: bool, satisfied: int) -> None:
 
 
 def set_due(world: World, number: str, due: datetime | None, ticket: str = "DH01") -> None:
-    tickets.correct_ticket(number=number, ticket=HotlineTicket(ticket, due, march(2, 9)), by=world.worker, now=NOON)
+    tickets.correct_hotline_ticket(
+        number=number, ticket=HotlineTicket(ticket, due, march(2, 9)), by=world.worker, now=NOON
+    )
 
 
 def read_rows(world: World, keys: list[str] | None = None, by: Viewer | None = None) -> list[dict]:
@@ -171,7 +173,7 @@ def test_a_second_round_keeps_only_a_deadline_that_is_still_ahead(world: World, 
 def test_a_ticket_typed_wrong_or_twice_is_refused(world: World, ticket: HotlineTicket, said: str) -> None:
     record(world)
     with pytest.raises(Refusal, match=said):
-        tickets.record_ticket(ticket=ticket, words="井盖响", community=world.gh, by=world.worker, now=NOON)
+        tickets.record_hotline_ticket(ticket=ticket, words="井盖响", community=world.gh, by=world.worker, now=NOON)
 
 
 def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: World) -> None:
@@ -247,7 +249,7 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     how = {"number": number, "by": world.worker, "now": NOON}
     for act in (
         lambda: matters.open_matter(**{**WORDING, "description": "王桂芳反映搭建"}, **how),
-        lambda: intake.set_words_public(public=True, **how),
+        lambda: intake.set_voice_publication_consent(public=True, **how),
         lambda: speaker_corrections.reassign_voice_speaker(person=world.wang, **how),
     ):
         with pytest.raises(Refusal, match="保密"):
@@ -265,6 +267,6 @@ def test_secrecy_that_is_noted_later_takes_the_voice_off_her_record_and_door(wor
     ).voice.thread.number
     accept(world, number)
     ticket = replace(HotlineTicket("DH01"), confidential=True)
-    voice = tickets.correct_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
+    voice = tickets.correct_hotline_ticket(number=number, ticket=ticket, by=world.worker, now=NOON)
     assert voice.shown_words == "***说楼上搭建"
     assert (voice.speaker, voice.place, voice.words_public, voice.telephone) == (None, world.gh, False, "00000001001")

@@ -35,7 +35,7 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
     due = unit_actions.accept_matter(number=number, by=world.worker, now=later(minutes=1)).due_at
     if heard:
         notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(minutes=2))
-    assert unit_actions.undo_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
+    assert unit_actions.undo_matter_acceptance(number=number, by=world.colleague, now=later(minutes=10)) == heard
     assert Matter.objects.values_list("phase", "due_at").get() == ("asked", due)
     assert "归他们管" not in news()
     assert ("记错了" in news()) == heard
@@ -45,19 +45,19 @@ def test_the_unit_is_asked_as_before(world: World, number: str, *, heard: bool) 
 def test_not_late_not_over_the_units_head_and_not_once_work_began(world: World, number: str) -> None:
     unit_actions.accept_matter(number=number, by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="十分钟"):
-        unit_actions.undo_acceptance(number=number, by=world.unit, now=later(minutes=10))
+        unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=later(minutes=10))
     with pytest.raises(Refusal, match="他们自己"):
-        unit_actions.undo_acceptance(number=number, by=world.worker, now=NOON)
+        unit_actions.undo_matter_acceptance(number=number, by=world.worker, now=NOON)
     unit_actions.report_matter_progress(number=number, text="灯泡买了", by=world.unit, now=NOON)
     with pytest.raises(Refusal, match="新的一步"):
-        unit_actions.undo_acceptance(number=number, by=world.unit, now=NOON)
+        unit_actions.undo_matter_acceptance(number=number, by=world.unit, now=NOON)
 
 
 def test_a_handover_returns_to_who_offered_it(world: World, number: str) -> None:
     unit_actions.accept_matter(number=number, by=world.unit, now=NOON)
-    unit_actions.propose_handover(number=number, unit=world.water, text="", by=world.unit, now=NOON)
-    unit_actions.answer_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(days=1))
-    unit_actions.undo_acceptance(number=number, by=world.water_unit, now=later(days=1))
+    unit_actions.propose_matter_handover(number=number, unit=world.water, text="", by=world.unit, now=NOON)
+    unit_actions.accept_or_refuse_handover(number=number, agreed=True, text="", by=world.water_unit, now=later(days=1))
+    unit_actions.undo_matter_acceptance(number=number, by=world.water_unit, now=later(days=1))
     matter = Matter.objects.get()
     assert (matter.holder, matter.handover) == (world.property, str(world.water.uuid))
     assert not list(checks.run_integrity_checks())

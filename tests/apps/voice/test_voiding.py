@@ -71,7 +71,7 @@ def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) ->
 def test_what_was_built_on_stays(world: World) -> None:
     answered, confirmed, added = say(world), say(world), say(world)
     intake.answer_voice_directly(number=answered.thread.number, text="今天换", by=world.worker, now=NOON)
-    intake.confirm_recorded_words(number=confirmed.thread.number, by=world.colleague, now=NOON)
+    intake.confirm_transcribed_voice_text(number=confirmed.thread.number, by=world.colleague, now=NOON)
     intake.add_voice_supplement(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)
     for voice in (answered, confirmed, added):
         with pytest.raises(Refusal, match=voice.thread.number):

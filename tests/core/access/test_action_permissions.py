@@ -28,7 +28,7 @@ STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
 UNCHECKED = {
     access_log.write_access_log_rows: Open("it only writes down that the caller looked"),
-    wrong_person.record_person_correction: Step(wrong_person.move_consent),
+    wrong_person.record_wrong_person_correction: Step(wrong_person.move_consent_to_correct_person),
     saved_views.create_saved_view: Open("it changes only the caller's own views"),
     saved_views.delete_saved_view: Open("it changes only the caller's own views"),
     saved_phrases.add_saved_phrase: Open("it changes only the caller's own login"),
@@ -92,10 +92,10 @@ def test_logins_and_roles(s: Scene) -> None:
         actions.issue_neighbour_card: "card.issue",
         actions.unlock_card: "card.issue",
         actions.revoke_card: "card.issue",
-        actions.create_unit_link: "card.issue",
+        actions.create_unit_sign_in_link: "card.issue",
         actions.appoint_stand_in: "access.manage or absent worker",
         actions.end_stand_in: "access.manage or absent worker",
-        wrong_person.move_consent: "people.edit",
+        wrong_person.move_consent_to_correct_person: "people.edit",
         tasks.claim_or_release_tasks: "people.edit",
     }
 )
@@ -106,11 +106,11 @@ def test_cards_and_standing_in(s: Scene) -> None:
     card = do(actions.issue_neighbour_card, wang).card
     do(actions.unlock_card, card)
     do(actions.revoke_card, card)
-    do(actions.create_unit_link, s.world.property)
+    do(actions.create_unit_sign_in_link, s.world.property)
     consent = record_consent(person=wang, purpose="contact", wording="可以打电话", **s.system)
-    moved = do(wrong_person.move_consent, consent=consent, person=s.world.li)
+    moved = do(wrong_person.move_consent_to_correct_person, consent=consent, person=s.world.li)
     both = {"allowed": "people.edit and people.edit elsewhere", "by": s.clerk}
-    do(wrong_person.move_consent, consent=moved, person=s.person("外村的人", s.world.yx), **both)
+    do(wrong_person.move_consent_to_correct_person, consent=moved, person=s.person("外村的人", s.world.yx), **both)
 
     create_data_request(person=wang, kind="copy", proof="known", by=s.worker, now=s.now)
     s.wait(days=15)

@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.core.access import actions, urls
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.models import Login
-from mulin.core.access.queries import list_login_refs
+from mulin.core.access.queries import list_login_actor_references
 from mulin.core.gate import SYSTEM
 from tests import browsers
 from tests.core.access.sign_in_steps import sign_in
@@ -68,7 +68,7 @@ def test_her_card_is_not_named_in_the_register_and_outlasts_her_job(town):
     actions.link_login_to_resident(town.worker, person=town.wang, by=SYSTEM, now=now)
     actions.disable_login(town.worker, by=SYSTEM, now=now)
     assert actions.sign_in_by_card(issued.card, pin=issued.pin, now=now) == own
-    hers = list_login_refs([town.wang])
+    hers = list_login_actor_references([town.wang])
     assert hers == {f"login:{own.uuid}", f"login:{town.worker.uuid}"}
     assert f"login:{own.uuid}" not in get_public_actor_names(hers)
 
@@ -234,7 +234,7 @@ def visitors(town):
     issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
     resident, unit = Client(), Client()
     resident.post("/card/", {"number": issued.card.number, "pin": issued.pin})
-    unit.get("/in/link/", {"t": actions.create_unit_link(town.unit, by=town.at_counter, now=now).token})
+    unit.get("/in/link/", {"t": actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now).token})
     unit.post("/in/link/")
     ids = {
         "person": town.wang.uuid,

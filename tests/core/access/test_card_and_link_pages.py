@@ -25,7 +25,7 @@ def issued(town):
 
 @pytest.fixture
 def made(town):
-    return actions.create_unit_link(town.unit, by=town.at_counter, now=timezone.now())
+    return actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=timezone.now())
 
 
 def stored_sessions() -> str:

@@ -155,7 +155,7 @@ def test_disabling_is_undone_by_enabling(town, now):
 
 def test_the_register_has_one_thread_of_references_only(town, now):
     actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
-    actions.create_unit_link(town.unit, by=town.at_counter, now=now)
+    actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
     assert Thread.objects.filter(kind="access").count() == 1
     payloads = "".join(Entry.objects.values_list("payload", flat=True))
     for name in ("王桂芳", "小李", "xiaoli", "安居物业", str(town.wang.uuid)):

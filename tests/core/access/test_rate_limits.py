@@ -17,34 +17,37 @@ WINDOW = timedelta(minutes=15)
 
 @pytest.mark.django_db
 def test_exactly_so_many_tries_pass_and_a_new_window_opens(now):
-    tries = [rate_limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)]
+    tries = [rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now) for _ in range(5)]
     assert tries == [True, True, True, False, False]
-    assert rate_limits.consume_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
-    assert not rate_limits.consume_attempt(
+    assert rate_limits.consume_rate_limit_attempt("card:5.6.7.8", limit=3, window=WINDOW, now=now)
+    assert not rate_limits.consume_rate_limit_attempt(
         "card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW - timedelta(seconds=1)
     )
-    later = [rate_limits.consume_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW) for _ in range(4)]
+    later = [
+        rate_limits.consume_rate_limit_attempt("card:1.2.3.4", limit=3, window=WINDOW, now=now + WINDOW)
+        for _ in range(4)
+    ]
     assert later == [True, True, True, False]
 
 
 @pytest.mark.django_db
 def test_a_limit_of_none_lets_nobody_in(now):
-    assert not rate_limits.consume_attempt("post:x", limit=0, window=WINDOW, now=now)
+    assert not rate_limits.consume_rate_limit_attempt("post:x", limit=0, window=WINDOW, now=now)
 
 
 @pytest.mark.django_db
 def test_a_success_forgets_and_old_windows_are_swept(now):
-    rate_limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
+    rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
     rate_limits.reset_rate_limit("a:1")
-    assert rate_limits.consume_attempt("a:1", limit=1, window=WINDOW, now=now)
-    rate_limits.consume_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
+    assert rate_limits.consume_rate_limit_attempt("a:1", limit=1, window=WINDOW, now=now)
+    rate_limits.consume_rate_limit_attempt("b:1", limit=1, window=2 * WINDOW, now=now)
     assert rate_limits.delete_expired_rate_limits(now=now + WINDOW) == 1
     assert Attempt.objects.count() == 1
 
 
 @pytest.mark.django_db
 def test_neither_name_nor_address_is_stored(now):
-    rate_limits.consume_attempt("password:xiaoli@203.0.113.9", limit=3, window=WINDOW, now=now)
+    rate_limits.consume_rate_limit_attempt("password:xiaoli@203.0.113.9", limit=3, window=WINDOW, now=now)
     stored = Attempt.objects.get().bucket
     assert stored.startswith("password:")
     assert "xiaoli" not in stored

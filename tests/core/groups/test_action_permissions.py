@@ -18,8 +18,8 @@ EDITOR = "places.edit"
         actions.add_group_member: EDITOR,
         actions.end_group_membership: EDITOR,
         actions.appoint_to_office: EDITOR,
-        actions.end_office: EDITOR,
-        actions.appoint_without_overlap: EDITOR,
+        actions.end_office_term: EDITOR,
+        actions.appoint_unless_terms_overlap: EDITOR,
         actions.delete_mistaken_office: EDITOR,
         actions.dissolve_group: EDITOR,
         undoing.reopen_group: EDITOR,
@@ -34,9 +34,9 @@ def test_a_group(s: Scene) -> None:
     do(actions.update_group, group=group, name="桂花义工队")
     do(actions.add_group_member, group=group, person=wang)
     do(actions.end_group_membership, group=group, person=wang)
-    given = do(actions.appoint_without_overlap, group=group, title="副队长", person=s.world.li, starts_on=s.today)
+    given = do(actions.appoint_unless_terms_overlap, group=group, title="副队长", person=s.world.li, starts_on=s.today)
     do(actions.delete_mistaken_office, office=given)
-    do(actions.end_office, office=office)
+    do(actions.end_office_term, office=office)
     do(actions.dissolve_group, group=group)
     do(undoing.reopen_group, group=group)
     do(undoing.delete_unused_groups, groups=[group])

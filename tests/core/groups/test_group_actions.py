@@ -13,7 +13,7 @@ from mulin.core.groups.actions import (
     create_group,
     dissolve_group,
     end_group_membership,
-    end_office,
+    end_office_term,
     update_group,
 )  # fmt: skip
 from mulin.core.groups.models import EscalationLevel, Group, GroupKind, Membership, Office
@@ -126,12 +126,12 @@ def test_what_is_no_office(town, wrong):
 
 def test_an_office_ends_after_it_starts(town):
     with pytest.raises(Refusal):
-        end_office(office=town.head, on=town.head.starts_on, by=town.secretary, now=NOW)
-    end_office(office=town.head, by=town.secretary, now=NOW)
+        end_office_term(office=town.head, on=town.head.starts_on, by=town.secretary, now=NOW)
+    end_office_term(office=town.head, by=town.secretary, now=NOW)
     assert queries.list_office_holders(town.committee, TODAY).count() == 1
     assert not queries.list_office_holders(town.committee, date(2026, 11, 25)).exists()
     with pytest.raises(Refusal):
-        end_office(office=town.head, by=town.secretary, now=NOW)
+        end_office_term(office=town.head, by=town.secretary, now=NOW)
     for model, wrong in ((Office, {"title": "x", "holder_name": "x"}), (Membership, {})):
         with pytest.raises(IntegrityError), transaction.atomic():
             model.objects.create(

@@ -53,8 +53,8 @@ def council(members: int = 21, procedure: str = "council", *, posted: bool = Tru
     hall.people = [add_person(name=f"成员{n}", place=town.door, by=SYSTEM, now=NOW) for n in range(members)]
     hall.does(actions.add_agenda_item, NOW, title="北门装道闸")
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼")
-    hall.does(actions.add_to_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
-    hall.does(actions.publish_item_material, NOW, order=1, text="两种道闸的报价")
+    hall.does(actions.add_to_meeting_roll, NOW, lines=[actions.NewRollLine("member", person) for person in hall.people])
+    hall.does(actions.publish_agenda_item_material, NOW, order=1, text="两种道闸的报价")
     if posted:
         hall.does(actions.record_notice_posted, NOW, posted_at=NOW, where="东门宣传栏")
     return hall

@@ -23,12 +23,12 @@ UNCHECKED = {actions.request_meeting: Step(actions.cancel_meeting)}
         actions.remove_agenda_item: CALLER,
         actions.classify_agenda_item: CALLER,
         actions.call_meeting: CALLER,
-        actions.add_to_roll: CALLER,
+        actions.add_to_meeting_roll: CALLER,
         actions.set_roll_name_public: CALLER,
-        actions.remove_from_roll: CALLER,
+        actions.remove_from_meeting_roll: CALLER,
         actions.invite_to_meeting: CALLER,
         actions.answer_invitation: "meeting.call or invited unit",
-        actions.publish_item_material: CALLER,
+        actions.publish_agenda_item_material: CALLER,
         actions.record_notice_posted: CALLER,
         actions.cancel_meeting: CALLER,
         actions.record_mediation_consent: CALLER,
@@ -49,12 +49,12 @@ def test_calling_a_meeting(s: Scene) -> None:
     do(actions.classify_agenda_item, order=1, subject="everyday")
     do(actions.call_meeting, starts_at=s.now + timedelta(days=9), room="二楼")
     hers, other = do(
-        actions.add_to_roll, lines=[actions.NewRollLine("member", one) for one in (s.world.wang, s.world.li)]
+        actions.add_to_meeting_roll, lines=[actions.NewRollLine("member", one) for one in (s.world.wang, s.world.li)]
     )
     do(actions.set_roll_name_public, listed=hers.uuid, named=True)
-    do(actions.remove_from_roll, listed=other.uuid)
+    do(actions.remove_from_meeting_roll, listed=other.uuid)
     do(actions.answer_invitation, invited=do(actions.invite_to_meeting, unit=s.world.property).uuid, answer="comes")
-    do(actions.publish_item_material, order=1, text="两种报价")
+    do(actions.publish_agenda_item_material, order=1, text="两种报价")
     do(actions.record_notice_posted, posted_at=s.now, where="东门")
     do(actions.cancel_meeting, reason="改期")
     do(actions.record_mediation_consent, number=open_meeting(procedure="mediation").thread.number, given=True)
@@ -68,14 +68,14 @@ def test_calling_a_meeting(s: Scene) -> None:
     {
         actions.sign_in_attendee: CALLER,
         actions.record_sign_in_sheet: CALLER,
-        actions.correct_seat_holder: CALLER,
+        actions.reassign_meeting_sign_in: CALLER,
         actions.remove_sign_in: CALLER,
         actions.record_meeting_chair: CALLER,
         actions.open_meeting_sitting: CALLER,
         actions.record_attendee_recusal: CALLER,
         actions.sign_out_attendee: CALLER,
         actions.record_attendee_return: CALLER,
-        actions.record_item_result: CALLER,
+        actions.record_agenda_item_result: CALLER,
         actions.close_meeting: CALLER,
         actions.post_minutes: CALLER,
         actions.object_to_minutes: CALLER,
@@ -94,7 +94,7 @@ def test_holding_a_meeting(s: Scene) -> None:
         actions.add_agenda_item(title="北门装道闸", **how)
         actions.call_meeting(starts_at=s.now + timedelta(days=days), room="二楼", **how)
         actions.record_notice_posted(posted_at=s.now, where="东门", **how)
-    actions.add_to_roll(lines=[actions.NewRollLine("member", name=name) for name in "甲乙丙"], **how)
+    actions.add_to_meeting_roll(lines=[actions.NewRollLine("member", name=name) for name in "甲乙丙"], **how)
     head = appoint_to_office(
         group=s.world.committee, title="主任", holder_name="俞主任", starts_on=date(2024, 1, 1), **s.system
     )
@@ -106,14 +106,14 @@ def test_holding_a_meeting(s: Scene) -> None:
     hers, wrong = do(
         actions.record_sign_in_sheet, lines=[actions.SignInLine(person=s.world.li), actions.SignInLine(name="签错的")]
     )
-    do(actions.correct_seat_holder, seat=hers.uuid, person=s.world.wang)
+    do(actions.reassign_meeting_sign_in, seat=hers.uuid, person=s.world.wang)
     do(actions.remove_sign_in, seat=wrong.uuid)
     do(actions.record_meeting_chair, seat=chair)
     do(actions.open_meeting_sitting)
     do(actions.record_attendee_recusal, seat=hers.uuid, order=1)
     do(actions.sign_out_attendee, seat=hers.uuid, now=s.wait(minutes=5))
     do(actions.record_attendee_return, seat=hers.uuid, now=s.wait(minutes=5))
-    do(actions.record_item_result, order=1, text="先试一个月")
+    do(actions.record_agenda_item_result, order=1, text="先试一个月")
     do(actions.close_meeting)
     do(actions.post_minutes, text="先试一个月。")
     do(actions.object_to_minutes, seat=hers.uuid, text="是两个月")

@@ -85,13 +85,13 @@ def test_the_convenor_is_asked_to_take_somebody_who_is_gone_off_the_roll(world, 
 
     how = {"by": SYSTEM, "now": at(0, 10)}
     lines = [actions.NewRollLine(capacity, one) for one in (world.wang, world.li)]
-    hers, _other = actions.add_to_roll(number=meeting.thread.number, lines=lines, **how)
+    hers, _other = actions.add_to_meeting_roll(number=meeting.thread.number, lines=lines, **how)
     record_departure(person=world.wang, died=died, **how)
     assert tasks() == ["停车"] * asked
     undo_departure(person=world.wang, **how)
     assert tasks() == []
     record_departure(person=world.wang, died=died, **how)
-    actions.remove_from_roll(number=meeting.thread.number, listed=hers.uuid, **how)
+    actions.remove_from_meeting_roll(number=meeting.thread.number, listed=hers.uuid, **how)
     assert tasks() == []
 
 

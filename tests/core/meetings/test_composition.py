@@ -5,8 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.core.meetings.rules import RollLineState, list_action_violations
-from mulin.core.meetings.rules.composition import list_call_violations, list_roll_violations
+from mulin.core.meetings.rules import RollLineState, list_meeting_action_violations
+from mulin.core.meetings.rules.composition import list_meeting_announcement_faults, list_representative_roll_violations
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from tests.core.meetings.procedures import START, meeting
 
@@ -28,13 +28,13 @@ def roll(**capacities):
     ],
 )
 def test_four_fifths_are_representatives_and_a_third_women(lines, women, words):
-    found = list_roll_violations(SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women))
+    found = list_representative_roll_violations(SHIPPED["village_delegates"], meeting(roll=roll(**lines), women=women))
     assert [words in one for one in found] == ([True] if words else [])
 
 
 def test_a_hearing_says_how_many_affected_are_missing():
     lines = {str(n): RollLineState("representative", affected=n < 5) for n in range(16)}
-    (finding,) = list_action_violations(
+    (finding,) = list_meeting_action_violations(
         SHIPPED["major_hearing"], meeting(roll=lines), "notice", START - timedelta(days=15)
     )
     assert finding.words == "利害关系人太少：16 名代表里至少要 6 名，现有 5 名。"
@@ -51,7 +51,9 @@ def test_a_hearing_says_how_many_affected_are_missing():
 )
 def test_what_a_call_has_to_say(code, accepted, refused):
     called = meeting(**accepted)
-    assert [len(list(list_call_violations(SHIPPED[code], one))) for one in (called, replace(called, **refused))] == [
+    assert [
+        len(list(list_meeting_announcement_faults(SHIPPED[code], one))) for one in (called, replace(called, **refused))
+    ] == [
         0,
         1,
     ]

@@ -7,9 +7,9 @@ from uuid import uuid4
 import pytest
 
 from mulin.apps.deliberation import actions as room
-from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_room_attendees
-from mulin.apps.deliberation.queries.room import load_room_state
-from mulin.apps.deliberation.rules.vote_counts import find_vote_invalidity
+from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_current_sitting_attendees
+from mulin.apps.deliberation.queries.room import load_meeting_room_state
+from mulin.apps.deliberation.rules.vote_counts import find_reason_vote_is_invalid
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.meetings import actions, queries
@@ -57,8 +57,8 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
         hall.does(actions.remove_sign_in, at(6), seat=hall.seats[mover])
     hall.does(actions.remove_sign_in, at(6), seat=act)
     state = queries.load_meeting_state(hall.row)
-    assert find_vote_invalidity(state, load_room_state(hall.row).motions[str(motion)])
-    people = list_room_attendees(hall.row, state, hall.town.secretary, at(6))
+    assert find_reason_vote_is_invalid(state, load_meeting_room_state(hall.row).motions[str(motion)])
+    people = list_current_sitting_attendees(hall.row, state, hall.town.secretary, at(6))
     assert ([one.n for one in people], get_attendee_by_name(people, "3").name) == ([2, 3], seconder.name)
     with pytest.raises(Refusal, match="已经去掉"):
         hall.does(actions.sign_in_attendee, at(7), person=never, act=act)

@@ -15,7 +15,7 @@ from mulin.core.meetings.actions import (
     close_meeting,
     create_meeting,
     invite_to_meeting,
-    record_item_result,
+    record_agenda_item_result,
     request_meeting,
     sign_in_attendee,
     sign_out_attendee,
@@ -104,7 +104,9 @@ def test_a_whole_meeting(town, matter, heard):
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
     guest = sign_in_attendee(number=number, name="路过的人", capacity="guest", by=town.secretary, now=START)
     sign_out_attendee(number=number, seat=guest.uuid, by=town.secretary, now=START + timedelta(minutes=20))
-    record_item_result(number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1))
+    record_agenda_item_result(
+        number=number, order=1, text="换声控灯", by=town.secretary, now=START + timedelta(hours=1)
+    )
     assert heard == [MeetingDecided(number, matter, "换声控灯", town.secretary.ref, START + timedelta(hours=1))]
     close_meeting(number=number, summary="定了换灯。", by=town.secretary, now=START + timedelta(hours=2))
     meeting = Meeting.objects.select_related("thread").get()
@@ -139,7 +141,7 @@ def test_a_whole_meeting(town, matter, heard):
 def test_verify_finds_what_was_changed_behind_the_register(town, matter, heard, tamper):
     number = called(town, matter)
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
-    record_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
+    record_agenda_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
     close_meeting(number=number, summary="定了", by=town.secretary, now=START)
     nothing_found()
     tamper()
@@ -149,7 +151,9 @@ def test_verify_finds_what_was_changed_behind_the_register(town, matter, heard, 
 def test_what_was_left_over_waits_for_another_meeting(town, matter, heard):
     number = called(town, matter)
     sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
-    record_item_result(number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START)
+    record_agenda_item_result(
+        number=number, order=1, text="材料不全,下次再议", postponed=True, by=town.secretary, now=START
+    )
     assert heard == []
     close_meeting(number=number, summary="留到下次", by=town.secretary, now=START)
     new = Meeting.objects.get(state="wanted")
@@ -169,7 +173,7 @@ def test_a_handler_that_fails_undoes_the_decision(town, matter):
         sign_in_attendee(number=number, office=town.head, by=town.secretary, now=START)
         before = Entry.objects.count()
         with pytest.raises(RuntimeError):
-            record_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
+            record_agenda_item_result(number=number, order=1, text="换灯", by=town.secretary, now=START)
         assert Entry.objects.count() == before
         assert AgendaItem.objects.get().disposition == ""
         nothing_found()
@@ -254,7 +258,7 @@ def test_who_may(town, matter):
             lambda: call_meeting(number=number, starts_at=START, room="r", by=viewer, now=NOW),  # noqa: B023
             lambda: add_agenda_item(number=number, title="x", by=viewer, now=NOW),  # noqa: B023
             lambda: sign_in_attendee(number=number, name="x", by=viewer, now=START),  # noqa: B023
-            lambda: record_item_result(number=number, order=1, text="x", by=viewer, now=START),  # noqa: B023
+            lambda: record_agenda_item_result(number=number, order=1, text="x", by=viewer, now=START),  # noqa: B023
             lambda: close_meeting(number=number, summary="x", by=viewer, now=START),  # noqa: B023
             lambda: cancel_meeting(number=number, reason="x", by=viewer, now=START),  # noqa: B023
             lambda: create_meeting(kind="talk", title="x", place=town.gh, by=viewer, now=NOW),  # noqa: B023

@@ -2,7 +2,7 @@ from datetime import timedelta
 
 import pytest
 
-from mulin.core.meetings.rules import MeetingPhase, apply_meeting_entry, fold_meeting_entries
+from mulin.core.meetings.rules import MeetingPhase, apply_meeting_entry, replay_meeting_entries
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.street_setup import NOW
@@ -39,11 +39,11 @@ WHOLE = [WANTED, ITEM, CALLED, IN, DISPOSED, CLOSED]
 
 
 def test_a_whole_meeting():
-    state = fold_meeting_entries(WHOLE)
+    state = replay_meeting_entries(WHOLE)
     assert (state.phase, state.summary, state.room) == (MeetingPhase.HELD, "定了", "二楼")
     assert state.items[1].disposition == "换灯"
     assert state.seats["s1"].came_at == START
-    assert fold_meeting_entries([]) is None
+    assert replay_meeting_entries([]) is None
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_a_whole_meeting():
     ],
 )  # fmt: skip
 def test_illegal_moves_are_refused_in_words(before, move):
-    state = fold_meeting_entries(before)
+    state = replay_meeting_entries(before)
     with pytest.raises(Refusal) as refusal:
         apply_meeting_entry(state, move)
     assert str(refusal.value)
@@ -82,7 +82,7 @@ def test_illegal_moves_are_refused_in_words(before, move):
 
 def test_people_sign_in_before_it_begins_and_sign_out():
     early = START - timedelta(hours=1)
-    state = fold_meeting_entries(
+    state = replay_meeting_entries(
         [WANTED, CALLED, said("signed_in", early, seat="s", capacity="", office="", came_at=early.isoformat())]
     )
     after = apply_meeting_entry(state, said("signed_out", START, seat="s", left_at=START.isoformat()))
@@ -92,5 +92,5 @@ def test_people_sign_in_before_it_begins_and_sign_out():
 
 
 def test_a_meeting_may_be_written_down_afterwards_and_called_anew():
-    state = fold_meeting_entries([WANTED, called(starts_at=NOW - timedelta(days=1)), called(starts_at=START)])
+    state = replay_meeting_entries([WANTED, called(starts_at=NOW - timedelta(days=1)), called(starts_at=START)])
     assert state.starts_at == START

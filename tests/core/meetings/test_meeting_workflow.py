@@ -52,7 +52,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
         hall.does(actions.sign_in_attendee, again, person=person)
     assert queries.compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
     hall.does(actions.open_meeting_sitting, again)
-    hall.does(actions.record_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
+    hall.does(actions.record_agenda_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
     hall.does(actions.close_meeting, again + timedelta(hours=1))
     assert hall.row.state == "held"
     assert hall.row.thread.due is not None  # by when the minutes are wanted
@@ -91,7 +91,7 @@ def test_a_notice_that_hung_late_is_refused_and_one_for_another_day_hangs_anew()
 def test_what_comes_after_the_notice_may_be_talked_about_not_voted_on():
     hall = council(3)
     hall.does(actions.add_agenda_item, NOW, title="再加一件")
-    hall.does(actions.publish_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
+    hall.does(actions.publish_agenda_item_material, START - timedelta(days=1), order=2, text="昨天才写好")
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
     assert queries.list_procedure_violations(hall.row, "vote", at(1), 1) == []
@@ -105,12 +105,12 @@ def test_material_that_was_in_their_hands_on_paper_counts_from_that_day():
     hall = council(3)
     hall.does(actions.add_agenda_item, NOW, title="再加一件")
     late = START - timedelta(days=1)
-    hall.does(actions.publish_item_material, late, order=2, text="上个月就发过", handed_at=NOW)
+    hall.does(actions.publish_agenda_item_material, late, order=2, text="上个月就发过", handed_at=NOW)
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
     assert [one.code for one in queries.list_procedure_violations(hall.row, "vote", at(1), 2)] == ["unannounced"]
     with pytest.raises(Refusal, match="将来"):
-        hall.does(actions.publish_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
+        hall.does(actions.publish_agenda_item_material, at(2), order=2, text="明天才发", handed_at=at(60))
 
 
 def test_people_leave_and_come_back_stand_aside_and_are_there_once():
@@ -140,7 +140,7 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     hall = council(3)
     hall.come(*hall.people[:2])
     hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.record_item_result, at(50), order=1, text="留到下次", postponed=True)
+    hall.does(actions.record_agenda_item_result, at(50), order=1, text="留到下次", postponed=True)
     hall.does(actions.close_meeting, at(60))
     late = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
     hall.does(actions.sign_out_attendee, at(90), seat=late.uuid, at=at(30))
@@ -155,8 +155,8 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
 
 def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall = council(2, "household_assembly", posted=False)
-    hall.does(actions.remove_from_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
-    hall.does(actions.remove_from_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
+    hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
     assert queries.compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
@@ -204,7 +204,7 @@ def test_on_another_day_those_who_had_said_yes_are_asked_again():
 def held(hall):
     hall.come(*hall.people)
     hall.does(actions.open_meeting_sitting, at(0))
-    hall.does(actions.record_item_result, at(30), order=1, text="装")
+    hall.does(actions.record_agenda_item_result, at(30), order=1, text="装")
     hall.does(actions.close_meeting, at(40))
 
 

@@ -2,7 +2,7 @@
 
 from mulin.core.groups.models import Office
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Meeting, Objection
-from mulin.core.meetings.queries.compliance import list_visible_roll
+from mulin.core.meetings.queries.compliance import list_visible_meeting_roll
 from tests.access.tables import access_table
 
 
@@ -44,7 +44,7 @@ def test_attendance(town):
     may: keep
         any                 secretary office
     """,
-    roll=lambda viewer, row: row in list_visible_roll(row.meeting, viewer),
+    roll=lambda viewer, row: row in list_visible_meeting_roll(row.meeting, viewer),
 )
 def test_list_of_those_entitled(town):
     return {

@@ -6,8 +6,8 @@ from mulin.core.meetings.rules import (
     compute_headcount_at,
     describe_missing_quorum,
     find_quorum_lost_time,
-    list_seats_present,
-    list_voting_seats,
+    list_attendees_present,
+    list_attendees_who_may_vote,
 )
 from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes, seats
 
@@ -47,13 +47,13 @@ def test_one_who_stands_aside_is_there_but_does_not_count_for_that_item():
     assert count.words() == "应到 21，在场 14，其中回避 1"
     assert compute_headcount_at(COUNCIL, held, START, 2).ok
     assert compute_headcount_at(COUNCIL, held, START).ok
-    assert "s0" not in list_voting_seats(COUNCIL, held, START, 1)
+    assert "s0" not in list_attendees_who_may_vote(COUNCIL, held, START, 1)
 
 
 def test_who_is_stood_for_is_there_as_long_as_who_stands_for_her():
     there = {"a": Seat("member", "", START, minutes(30)), "b": Seat("member", "", START, proxy="a")}
-    assert list_seats_present(there, minutes(29)) == ("a", "b")
-    assert list_seats_present(there, minutes(30)) == ()
+    assert list_attendees_present(there, minutes(29)) == ("a", "b")
+    assert list_attendees_present(there, minutes(30)) == ()
     held = meeting(0, 3, seats={**there, "a": replace(there["a"], conflicts=frozenset({1}))})
     assert compute_headcount_at(COUNCIL, held, START, 1).counted == 0  # who stands aside stands aside for both
 
@@ -94,8 +94,10 @@ def test_too_few_are_counted_from_the_opening_or_before_it_from_the_hour_called(
 def test_only_somebody_who_signs_in_by_her_office_counts_by_her_line_on_the_list():
     there = {"head": Seat("guest", "office", START, listed="r1"), "other": Seat("guest", "", START, listed="r2")}
     held = meeting(0, seats=there, roll={"r1": RollLineState("member"), "r2": RollLineState("member")})
-    assert list_voting_seats(replace(COUNCIL, edition=1), held, START) == ("head",)
-    assert list_voting_seats(COUNCIL, held, START) == ()  # meetings of the first edition are counted as they were
+    assert list_attendees_who_may_vote(replace(COUNCIL, edition=1), held, START) == ("head",)
+    assert (
+        list_attendees_who_may_vote(COUNCIL, held, START) == ()
+    )  # meetings of the first edition are counted as they were
 
 
 def test_without_a_quorum_any_number_is_enough():

@@ -36,7 +36,7 @@ def how(world):
 
 
 def enlist(how, *people):
-    return actions.add_to_roll(lines=[actions.NewRollLine("resident", person) for person in people], **how)
+    return actions.add_to_meeting_roll(lines=[actions.NewRollLine("resident", person) for person in people], **how)
 
 
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
@@ -58,7 +58,7 @@ def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(w
     lines = enlist(how, world.wang, world.li)
     ring(world.wang, at(0, 9))
     for line in lines:
-        actions.remove_from_roll(listed=line.uuid, **how)
+        actions.remove_from_meeting_roll(listed=line.uuid, **how)
     assert [waiting_for(one, at(1, 9)) for one in (world.wang, world.li)] == [[OFF], []]
     assert waiting_for(world.wang, at(9, 14)) == []
     enlist(how, world.wang, world.li)
@@ -69,7 +69,7 @@ def test_whoever_leaves_the_list_is_not_called_or_hears_that_she_need_not_come(w
 def test_somebody_who_said_that_she_comes_keeps_her_call(world, how):
     (line,) = enlist(how, world.wang)
     following.follow_thread(thread=line.meeting.thread, person=world.wang, comes=True, by=world.worker, now=at(0, 9))
-    actions.remove_from_roll(listed=line.uuid, **how)
+    actions.remove_from_meeting_roll(listed=line.uuid, **how)
     assert [text[-4:] for text in waiting_for(world.wang, at(1, 9))] == ["请您来。"]
 
 
@@ -77,13 +77,13 @@ def test_taking_her_second_record_off_the_list_does_not_send_her_away(world, how
     _kept, second = enlist(how, world.wang, world.li)
     for person in (world.wang, world.li):
         ring(person, at(0, 9))
-    actions.remove_from_roll(listed=second.uuid, **how)
+    actions.remove_from_meeting_roll(listed=second.uuid, **how)
     merge_people(keep=world.wang, other=world.li, by=SYSTEM, now=at(0, 10))
     assert waiting_for(world.wang, at(0, 11)) == []
 
 
 def enlist_name(how, name="马兰"):
-    return actions.add_to_roll(lines=[actions.NewRollLine("resident", name=name)], **how)[0]
+    return actions.add_to_meeting_roll(lines=[actions.NewRollLine("resident", name=name)], **how)[0]
 
 
 def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
@@ -105,7 +105,7 @@ def test_a_bare_name_that_is_struck_off_is_named_only_if_she_was_called(world, h
     called = enlist_name(how)
     ring_everybody(at(0, 9))
     for line in (called, enlist_name(how, "周青")):
-        actions.remove_from_roll(listed=line.uuid, **how)
+        actions.remove_from_meeting_roll(listed=line.uuid, **how)
     assert read_call_list(world.worker, at(0, 10)) == [
         ("已移出名单的人", "开会通知有误：请转告马兰，“停车”的名单上没有这一位了，不用专门来。")
     ]

@@ -18,9 +18,9 @@ from mulin.core.meetings.rules import (
     apply_meeting_entry,
     count_notice_days_late,
     describe_short_notice_period,
-    list_action_violations,
+    list_meeting_action_violations,
 )
-from mulin.core.meetings.rules.preconditions import is_in_session
+from mulin.core.meetings.rules.preconditions import is_meeting_in_session
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
@@ -62,7 +62,7 @@ def sign_in(state, came_at, written=None, seat="new", **more):
 
 
 def codes(procedure, state, act, at=START, item=None):
-    return [(one.code, one.blocks) for one in list_action_violations(procedure, state, act, at, item)]
+    return [(one.code, one.blocks) for one in list_meeting_action_violations(procedure, state, act, at, item)]
 
 
 @pytest.mark.parametrize(
@@ -187,9 +187,9 @@ def test_a_sign_in_that_arrives_after_the_end_lies_between_the_doors_and_the_end
 
 def test_a_meeting_sits_from_its_opening_to_its_end():
     moments = (START - SECOND, START, minutes(60), minutes(60) + SECOND)
-    assert [is_in_session(meeting(), at) for at in moments] == [False, True, True, True]
-    assert [is_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
-    assert (is_in_session(HELD, START), is_in_session(NOTICED, START)) == (False, False)
+    assert [is_meeting_in_session(meeting(), at) for at in moments] == [False, True, True, True]
+    assert [is_meeting_in_session(HELD, at, late=True) for at in moments] == [False, True, True, False]
+    assert (is_meeting_in_session(HELD, START), is_meeting_in_session(NOTICED, START)) == (False, False)
     settled = meeting(items={1: AgendaItemState("路灯", disposition="换")})
     for state, act, item in ((meeting(), "vote", 1), (settled, "close", None)):
         assert [codes(COUNCIL, state, act, at, item) for at in moments[:2]] == [[("phase", True)], []]
@@ -291,19 +291,19 @@ def test_one_person_stands_for_as_many_as_the_procedure_allows():
 
 def test_minutes_are_late_from_the_day_after_their_last():
     held = do(meeting(items={}), "closed", summary="", minutes_by=date(2026, 12, 1))
-    assert list_action_violations(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
-    (late,) = list_action_violations(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
+    assert list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-01T23:59:59")) == []
+    (late,) = list_meeting_action_violations(COUNCIL, held, "post_minutes", wall("12-02T00:00"))
     assert late.words == "纪要晚了 1 天：应当在 2026-12-01 以前公布。"
     assert projection._get_meeting_deadline(held) == wall("12-02T00:00")
 
 
 def test_days_are_reckoned_from_the_day_on_the_wall():
     procedure = replace(COUNCIL, material_days=2, summary_days=7, posting_days=15)
-    assert deadlines.compute_material_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
+    assert deadlines.compute_meeting_papers_deadline(procedure, AFTER_MIDNIGHT) == "2026-11-22"
     assert deadlines.compute_minutes_deadline(procedure, AFTER_MIDNIGHT) == "2026-12-01"
-    assert deadlines.compute_posting_period_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
+    assert deadlines.compute_resolution_posting_end(procedure, AFTER_MIDNIGHT) == date(2026, 12, 9)
     assert (
-        deadlines.compute_material_deadline(COUNCIL, START),
+        deadlines.compute_meeting_papers_deadline(COUNCIL, START),
         deadlines.compute_minutes_deadline(COUNCIL, START),
     ) == ("", "")
     assert compute_earliest_meeting_day(COUNCIL, now=AFTER_MIDNIGHT) == date(2026, 11, 27)

@@ -12,7 +12,7 @@ from mulin.core.meetings.rules import (
     Share,
     app_event_types,
     deserialize_procedure,
-    list_action_violations,
+    list_meeting_action_violations,
     register_event_types,
     require_no_blocking_violations,
 )
@@ -37,29 +37,29 @@ def codes(findings):
 
 @pytest.mark.parametrize(("days", "short"), [(4, 0), (3, 0), (2, 1), (1, 2), (0, 3)])
 def test_a_notice_hangs_so_many_days_before(days, short):
-    findings = list_action_violations(COUNCIL, NOTICED, "notice", START - timedelta(days=days))
+    findings = list_meeting_action_violations(COUNCIL, NOTICED, "notice", START - timedelta(days=days))
     assert codes(findings) == (["notice"] if short else [])
     assert all(f"通知少 {short} 天" in finding.words for finding in findings)
 
 
 def test_days_are_those_of_the_wall_not_of_greenwich():
     late = START.replace(hour=23) - timedelta(days=4)  # 7 in the morning of the next day on the wall
-    assert list_action_violations(COUNCIL, NOTICED, "notice", late) == []
-    assert codes(list_action_violations(COUNCIL, NOTICED, "notice", late + timedelta(days=1))) == ["notice"]
+    assert list_meeting_action_violations(COUNCIL, NOTICED, "notice", late) == []
+    assert codes(list_meeting_action_violations(COUNCIL, NOTICED, "notice", late + timedelta(days=1))) == ["notice"]
 
 
 def test_opening_wants_a_notice_that_hung_in_time():
-    assert list_action_violations(COUNCIL, NOTICED, "open", START) == []
-    assert codes(list_action_violations(COUNCIL, replace(NOTICED, notices=()), "open", START)) == ["posted"]
+    assert list_meeting_action_violations(COUNCIL, NOTICED, "open", START) == []
+    assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, notices=()), "open", START)) == ["posted"]
     late = replace(NOTICED, notices=(PostedNotice(START - timedelta(days=1), "东门"),))
     assert (
         "通知少 2 天：要提前 3 天，最早 11月26日 可以开。"
-        in list_action_violations(COUNCIL, late, "open", START)[0].words
+        in list_meeting_action_violations(COUNCIL, late, "open", START)[0].words
     )
-    assert codes(list_action_violations(COUNCIL, replace(NOTICED, entitled=0), "open", START)) == ["entitled"]
-    assert codes(list_action_violations(COUNCIL, NOTICED, "open", START - timedelta(hours=4))) == ["early"]
-    assert codes(list_action_violations(COUNCIL, meeting(), "open", START)) == ["phase"]
-    assert codes(list_action_violations(COUNCIL, replace(NOTICED, items={}), "open", START)) == ["agenda"]
+    assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, entitled=0), "open", START)) == ["entitled"]
+    assert codes(list_meeting_action_violations(COUNCIL, NOTICED, "open", START - timedelta(hours=4))) == ["early"]
+    assert codes(list_meeting_action_violations(COUNCIL, meeting(), "open", START)) == ["phase"]
+    assert codes(list_meeting_action_violations(COUNCIL, replace(NOTICED, items={}), "open", START)) == ["agenda"]
 
 
 def test_a_hearing_wants_representatives_of_whom_a_third_is_affected():
@@ -67,51 +67,57 @@ def test_a_hearing_wants_representatives_of_whom_a_third_is_affected():
         return {f"r{n}": RollLineState("representative", affected=n < affected) for n in range(count)}
 
     early = START - timedelta(days=15)
-    assert list_action_violations(HEARING, replace(NOTICED, roll=roll(15, 5)), "notice", early) == []
-    assert codes(list_action_violations(HEARING, replace(NOTICED, roll=roll(15, 4)), "notice", early)) == ["affected"]
-    few = list_action_violations(HEARING, replace(NOTICED, roll=roll(12, 5)), "notice", early)
+    assert list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 5)), "notice", early) == []
+    assert codes(list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(15, 4)), "notice", early)) == [
+        "affected"
+    ]
+    few = list_meeting_action_violations(HEARING, replace(NOTICED, roll=roll(12, 5)), "notice", early)
     assert few[0].words == "代表少 3 人：至少 15 人，名单上有 12 人。"
 
 
 def test_a_vote_wants_an_announced_item_material_and_enough_people():
     held = left(meeting(16), "s0", "s1", "s2", at=minutes(42))
-    assert list_action_violations(COUNCIL, held, "vote", minutes(41), 1) == []
-    assert codes(list_action_violations(COUNCIL, held, "vote", minutes(43), 1)) == ["quorum"]
-    assert codes(list_action_violations(COUNCIL, held, "vote", minutes(41), 2)) == ["item"]
-    assert codes(list_action_violations(COUNCIL, replace(held, phase=MeetingPhase.HELD), "vote", minutes(41), 1)) == [
-        "phase"
+    assert list_meeting_action_violations(COUNCIL, held, "vote", minutes(41), 1) == []
+    assert codes(list_meeting_action_violations(COUNCIL, held, "vote", minutes(43), 1)) == ["quorum"]
+    assert codes(list_meeting_action_violations(COUNCIL, held, "vote", minutes(41), 2)) == ["item"]
+    assert codes(
+        list_meeting_action_violations(COUNCIL, replace(held, phase=MeetingPhase.HELD), "vote", minutes(41), 1)
+    ) == ["phase"]
+    assert codes(list_meeting_action_violations(replace(COUNCIL, majority=None), held, "vote", minutes(41), 1)) == [
+        "no_votes"
     ]
-    assert codes(list_action_violations(replace(COUNCIL, majority=None), held, "vote", minutes(41), 1)) == ["no_votes"]
     for item, code in (
         (AgendaItemState("路灯", purpose="hear"), "purpose"),
         (AgendaItemState("路灯", unannounced=True), "unannounced"),
         (AgendaItemState("路灯", disposition="定了"), "settled"),
     ):
-        assert codes(list_action_violations(COUNCIL, replace(held, items={1: item}), "vote", minutes(41), 1)) == [code]
+        assert codes(
+            list_meeting_action_violations(COUNCIL, replace(held, items={1: item}), "vote", minutes(41), 1)
+        ) == [code]
     wants = replace(held, material_by=date(2026, 11, 19))
-    assert codes(list_action_violations(COUNCIL, wants, "vote", minutes(41), 1)) == ["material"]
+    assert codes(list_meeting_action_violations(COUNCIL, wants, "vote", minutes(41), 1)) == ["material"]
     sent = replace(wants, items={1: AgendaItemState("路灯", material_at=START - timedelta(days=5))})
-    assert list_action_violations(COUNCIL, sent, "vote", minutes(41), 1) == []
+    assert list_meeting_action_violations(COUNCIL, sent, "vote", minutes(41), 1) == []
 
 
 def test_closing_minutes_and_resolutions():
     held = meeting()
-    assert codes(list_action_violations(COUNCIL, held, "close", minutes(60))) == ["unsettled"]
+    assert codes(list_meeting_action_violations(COUNCIL, held, "close", minutes(60))) == ["unsettled"]
     done = replace(held, items={1: AgendaItemState("路灯", disposition="换")})
-    assert list_action_violations(COUNCIL, done, "close", minutes(60)) == []
-    assert codes(list_action_violations(COUNCIL, done, "post_minutes", minutes(60))) == ["phase"]
+    assert list_meeting_action_violations(COUNCIL, done, "close", minutes(60)) == []
+    assert codes(list_meeting_action_violations(COUNCIL, done, "post_minutes", minutes(60))) == ["phase"]
     over = replace(done, phase=MeetingPhase.HELD, minutes_by=date(2026, 12, 1))
-    assert list_action_violations(COUNCIL, over, "post_minutes", minutes(60)) == []
-    late = list_action_violations(COUNCIL, over, "post_minutes", START + timedelta(days=9))
+    assert list_meeting_action_violations(COUNCIL, over, "post_minutes", minutes(60)) == []
+    late = list_meeting_action_violations(COUNCIL, over, "post_minutes", START + timedelta(days=9))
     assert [(one.code, one.blocks) for one in late] == [("late", False)]
     assert "纪要晚了 2 天" in late[0].words
     require_no_blocking_violations(late)  # late minutes are better than none
-    assert codes(list_action_violations(COUNCIL, over, "confirm", minutes(90))) == ["minutes"]
+    assert codes(list_meeting_action_violations(COUNCIL, over, "confirm", minutes(90))) == ["minutes"]
     confirmed = replace(over, phase=MeetingPhase.CONFIRMED)
-    assert codes(list_action_violations(COUNCIL, confirmed, "post_minutes", minutes(90))) == ["confirmed"]
-    assert codes(list_action_violations(COUNCIL, confirmed, "confirm", minutes(90))) == ["confirmed"]
-    assert list_action_violations(COUNCIL, confirmed, "post_resolution", minutes(90)) == []
-    assert codes(list_action_violations(COUNCIL, held, "post_resolution", minutes(90))) == ["phase"]
+    assert codes(list_meeting_action_violations(COUNCIL, confirmed, "post_minutes", minutes(90))) == ["confirmed"]
+    assert codes(list_meeting_action_violations(COUNCIL, confirmed, "confirm", minutes(90))) == ["confirmed"]
+    assert list_meeting_action_violations(COUNCIL, confirmed, "post_resolution", minutes(90)) == []
+    assert codes(list_meeting_action_violations(COUNCIL, held, "post_resolution", minutes(90))) == ["phase"]
 
 
 def test_insisting_says_everything_that_blocks():
@@ -142,15 +148,17 @@ def test_a_verb_belongs_to_one_app_and_never_to_two():
 
 
 def test_an_empty_list_of_a_hearing_is_not_also_short_of_affected_people():
-    assert codes(list_action_violations(HEARING, NOTICED, "notice", START - timedelta(days=15))) == ["representatives"]
+    assert codes(list_meeting_action_violations(HEARING, NOTICED, "notice", START - timedelta(days=15))) == [
+        "representatives"
+    ]
 
 
 def test_a_meeting_that_is_over_is_not_closed_again_and_a_talk_posts_no_resolution():
     over = meeting(phase=MeetingPhase.HELD)
-    assert codes(list_action_violations(COUNCIL, over, "close", minutes(60))) == ["phase"]
-    assert codes(list_action_violations(replace(COUNCIL, majority=None), over, "post_resolution", minutes(60))) == [
-        "no_votes"
-    ]
+    assert codes(list_meeting_action_violations(COUNCIL, over, "close", minutes(60))) == ["phase"]
+    assert codes(
+        list_meeting_action_violations(replace(COUNCIL, majority=None), over, "post_resolution", minutes(60))
+    ) == ["no_votes"]
 
 
 @pytest.mark.parametrize(
@@ -164,7 +172,7 @@ def test_a_meeting_that_is_over_is_not_closed_again_and_a_talk_posts_no_resoluti
 )
 def test_only_the_assembly_decides_a_village_charter_but_the_party_may_vote_on_it(powers, act, allowed):
     item = AgendaItemState("章程", subject="charter", party_on=date(2026, 11, 1), mandate_until=date(2027, 1, 1))
-    findings = list_action_violations(
+    findings = list_meeting_action_violations(
         replace(COUNCIL, powers=powers, held_in="village"), meeting(items={1: item}), act, START, 1
     )
     assert codes(findings) == ([] if allowed else ["powers"])

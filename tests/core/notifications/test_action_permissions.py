@@ -16,7 +16,7 @@ EDITOR_OR_HERSELF = "people.edit or herself"
 UNCHECKED = {
     actions.close_pending_notifications: Step(emergency.review_emergency_access),
     appointments.announce_date_changes: Step(visits.plan_visit, through=notices),
-    private_notices.mark_told_by_worker: Step(follow_ups.record_follow_up_result, through=notices),
+    private_notices.mark_notifications_told_in_person: Step(follow_ups.record_follow_up_result, through=notices),
     private_notices.queue_personal_notes: Step(visits.plan_visit, through=notices),
 }
 

@@ -51,13 +51,13 @@ class Course:
         return {"number": self.number, "by": self.world.worker, "now": self.now}
 
     def move(self, starts: int, ends: int, spot: str = "东门", order: int = 1, day: int = 10) -> None:
-        dates.move_occasion(
+        dates.reschedule_activity_occasion(
             order=order, to=OccasionPlan(at(starts, day=day), at(ends, day=day), spot=spot), why="有事", **self.how()
         )
 
     def cancel(self, *orders: int) -> None:
         for order in orders:
-            dates.cancel_occasion(order=order, why="停电", **self.how())
+            dates.cancel_activity_occasion(order=order, why="停电", **self.how())
 
     def hear(self) -> str:
         """What a worker reads out now; she ticks it off."""
@@ -65,7 +65,7 @@ class Course:
 
 
 def lines(world: World, now: datetime) -> list[queries.RecipientRow]:
-    return queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)), world.worker, now)
+    return queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)), world.worker, now)
 
 
 def ring(world: World, now: datetime, person: Person | None = None) -> str:
@@ -101,14 +101,14 @@ def test_what_is_put_back_is_told_only_to_who_heard_of_it(world: World) -> None:
 def test_putting_one_date_back_leaves_the_others_cancelled(world: World) -> None:
     course = Course(world, 10, 11, 12)
     course.move(9, 10, order=2, day=11)
-    dates.move_or_cancel_day(day=None, why="停电", **course.how())
+    dates.move_or_cancel_activity_day(day=None, why="停电", **course.how())
     course.move(15, 16)
     assert course.hear() == "“剪纸”：3月11日（星期三）下午3点、3月12日（星期四）下午3点的2场不办了，请不要跑空。停电。"
 
 
 def test_a_whole_series_is_named_by_its_first_date(world: World) -> None:
     course = Course(world, 10, 11, 12, 13)
-    dates.move_or_cancel_day(day=None, why="停办", **course.how())
+    dates.move_or_cancel_activity_day(day=None, why="停办", **course.how())
     assert course.hear() == f"“剪纸”：{MARCH_10}下午3点起的4场都不办了，请不要跑空。停办。"
 
 

@@ -97,18 +97,18 @@ def test_when_word_goes_out(moment: datetime, pace: str, goes: datetime) -> None
 def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> None:
     number = said(world, Speaker(person=world.wang))
     world.wang.refresh_from_db()
-    (line,) = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert (line.number, line.way, line.contact.name) == (number, Channel.CALL, world.wang.name)
     assert len(line.texts) == 2  # it became a matter and somebody is asked; then it was promised
     assert all(WORDS not in text.text for text in line.texts)
     assert "承诺" in line.texts[1].text
-    assert not list(queries.list_waiting_recipients(world.stranger))
+    assert not list(queries.list_recipients_to_call_or_visit(world.stranger))
     with pytest.raises(Http404):
         actions.record_contact_attempt(numbers=[number], reached=True, by=world.stranger, now=NOON)
     actions.record_contact_attempt(numbers=[number], reached=False, by=world.worker, now=NOON)
     assert {row.tries for row in Notification.objects.all()} == {1}
     actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
-    assert not list(queries.list_waiting_recipients(world.worker))
+    assert not list(queries.list_recipients_to_call_or_visit(world.worker))
     with pytest.raises(Http404):
         actions.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=NOON)
 
@@ -141,7 +141,8 @@ def test_who_died_is_told_nothing_and_taken_back_everything_is_there_again(world
     work(at(13))
     assert not outbox.exists()
     assert [
-        line.contact.name for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+        line.contact.name
+        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     ] == ["李志强"]
     undo_departure(person=world.wang, by=world.worker, now=at(13))
     work(at(14))
@@ -154,7 +155,7 @@ def test_who_has_no_telephone_is_told_at_her_door_and_who_left_nothing_by_her_sl
     said(world, Speaker(person=world.li))
     said(world, Speaker(name="过路人"))
     by_phone = said(world, Speaker(name="过路人", phone="00000001234"))
-    ways = {row["first"]: row["way"] for row in queries.list_waiting_recipients(world.worker)}
+    ways = {row["first"]: row["way"] for row in queries.list_recipients_to_call_or_visit(world.worker)}
     assert sorted(ways.values()) == [Channel.CALL, Channel.VISIT]
     assert ways[by_phone] == Channel.CALL
 
@@ -163,7 +164,7 @@ def test_a_wish_is_followed_and_moves_what_waits(world: World, outbox: Path) -> 
     said(world, Speaker(person=world.wang))
     me = Viewer(ref="login:x", person=str(world.wang.uuid))
     actions.set_notification_preference(person=world.wang, way=Channel.SMS, address="", pace=Pace.DAY, by=me, now=NOON)
-    assert not list(queries.list_waiting_recipients(world.worker))
+    assert not list(queries.list_recipients_to_call_or_visit(world.worker))
     assert set(Notification.objects.values_list("way", "ready_at")) == {(Channel.SMS, at(18))}
     actions.set_notification_preference(
         person=world.wang, way=Channel.NONE, address="", pace=Pace.ONCE, by=world.worker, now=NOON
@@ -234,10 +235,10 @@ def test_what_a_port_cannot_send_a_person_says(world: World, outbox: Path) -> No
     outbox.write_text("a file where the folder should be", encoding="utf-8")
     now = at(12)
     for tries in range(1, delivery.MAX_TRIES + 1):
-        assert not list(queries.list_waiting_recipients(world.worker))
+        assert not list(queries.list_recipients_to_call_or_visit(world.worker))
         work(now)
         now = rules.compute_retry_time(now, tries)
-    (line,) = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert line.way == Channel.CALL
 
 
@@ -254,7 +255,7 @@ def test_a_month_old_word_lapses(world: World) -> None:
     said(world, Speaker(person=world.wang))
     assert actions.expire_stale_notifications(now=NOON + timedelta(days=29)) == 0
     assert actions.expire_stale_notifications(now=NOON + timedelta(days=31)) == 2
-    assert not list(queries.list_waiting_recipients(world.worker))
+    assert not list(queries.list_recipients_to_call_or_visit(world.worker))
 
 
 def test_the_list_the_number_and_the_doors_on_paper(world: World) -> None:
@@ -295,4 +296,4 @@ def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
     assert client.post(button, {"back": view})["Location"] == view
     assert "已联系 1 次" in client.get(view).text
     assert client.post(f"/desk/told/?do=told&id={first}&id={second}").status_code == 302
-    assert not list(queries.list_waiting_recipients(world.worker))
+    assert not list(queries.list_recipients_to_call_or_visit(world.worker))

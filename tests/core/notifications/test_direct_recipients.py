@@ -23,7 +23,7 @@ def test_each_has_one_line_and_is_ticked_off_alone() -> None:
         app=direct_recipients.APP, about="YX-1", text="别处的会", drafts=elsewhere, now=world.NOON
     )
     actions.record_contact_attempt(numbers=[drafts[0].number], reached=True, by=town.worker, now=world.NOON)
-    lines = queries.build_recipient_rows(list(queries.list_waiting_recipients(town.worker)), town.worker)
+    lines = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(town.worker)), town.worker)
     assert {(one.contact.name, one.shown_number, len(one.texts)) for one in lines} == {
         ("李志强", "GH-1", 1),
         ("自来水营业所", "GH-1", 1),

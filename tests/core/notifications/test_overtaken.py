@@ -50,11 +50,11 @@ def test_a_candidate_is_not_told_of_her_nomination_once_the_election_is_cancelle
 
 
 def test_a_helper_is_not_promised_a_call_once_the_time_is_agreed(world, monkeypatch):
-    monkeypatch.setattr(helping, "describe_missing_rules", lambda _at: "")
+    monkeypatch.setattr(helping, "describe_missing_time_bank_rules", lambda _at: "")
     how = {"by": world.worker, "now": NOON}
     skills.publish_skill(person=world.li, called="李师傅", service="visit", words="修家电", agreed=True, **how)
     row = skills.request_skill(skill=Skill.objects.get(), person=world.wang, words="电扇坏了", **how)
     assert "社区会来约时间" in waiting_for(world.li, NOON)[0]
     said = helping.HelpPlan("visit", world.li, world.wang, later(hours=30), later(hours=31))
-    helping.plan_help(plan=said, row=row, place_path=world.gh.path, **how)
+    helping.schedule_help_session(plan=said, row=row, place_path=world.gh.path, **how)
     assert [text[:3] for text in waiting_for(world.li, NOON)] == ["约好了"]

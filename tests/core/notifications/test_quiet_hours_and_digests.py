@@ -111,7 +111,7 @@ def test_what_failed_is_tried_again_after_longer_pauses_and_then_stands_on_the_l
         for minute in (50, 52, 55):
             work(at(0, minute) + timedelta(hours=hour))
     assert 99 - gateway.down == delivery.MAX_TRIES
-    (line,) = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert (line.way, len(line.texts)) == (Channel.CALL, 2)
 
 
@@ -176,13 +176,15 @@ def test_who_spoke_twice_is_rung_up_once_and_who_was_tried_waits_behind(world: W
     said(world, Speaker(person=world.wang), now=at(10))
     second = said(world, Speaker(person=world.wang), now=at(11))
     other = said(world, Speaker(person=world.li), now=at(12))
-    first, last = queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+    first, last = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert (len(first.texts), last.number) == (4, other)
     actions.record_contact_attempt(numbers=[first.number], reached=False, by=world.worker, now=at(13))
     assert [
-        line.number for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+        line.number
+        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     ] == [other, first.number]
     actions.record_contact_attempt(numbers=[second], reached=True, by=world.worker, now=at(14))
     assert [
-        line.number for line in queries.build_recipient_rows(list(queries.list_waiting_recipients(world.worker)))
+        line.number
+        for line in queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     ] == [other]

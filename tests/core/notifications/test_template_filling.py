@@ -169,7 +169,7 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
     assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([], None)
     (line,) = lines(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
-    private_notices.mark_told_by_worker(["BM-1"], by=world.worker, now=at(16))
+    private_notices.mark_notifications_told_in_person(["BM-1"], by=world.worker, now=at(16))
     assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
 
 

@@ -17,7 +17,7 @@ UNCHECKED = {
     departures.run_departure_handlers: Step(actions.record_departure),
     departures.correct_departure: Step(actions.record_departure),
     departures.undo_departures: Step(actions.undo_departure),
-    departures.record_return: Step(actions.move_person),
+    departures.record_return_of_departed_people: Step(actions.move_person),
     erasure.erase_person: Step(actions.grant_erasure_request),
     own_personal_data.erase_data_request_texts: Step(actions.grant_erasure_request, through=own_personal_data),
 }
@@ -32,7 +32,7 @@ UNCHECKED = {
         actions.move_person: EDITOR,
         actions.record_departure: EDITOR,
         actions.undo_departure: EDITOR,
-        moves.close_vacancy: EDITOR,
+        moves.close_vacancy_without_successor: EDITOR,
         actions.record_not_duplicates: EDITOR,
         actions.merge_people: EDITOR,
         actions.remove_second_home: EDITOR,
@@ -58,7 +58,7 @@ def test_the_register_of_residents(s: Scene) -> None:
         allowed=EDITOR,
     )
     do(actions.record_departure, person=wang)
-    do(moves.close_vacancy, vacancy=Vacancy.objects.get())
+    do(moves.close_vacancy_without_successor, vacancy=Vacancy.objects.get())
     do(actions.record_departure, person=wang)
     do(actions.undo_departure, person=wang)
     do(actions.record_not_duplicates, one=wang, other=listed)
@@ -127,14 +127,14 @@ KEEPER = "people.sensitive"
         personal_details.remove_identity_number: KEEPER,
         marks.add_resident_mark: KEEPER,
         marks.update_resident_mark: KEEPER,
-        marks.confirm_marks: KEEPER,
+        marks.confirm_resident_marks_still_true: KEEPER,
         marks.delete_resident_mark: KEEPER,
-        imported_facts.save_imported_facts: KEEPER,
-        imported_facts.restore_mark: KEEPER,
-        imported_facts.delete_imported_facts: KEEPER,
-        mark_kinds.propose_mark_kind: KEEPER,
-        mark_kinds.approve_mark_kind: "marks.approve",
-        mark_kinds.retire_mark_kind: "marks.approve",
+        imported_facts.save_imported_id_numbers_and_marks: KEEPER,
+        imported_facts.restore_resident_mark_before_import: KEEPER,
+        imported_facts.delete_imported_id_numbers_and_marks: KEEPER,
+        mark_kinds.propose_resident_mark_kind: KEEPER,
+        mark_kinds.approve_resident_mark_kind: "marks.approve",
+        mark_kinds.retire_resident_mark_kind: "marks.approve",
     }
 )
 def test_particulars_numbers_and_marks(s: Scene) -> None:
@@ -151,13 +151,13 @@ def test_particulars_numbers_and_marks(s: Scene) -> None:
     do(personal_details.remove_identity_number, person=wang)
     mark = do(marks.add_resident_mark, person=wang, kind="alone")
     do(marks.update_resident_mark, mark=mark, value="", starts_on=None, ends_on=None)
-    do(marks.confirm_marks, marks=[mark])
-    do(imported_facts.restore_mark, mark=mark, values={"value": "夜里"})
+    do(marks.confirm_resident_marks_still_true, marks=[mark])
+    do(imported_facts.restore_resident_mark_before_import, mark=mark, values={"value": "夜里"})
     do(marks.delete_resident_mark, mark=mark)
-    rows = do(imported_facts.save_imported_facts, numbers={wang.pk: number}, marks=[])
-    do(imported_facts.delete_imported_facts, rows=rows)
+    rows = do(imported_facts.save_imported_id_numbers_and_marks, numbers={wang.pk: number}, marks=[])
+    do(imported_facts.delete_imported_id_numbers_and_marks, rows=rows)
     said = {"name": "空巢", "purpose": "安排探访", "ground": "居民委员会组织法第十条", "months": 12}
-    kind = mark_kinds.propose_mark_kind(place=s.world.gh, **said, **s.system)
-    do(mark_kinds.propose_mark_kind, place=s.world.gh, **(said | {"name": "军属"}))
-    do(mark_kinds.approve_mark_kind, kind=kind, by=s.clerk)
-    do(mark_kinds.retire_mark_kind, kind=kind, by=s.clerk)
+    kind = mark_kinds.propose_resident_mark_kind(place=s.world.gh, **said, **s.system)
+    do(mark_kinds.propose_resident_mark_kind, place=s.world.gh, **(said | {"name": "军属"}))
+    do(mark_kinds.approve_resident_mark_kind, kind=kind, by=s.clerk)
+    do(mark_kinds.retire_resident_mark_kind, kind=kind, by=s.clerk)

@@ -8,11 +8,11 @@ from django.test import Client
 from mulin.core.access import actions as access
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark_kind
+from mulin.core.people.actions.mark_kinds import approve_resident_mark_kind, propose_resident_mark_kind
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.data_handovers import log_data_handover
-from mulin.core.people.mark_kinds import list_visible_mark_kinds
-from mulin.core.people.marks import list_marks_due_for_review
+from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
+from mulin.core.people.marks import list_resident_marks_to_review
 from mulin.core.people.models import Handover, Mark, MarkKind
 from mulin.core.records import retention
 from mulin.core.refusals import Refusal
@@ -48,7 +48,7 @@ def worker(world):
 
 
 def test_every_installation_has_the_five_kinds_and_names_them_in_its_notice(world):
-    assert [kind.title for kind in list_visible_mark_kinds(world.worker)] == [
+    assert [kind.title for kind in list_visible_resident_mark_kinds(world.worker)] == [
         "独居",
         "低保",
         "残疾",
@@ -77,12 +77,12 @@ def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
 
 
 def test_a_mark_lapses_into_a_task_until_it_is_checked(roll, world, worker):
-    assert not list_marks_due_for_review(world.worker, at(2027, 2, 15)).exists()
+    assert not list_resident_marks_to_review(world.worker, at(2027, 2, 15)).exists()
     assert "核实居民标签" in worker.get("/desk/").text
     # not 蒋宝林, whose mark has ended, nor 孙阿娣, who left, nor 许文彬 of another community
     names = sorted(row[0].split()[0] for row in read_rows(worker.get(DUE).text)[-9:])
     assert names == sorted(["沈桂英"] * 3 + ["吴月娥"] * 2 + ["陆阿根", "周德明", "周建华", "龙志强"])
-    keys = list(list_marks_due_for_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
+    keys = list(list_resident_marks_to_review(world.worker, at(2027, 3, 1)).values_list("uuid", flat=True))
     assert len(keys) == 9
     query = "&".join(f"id={key}" for key in keys)
     assert worker.post(f"{DUE}?do=confirm&{query}", {"do": "confirm"}).status_code == 302
@@ -121,23 +121,23 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
 
 
 def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
-    kind = propose_mark_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
-    approve_mark_kind(kind=kind, by=world.clerk, now=NOON)
+    kind = propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
+    approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
     lu, office = roll["lu"], signed_in("office-1", "office", world.street)
     add_resident_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
 
     def move(to):
         actions.move_person(person=lu, to=to, by=SYSTEM, now=at(2027, 3, 1))
-        due = list_marks_due_for_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
+        due = list_resident_marks_to_review(world.clerk, at(2027, 3, 1)).filter(person=lu).count()
         return "空巢" in office.get(f"/desk/people/{lu.uuid}/").text, due
 
     assert [move(world.yx), move(world.gh)] == [(False, 1), (True, 2)]
 
 
 def test_nobody_approves_her_own_proposal(world):
-    kind = propose_mark_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
+    kind = propose_resident_mark_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
     with pytest.raises(Refusal, match="另一位"):
-        approve_mark_kind(kind=kind, by=world.clerk, now=NOON)
+        approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
 
 
 @pytest.mark.parametrize(
@@ -159,7 +159,7 @@ def test_nobody_approves_her_own_proposal(world):
 )
 def test_what_no_column_may_be(world, said, why):
     with pytest.raises(Refusal, match=why):
-        propose_mark_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | said))
+        propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **(EMPTY_NEST | said))
 
 
 def test_a_detail_is_no_place_for_a_diagnosis(roll):

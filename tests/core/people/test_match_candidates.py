@@ -13,8 +13,8 @@ from mulin.core.people.match_rows import (
     ImportedListIndex,
     PersonInRow,
     RegisteredPerson,
-    get_door_path,
-    list_lookup_keys,
+    get_door_or_building_path,
+    list_person_lookup_keys,
 )
 from mulin.core.people.matching import MatchDoubt, match_row_to_person
 
@@ -33,8 +33,8 @@ def somebody(chance: random.Random) -> PersonInRow:
 
 def everybody(said: PersonInRow, known: list[RegisteredPerson]) -> list[RegisteredPerson]:
     """All who share a key or the door with the row, in the order in which a question names them."""
-    found = [one for key in list_lookup_keys(said) for one in known if key in list_lookup_keys(one)]
-    housemates = [one for one in known if get_door_path(one.path) == said.path]
+    found = [one for key in list_person_lookup_keys(said) for one in known if key in list_person_lookup_keys(one)]
+    housemates = [one for one in known if get_door_or_building_path(one.path) == said.path]
     return list(dict.fromkeys([one for one in found if one.name == said.name] + housemates + found))
 
 
@@ -42,7 +42,7 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
     chance, asked = random.Random(0), Counter[MatchDoubt | None]()  # noqa: S311
     for _list in range(200):
         rows = [somebody(chance) for _row in range(8)]
-        listed = ImportedListIndex(list_lookup_keys(row)[0] for row in rows[1:])
+        listed = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
         known, candidates = list[RegisteredPerson](), CandidateIndex(listed)
         for row in rows:
             listed.add(row)
@@ -60,7 +60,7 @@ def test_the_answers_are_those_of_comparing_with_everybody() -> None:
 def test_a_row_has_few_candidates_in_a_care_home_with_one_telephone(family: str) -> None:
     names = ["".join(given) for given in product(GIVEN, repeat=2)]
     rows = [PersonInRow(family + name, DOOR, phone="88001234") for name in names]
-    candidates = CandidateIndex(ImportedListIndex(list_lookup_keys(row)[0] for row in rows))
+    candidates = CandidateIndex(ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows))
     for pk, name in enumerate(names):
         candidates.add(RegisteredPerson(pk, f"王{name}", DOOR, phone="88001234"))
     assert {len(candidates.list_candidates(row)) for row in rows} == {1}

@@ -117,11 +117,11 @@ def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, mon
         add(town, name, birth_year=1950, phone="138 0000 1234" if name == "蔡明" else "", at=town.at("4-302"))
     shown = []
     for _name in names:
-        [(one, other)] = duplicates.list_duplicate_pairs(town.worker)
+        [(one, other)] = duplicates.list_likely_duplicate_people(town.worker)
         shown.append(one.name)
         actions.record_not_duplicates(one=one, other=other, by=town.worker, now=NOW)
     assert shown == ["蔡明", "安心", "柏青"]
-    assert duplicates.list_duplicate_pairs(town.worker) == []
+    assert duplicates.list_likely_duplicate_people(town.worker) == []
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):

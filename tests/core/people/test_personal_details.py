@@ -11,7 +11,7 @@ from mulin.core.people import actions, encryption, erasure, personal_data
 from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.actions.personal_details import set_identity_number, update_personal_details
 from mulin.core.people.data_handovers import list_data_handovers, log_data_handover
-from mulin.core.people.duplicates import list_duplicate_pairs
+from mulin.core.people.duplicates import list_likely_duplicate_people
 from mulin.core.people.identity_numbers import list_numbers_under_old_keys
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
 from mulin.core.refusals import Refusal
@@ -163,9 +163,9 @@ def test_numbers_decide_who_is_a_possible_duplicate(roll, world):
     elsewhere = actions.add_person(name="沈桂瑛", place=world.yx, **HOW)
     set_identity_number(person=elsewhere, number=SHEN, **HOW)
     namesake = actions.add_person(name="沈桂英", place=roll["shen91"].place, birth_year=1935, **HOW)
-    assert list_duplicate_pairs(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
+    assert list_likely_duplicate_people(world.clerk) == [(roll["shen91"], elsewhere), (roll["shen91"], namesake)]
     set_identity_number(person=namesake, number=OTHER, **HOW)
-    assert (list_duplicate_pairs(world.clerk), list_duplicate_pairs(world.worker)) == (
+    assert (list_likely_duplicate_people(world.clerk), list_likely_duplicate_people(world.worker)) == (
         [(roll["shen91"], elsewhere)],
         [],
     )

@@ -47,7 +47,7 @@ def test_buildings_and_doors(s: Scene) -> None:
 @who_may(
     {
         imported_grids.assign_homes_to_grids: "people.edit",
-        imported_grids.restore_grid_link: "people.edit",
+        imported_grids.restore_previous_grid_of_place: "people.edit",
         imported_grids.remove_imported_grids: "people.edit",
     }
 )
@@ -55,5 +55,5 @@ def test_grids_of_a_list(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     (link,) = do(imported_grids.assign_homes_to_grids, names={s.world.door.path: "第1网格"}).links
     link.save()
-    do(imported_grids.restore_grid_link, link=link, grid=link.grid_id)
+    do(imported_grids.restore_previous_grid_of_place, link=link, grid=link.grid_id)
     do(imported_grids.remove_imported_grids, rows=[link])

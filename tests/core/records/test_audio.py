@@ -34,7 +34,7 @@ def encode(folder: Path, source: str, options: str) -> bytes:
 
 def find_refusal(data: bytes) -> str:
     try:
-        audio.validate_recording(data)
+        audio.validate_audio_upload(data)
     except audio.BadSound as bad:
         return str(bad).split("，")[0].split("。")[0]
     return ""
@@ -66,7 +66,7 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
     data = encode(tmp_path, "sine=400:d=5", f"-metadata title=secret-place {options}")
-    assert audio.validate_recording(data).content_type == content_type
+    assert audio.validate_audio_upload(data).content_type == content_type
     assert 3.9 < audio_lengths.measure_audio_seconds(data) < 5.2
     converted = audio.convert_to_aac(data)
     assert converted is not None
@@ -78,10 +78,10 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
     assert (stream["codec_name"], stream["channels"]) == ("aac", 1)
     assert 20_000 < int(stream["bit_rate"]) < 28_000
     monkeypatch.setenv("PATH", "")
-    assert (audio.validate_recording(data).data, audio.convert_to_aac(data)) == (data, None)
+    assert (audio.validate_audio_upload(data).data, audio.convert_to_aac(data)) == (data, None)
     for size in range(0, 900, 7):  # cut off anywhere, it is kept or refused and nothing else
         with suppress(audio.BadSound):
-            audio.validate_recording(data[:size])
+            audio.validate_audio_upload(data[:size])
 
 
 @pytest.mark.full
@@ -103,6 +103,6 @@ def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch
     ],
 )
 def test_ranges_are_answered(rf: RequestFactory, asked: str, status: int, body: bytes, said: str | None) -> None:
-    answer = audio.serve_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
+    answer = audio.serve_audio_recording(rf.get("/", headers={"Range": asked}), b"0123456789", "audio/mp4")
     assert (answer.status_code, answer.content, answer.get("Content-Range")) == (status, body, said)
     assert answer["Cache-Control"] == "private, no-store"

@@ -143,11 +143,11 @@ def test_a_complaint_counts_from_the_day_it_was_really_heard(world: World) -> No
     assert row.due_on == date(2026, 3, 16)
     how: dict[str, Any] = {"number": number, "by": world.clerk}
     petitions.issue_petition_letter(verb=petition.ACCEPTED, now=NOON, **how)
-    petitions.record_letter_served(on=TODAY, way="hand", now=NOON, **how)
+    petitions.record_petition_letter_delivery(on=TODAY, way="hand", now=NOON, **how)
     petitions.issue_petition_letter(verb=petition.ANSWERED, text="照办", authority="区政府", now=NOON, **how)
-    petitions.record_letter_served(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
+    petitions.record_petition_letter_delivery(on=date(2026, 3, 3), way="hand", now=later(days=5), **how)
     correct(row, world.clerk, petition_served_1=date(2026, 3, 6))
-    assert petition.fold_petition_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
+    assert petition.compute_petition_state_from_entries(load_thread_entries(voice.thread)).review_by == date(2026, 4, 5)
     assert not list(checks.run_integrity_checks())
 
 
@@ -207,7 +207,7 @@ def test_a_term_that_was_ended_too_early_and_a_wrong_day_of_leaving(world: World
 def test_the_days_on_which_an_authority_was_told(world: World) -> None:
     noticed = {"kind": reporting_models.ReportKind.VIOLENCE, "place": world.gh, "text": "有伤", "name": "王桂芳"}
     report = reporting.create_mandatory_report(**noticed, by=world.worker, now=NOON)
-    reporting.record_report_made(
+    reporting.record_report_to_authority(
         uuid=report.uuid, authority="police", at=NOON, text="报警了", by=world.worker, now=NOON
     )
     correct(report, world.worker, reported_at=later(hours=-2))

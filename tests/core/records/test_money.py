@@ -60,7 +60,7 @@ def test_a_counter_line_cancels_once_and_both_stay_in_sight(thread: Thread) -> N
         with pytest.raises(Refusal):
             money.reverse_money_line(thread, str(row.uuid), why="再来", by=SYSTEM, now=NOON)
     rows = list(money.list_money_lines(thread))
-    assert (money.list_unreversed_lines(rows), money.compute_money_totals(rows)) == (
+    assert (money.list_unreversed_money_lines(rows), money.compute_money_totals(rows)) == (
         [tea],
         money.MoneyTotals(0, 12_345),
     )

@@ -11,7 +11,7 @@ from mulin import canon
 from mulin.core.gate import SYSTEM
 from mulin.core.records import appendonly, checks, days, numbering
 from mulin.core.records.models import Chain, Entry, Thread
-from mulin.core.records.queries import compare_day_with_register
+from mulin.core.records.queries import verify_day_checksum_in_register
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import build_entry_hash_input, write_to_register
 from tests.world import NOON, later
@@ -132,7 +132,7 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
     assert [place for place in where() if place not in appendonly.list_missing_triggers()] == ["2026-03-02"]
     found = days.find_day_by_checksum(printed)
     assert found is not None
-    assert not compare_day_with_register(found).whole
+    assert not verify_day_checksum_in_register(found).whole
 
 
 @pytest.mark.usefixtures("unlocked")

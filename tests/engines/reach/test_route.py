@@ -4,9 +4,9 @@ import numpy as np
 import pytest
 
 from mulin.engines import reach
-from mulin.engines.reach.nearest import compute_door_times
+from mulin.engines.reach.nearest import compute_home_to_facility_times
 from mulin.engines.reach.route import sum_walking_ms, trace_route_segments
-from mulin.engines.reach.snap import compute_access_costs
+from mulin.engines.reach.snap import compute_times_to_edge_ends
 from mulin.engines.reach.ways import Spot, Way
 from tests.engines.reach.towns import SOUTH, WEST, scatter, town
 
@@ -22,14 +22,16 @@ def test_the_way_told_is_a_way_and_takes_the_time_told(seed):
         cost = reach.link(cost, ends.take([0]), ends.take([1]))
     doors, points = scatter(net, seed, 15), scatter(net, seed + 5, 3)
     answer = reach.nearest(cost, {"a": points}, 2400)
-    time, which, first = compute_door_times(answer, 0, doors, compute_access_costs(cost, doors))
+    time, which, first = compute_home_to_facility_times(answer, 0, doors, compute_times_to_edge_ends(cost, doors))
     told = 0
     for d in range(len(doors)):
         if which[d] < 0:
             continue
         door, goal = doors.take([d]), points.take([which[d]])
         pieces = trace_route_segments(answer, 0, door, goal, int(first[d]))
-        offsets = compute_access_costs(cost, door).offset_ms[0] + compute_access_costs(cost, goal).offset_ms[0]
+        offsets = (
+            compute_times_to_edge_ends(cost, door).offset_ms[0] + compute_times_to_edge_ends(cost, goal).offset_ms[0]
+        )
         assert sum_walking_ms(cost, pieces) + offsets == time[d]
         shut = set(cost.net.node_point[np.flatnonzero(cost.shut)].tolist())
         ends = []

@@ -5,7 +5,7 @@ import pytest
 
 from mulin.engines import siting
 from mulin.engines.siting import relaxation
-from mulin.engines.siting.kernel import load_c_kernel
+from mulin.engines.siting.kernel import load_siting_c_library
 from tests.engines.siting.sample_problems import least, street_matrix, walks
 
 
@@ -61,4 +61,4 @@ def test_prices_that_steps_never_reach_are_found_by_the_relaxation(monkeypatch):
     monkeypatch.setattr(relaxation, "MAX_PAIRS", 0)
     steps = siting.equity(cost, 27)
     assert steps.siting.value == plan.siting.value
-    assert steps.siting.nodes > (100 if load_c_kernel() else 5)  # the NumPy ascent takes other steps
+    assert steps.siting.nodes > (100 if load_siting_c_library() else 5)  # the NumPy ascent takes other steps

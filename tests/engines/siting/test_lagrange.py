@@ -7,7 +7,7 @@ from mulin.engines.siting.lagrange import (
     OUT,
     ROOT_SETTINGS,
     compute_lagrangian_bound,
-    compute_site_earnings,
+    compute_lagrangian_site_gains,
     fix_sites_by_reduced_cost,
     run_subgradient_ascent,
 )
@@ -26,14 +26,14 @@ def test_no_prices_ever_promise_too_much(seed, kernel):
     rng = np.random.default_rng(seed)
     for status in (np.zeros(7, np.int8), np.array([IN, OUT, 0, 0, 0, 0, 0], np.int8)):
         for price in (rng.integers(0, 50_000, 10), np.zeros(10, np.int64)):
-            bound = compute_lagrangian_bound(price, compute_site_earnings(task.cost, price, 16), status, 3)
+            bound = compute_lagrangian_bound(price, compute_lagrangian_site_gains(task.cost, price, 16), status, 3)
             allowed = [v for c, v in value.items() if status[0] != IN or (0 in c and 1 not in c)]
             assert bound <= min(allowed) * 16
     found = run_subgradient_ascent(
         task, np.zeros(7, np.int8), np.zeros(10, np.int64), ROOT_SETTINGS, upper=best, scale=16, kernel=kernel
     )
     assert found.bound == compute_lagrangian_bound(
-        found.price, compute_site_earnings(task.cost, found.price, 16), np.zeros(7, np.int8), 3
+        found.price, compute_lagrangian_site_gains(task.cost, found.price, 16), np.zeros(7, np.int8), 3
     )
     assert found.bound <= best * 16
     fixed = fix_sites_by_reduced_cost(found.bound, found.earn, np.zeros(7, np.int8), 3, (best - 1) * 16 + 1)

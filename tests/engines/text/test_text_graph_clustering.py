@@ -5,7 +5,7 @@ import scipy.sparse as sp
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from mulin.engines.text.graph_clustering import detect_communities
+from mulin.engines.text.graph_clustering import cluster_graph_nodes
 from mulin.engines.text.neighbours import build_neighbour_graph
 
 
@@ -24,7 +24,7 @@ def random_graph(seed: int, nodes: int) -> np.ndarray:
 @given(st.integers(0, 10**6), st.integers(2, 14), st.sampled_from([0.05, 0.2, 0.5]))
 def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float) -> None:
     weights = random_graph(seed, nodes)
-    group = detect_communities(sp.csr_matrix(weights), gamma, nodes)
+    group = cluster_graph_nodes(sp.csr_matrix(weights), gamma, nodes)
     found = worth(weights, group, gamma)
     assert found >= -1e-9
     for a in range(group.max() + 1):
@@ -34,18 +34,18 @@ def test_no_merging_of_two_groups_is_better(seed: int, nodes: int, gamma: float)
 
 @given(st.integers(0, 10**6), st.integers(1, 6))
 def test_no_group_grows_beyond_the_cap(seed: int, cap: int) -> None:
-    group = detect_communities(sp.csr_matrix(random_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
+    group = cluster_graph_nodes(sp.csr_matrix(random_graph(seed, 12) + 1 - np.eye(12)), 0.01, cap)
     assert np.bincount(group).max() <= cap
 
 
 def test_two_cliques_with_a_bridge_stay_two() -> None:
     weights = np.kron(np.eye(2), np.ones((5, 5))) - np.eye(10)
     weights[4, 5] = weights[5, 4] = 0.5
-    assert detect_communities(sp.csr_matrix(weights), 0.1, 99).tolist() == [0] * 5 + [1] * 5
+    assert cluster_graph_nodes(sp.csr_matrix(weights), 0.1, 99).tolist() == [0] * 5 + [1] * 5
 
 
 def test_nodes_without_neighbours_stay_alone() -> None:
-    assert detect_communities(sp.csr_matrix((3, 3)), 0.1, 9).tolist() == [0, 1, 2]
+    assert cluster_graph_nodes(sp.csr_matrix((3, 3)), 0.1, 9).tolist() == [0, 1, 2]
 
 
 def test_neighbours_are_the_nearest_by_cosine() -> None:

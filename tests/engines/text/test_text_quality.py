@@ -6,7 +6,7 @@ import numpy as np
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.engines.text.quality import compute_macro_f1, measure_quality
+from mulin.engines.text.quality import compute_macro_f1, measure_categoriser_quality
 
 
 def cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
@@ -17,7 +17,7 @@ def cases(right: list[bool]) -> tuple[np.ndarray, np.ndarray]:
 
 
 def test_margin_lies_where_errors_begin() -> None:
-    quality = measure_quality(*cases([True] * 400 + [False, True] * 200))
+    quality = measure_categoriser_quality(*cases([True] * 400 + [False, True] * 200))
     assert 0.49 < quality.filed < 0.52
     assert quality.filed_right >= 0.99
     assert quality.accuracy == 0.75
@@ -25,14 +25,14 @@ def test_margin_lies_where_errors_begin() -> None:
 
 
 def test_few_or_bad_cases_publish_no_margin() -> None:
-    assert measure_quality(*cases([True] * 99)).margin == math.inf
-    assert measure_quality(*cases([True] * 100)).filed == 0
-    assert measure_quality(*cases([True, False] * 300)).margin == math.inf
+    assert measure_categoriser_quality(*cases([True] * 99)).margin == math.inf
+    assert measure_categoriser_quality(*cases([True] * 100)).filed == 0
+    assert measure_categoriser_quality(*cases([True, False] * 300)).margin == math.inf
 
 
 def test_top3_counts_the_first_three() -> None:
     values = np.tile(np.array([4, 3, 2, 1], np.float32), (4, 1))
-    assert measure_quality(values, np.array([0, 1, 2, 3])).top3 == 0.75
+    assert measure_categoriser_quality(values, np.array([0, 1, 2, 3])).top3 == 0.75
 
 
 @given(st.lists(st.tuples(st.integers(0, 3), st.integers(0, 3)), min_size=1, max_size=30))

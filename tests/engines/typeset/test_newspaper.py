@@ -18,7 +18,7 @@ from mulin.engines.typeset.newspaper import (
     render_issue_pngs,
 )
 from mulin.engines.typeset.newspaper import story as story_module
-from mulin.engines.typeset.newspaper.rendering import measure_last_line_positions
+from mulin.engines.typeset.newspaper.rendering import measure_text_block_end_positions
 from mulin.project.bench.press import FILLERS, PAPER, draw_street_photo, generate_articles
 from tests.engines.typeset.pdf_text import TOFU, text_of
 from tests.engines.typeset.test_paper_rendering import HOSTILE
@@ -110,7 +110,7 @@ def test_every_line_stands_where_it_was_foreseen(layout):
 
 
 def assert_foreseen(layout):
-    found = measure_last_line_positions(PAPER, layout)
+    found = measure_text_block_end_positions(PAPER, layout)
     assert found
     assert max(there - meant for meant, there in found) < layout.grid.pitch
 

@@ -3,9 +3,9 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from mulin.engines.typeset.newspaper import LineBlock, break_into_lines, split_after_lines
+from mulin.engines.typeset.newspaper import LineBlock, break_into_lines, split_text_at_line_limit
 from mulin.engines.typeset.newspaper.copyfit import CLOSING, EM, HALF, MARKS, OPENING, CharWidths, flow_into_columns
-from mulin.engines.typeset.newspaper.headlines import INSIDE_WORD_COST, HeadlineBreakCosts, break_headline
+from mulin.engines.typeset.newspaper.headlines import INSIDE_WORD_COST, HeadlineBreakCosts, break_headline_into_lines
 
 WORDS = st.sampled_from(["睦", "邻居", "路灯修好了", "居委会", "Wi-Fi", "0571-8800", "72", "A", "说"])
 SIGNS = st.sampled_from(["", "", "", "，", "。”", "：“", "、", "！", "》", "（", "）", "——", "……", " ", "%"])
@@ -43,7 +43,7 @@ def test_lines_are_never_longer_than_their_measure(text, measure):
 
 @given(RUNS, st.integers(0, 80))
 def test_split_keeps_every_line_and_leaves_no_heading_behind(runs, most):
-    first, rest = split_after_lines(runs, most)
+    first, rest = split_text_at_line_limit(runs, most)
     assert all_lines(first) + all_lines(rest) == all_lines(runs)
     assert len(all_lines(first)) <= most
     assert not (rest and first and first[-1].kind == "head")
@@ -69,12 +69,12 @@ def last_column(placed, run):
 
 def test_a_headline_ends_its_lines_where_the_issue_shows_no_word():
     seams = HeadlineBreakCosts(["敲门的人很多，敲门要轻。", "三声敲门，给您送饭。"])
-    seam, broken = break_headline("敲门三声响", 3000, 2, seams, CharWidths())
+    seam, broken = break_headline_into_lines("敲门三声响", 3000, 2, seams, CharWidths())
     assert (seam < INSIDE_WORD_COST, broken) == (True, ("敲门", "三声响"))
     assert HeadlineBreakCosts([]).compute_break_cost("家里现在最需要什么", 3) == INSIDE_WORD_COST
-    assert break_headline("敲门三\n声响", 3000, 2, seams, CharWidths()) == (0, ("敲门三", "声响"))
-    assert break_headline("一二三四五", 2000, 2, seams, CharWidths()) is None
-    assert break_headline("来了18位", 4499, 1, seams, CharWidths()) is None, (
+    assert break_headline_into_lines("敲门三\n声响", 3000, 2, seams, CharWidths()) == (0, ("敲门三", "声响"))
+    assert break_headline_into_lines("一二三四五", 2000, 2, seams, CharWidths()) is None
+    assert break_headline_into_lines("来了18位", 4499, 1, seams, CharWidths()) is None, (
         "a quarter of an em stands on each side of the digits"
     )
-    assert break_headline("来了18位", 4500, 1, seams, CharWidths()) == (0, ("来了18位",))
+    assert break_headline_into_lines("来了18位", 4500, 1, seams, CharWidths()) == (0, ("来了18位",))

@@ -31,7 +31,7 @@ def test_covers_answers_for_every_character():
 
 def test_a_glyph_that_one_weight_lacks_does_not_count(monkeypatch):
     """A sheet may set any text in bold, where a glyph of the regular face alone would be tofu."""
-    read = fonts._read_font_coverage
+    read = fonts._read_font_glyph_coverage
 
     def without_mu_in_bold(path, index):
         glyphs = read(path, index)
@@ -39,7 +39,7 @@ def test_a_glyph_that_one_weight_lacks_does_not_count(monkeypatch):
             glyphs[ord("睦")] = False
         return glyphs
 
-    monkeypatch.setattr(fonts, "_read_font_coverage", without_mu_in_bold)
+    monkeypatch.setattr(fonts, "_read_font_glyph_coverage", without_mu_in_bold)
     assert FontBook().covers("睦邻").tolist() == [False, True]
 
 

@@ -11,7 +11,7 @@ from openpyxl.styles import Font
 from openpyxl.worksheet.datavalidation import DataValidation
 
 from mulin.engines.workbook import BadWorkbookError, Layout, read_form
-from mulin.engines.workbook.hints import find_no_value_marker, find_reference_date, infer_date_pattern
+from mulin.engines.workbook.hints import find_form_as_of_date, find_nothing_to_report_symbol, infer_date_pattern
 from tests.engines.workbook.forms import draw, draw_document, draw_sheet, read_layout
 
 
@@ -291,7 +291,7 @@ def test_a_cross_table_with_an_empty_or_divided_corner(corner: str) -> None:
     ],
 )
 def test_the_day_to_count_to(note: str, day: date | None) -> None:
-    assert find_reference_date([note]) == day
+    assert find_form_as_of_date([note]) == day
 
 
 @pytest.mark.parametrize(
@@ -309,7 +309,10 @@ def test_how_a_day_is_to_be_written(hint: str, pattern: str) -> None:
 
 
 def test_a_note_without_a_sign_for_nothing_gives_none() -> None:
-    assert (find_no_value_marker(["没有的项目写“/”。"]), find_no_value_marker(["没有身份证的写明原因"])) == ("/", "")
+    assert (
+        find_nothing_to_report_symbol(["没有的项目写“/”。"]),
+        find_nothing_to_report_symbol(["没有身份证的写明原因"]),
+    ) == ("/", "")
 
 
 @pytest.mark.parametrize(

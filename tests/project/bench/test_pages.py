@@ -29,10 +29,15 @@ def town(requests_inside: None) -> None:
 
 
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
-    list(thread_clones.clone_up_to_size(TINY.matters, others=10, seed=SEED))
+    list(thread_clones.clone_matters_to_target_count(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
     found = list(pages.bench_all_pages(TINY, rounds=1, times=1))
-    assert contract.list_missing_figures("pages", (figure.name for figure in found if figure.value is not None)) == []
+    assert (
+        contract.list_missing_benchmark_measurements(
+            "pages", (figure.name for figure in found if figure.value is not None)
+        )
+        == []
+    )
     targets = {figure.name: figure.target for figure in found if figure.name.endswith(".ratio_to_list")}
     assert {name for name, target in targets.items() if target == 10} == {
         "desk.ratio_to_list",
@@ -43,7 +48,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
     assert {name.partition(".")[0] for name in few} >= LISTS
 
-    list(thread_clones.clone_up_to_size(2 * TINY.matters, others=10, seed=SEED + 1))
+    list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))
     assert Matter.objects.count() == 2 * TINY.matters
     assert Voice.objects.count() > 2 * TINY.matters
     assert list(checks.run_integrity_checks()) == []

@@ -13,7 +13,7 @@ from mulin.project.bench import Options, contract, voice
 @pytest.mark.once
 @pytest.mark.usefixtures("requests_inside")
 def test_a_crowd_is_whole_and_everything_is_measured() -> None:
-    found = list(voice.bench_growing_town((150, 400), Options(quick=True)))
+    found = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))
     assert Voice.objects.count() > 400
     assert Matter.objects.count() > 30
     assert list(checks.run_integrity_checks()) == []

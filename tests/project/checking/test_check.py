@@ -41,7 +41,7 @@ def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.Mon
     now = timezone.now()
     kept = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: kept)
-    monkeypatch.setattr(status, "find_latest_drill", lambda _root=None: status.DrillResult("x", now, 1, (), ()))
+    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: status.DrillResult("x", now, 1, (), ()))
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.delenv("MULIN_MODE")
     for name in ("MULIN_TEST_AHEAD", "MULIN_TEST_NOW"):  # the clock of the tests is no setting
@@ -151,9 +151,9 @@ def test_a_clock_behind_the_last_entry() -> None:
 
 
 def test_a_folder_that_others_may_look_into(tmp_path: Path) -> None:
-    assert list(machine.check_home_permissions(tmp_path)) == []
+    assert list(machine.check_data_folder_permissions(tmp_path)) == []
     tmp_path.chmod(0o750)
-    assert [one.code for one in machine.check_home_permissions(tmp_path)] == ["home"]
+    assert [one.code for one in machine.check_data_folder_permissions(tmp_path)] == ["home"]
 
 
 def test_a_disk_that_is_full_soon() -> None:
@@ -169,8 +169,8 @@ def test_backups_that_are_off_old_or_beside_the_data(monkeypatch: pytest.MonkeyP
     assert found() == ["backup-place"]
     monkeypatch.setenv("MULIN_BACKUP_DIR", "/srv/backups")
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: None)
-    bad = dataclasses.replace(status.find_latest_drill(None) or pytest.fail("no drill"), wrong=("x",))
-    monkeypatch.setattr(status, "find_latest_drill", lambda _root=None: bad)
+    bad = dataclasses.replace(status.find_latest_restore_drill(None) or pytest.fail("no drill"), wrong=("x",))
+    monkeypatch.setattr(status, "find_latest_restore_drill", lambda _root=None: bad)
     assert found() == ["backup-old", "drill"]
     monkeypatch.setenv("MULIN_BACKUP", "off")
     assert found() == ["backup"]

@@ -8,9 +8,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions.routes import add_route
+from mulin.apps.voice.actions.routes import add_assignment_route
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.queries.routes import suggest_units
+from mulin.apps.voice.queries.routes import suggest_responsible_units
 from mulin.core.access import pending_sign_in
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -50,7 +50,7 @@ def list_ticks(client):
 
 
 def suggest(path, category):
-    return suggest_units(path, [category], units=list_units_for_place(path), day=timezone.localdate())[
+    return suggest_responsible_units(path, [category], units=list_units_for_place(path), day=timezone.localdate())[
         category
     ].unit.name
 
@@ -163,7 +163,7 @@ def test_a_route_that_was_added_by_itself_is_kept(admin):
     save(admin, "units", lines="自来水公司")
     water, village, now = Group.objects.get(name="自来水公司"), Place.objects.get(code="HT"), timezone.now()
     by = build_login_viewer(Login.objects.get(), today=timezone.localdate())
-    add_route(
+    add_assignment_route(
         place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now
     )
     save(admin, "routes")

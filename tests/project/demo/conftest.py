@@ -86,4 +86,8 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 
 @pytest.fixture
 def all_stories() -> list[stories.Story]:
-    return [*stories.load_stories(), *year.load_running_stories(), *routine_repairs.load_routine_stories()]
+    return [
+        *stories.load_all_demo_stories(),
+        *year.load_open_matter_stories(),
+        *routine_repairs.load_routine_repair_stories(),
+    ]

@@ -18,7 +18,7 @@ def test_every_article_reads_as_it_is_meant() -> None:
     known = article_markup.MarkupVocabulary(
         {str(figure.title): figure.key for figure in figures.list_quotable_figures()}, NAMED, "BG/"
     )
-    told = {story.key for story in stories.load_stories()}
+    told = {story.key for story in stories.load_all_demo_stories()}
     used = set()
     for raw in articles.load_articles():
         blocks = article_markup.parse_article_markup(

@@ -16,7 +16,7 @@ def test_the_office_finds_the_hot_topics_that_were_told(demo: build.DemoInfo) ->
     found = [{voices[at].pk for at in group.members} for group in groups[:3]]
     told = [
         {link.voice_id for link in Matter.objects.get(title=story.title).links.all()}
-        for story in stories.read_stories(year.EVERYDAY / "bursts.toml")
+        for story in stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
     ]
     assert len(told) == 3
     for topic, burst in zip(found, told, strict=True):
@@ -28,7 +28,7 @@ def test_the_office_finds_the_hot_topics_that_were_told(demo: build.DemoInfo) ->
 
 
 def test_they_cost_few_actions() -> None:
-    told = stories.read_stories(year.EVERYDAY / "bursts.toml")
+    told = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")
     assert sum(2 + 2 * len(story.also) + len(story.steps) for story in told) <= MOST_ACTIONS
 
 

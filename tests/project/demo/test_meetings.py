@@ -7,11 +7,11 @@ from mulin.apps.deliberation.rules import room
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules import NO_PROCEDURE, list_action_violations
+from mulin.core.meetings.rules import NO_PROCEDURE, list_meeting_action_violations
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.project.demo import build, year
-from mulin.project.demo.context import get_story_number
+from mulin.project.demo.context import get_story_reference_number
 
 
 def test_the_year_has_fifty_three_talks_and_over_twenty_hard_problems_solved(demo: build.DemoInfo) -> None:
@@ -22,7 +22,7 @@ def test_the_year_has_fifty_three_talks_and_over_twenty_hard_problems_solved(dem
 
 
 def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.DemoInfo) -> None:
-    matter = Matter.objects.get(thread__number=get_story_number("estate-parking"))
+    matter = Matter.objects.get(thread__number=get_story_reference_number("estate-parking"))
     resolution = Resolution.objects.get(matters__number=matter.thread.number)
     settled = resolution.matters.values("number")
     voices = Voice.objects.filter(links__undone_at=None, links__matter__thread__number__in=settled)
@@ -34,8 +34,8 @@ def test_forty_of_forty_voices_are_reached_from_the_result_and_back(demo: build.
 
 
 def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(demo: build.DemoInfo) -> None:
-    resolution = Resolution.objects.get(matters__number=get_story_number("estate-parking"))
-    meeting, said = room.compute_meeting_and_room(load_thread_entries(resolution.meeting.thread))
+    resolution = Resolution.objects.get(matters__number=get_story_reference_number("estate-parking"))
+    meeting, said = room.compute_meeting_and_room_states(load_thread_entries(resolution.meeting.thread))
     (broken,) = meeting.broken
     assert (broken.entitled, broken.present, meeting.sitting) == (21, 13, 2)
     (motion,) = said.motions.values()
@@ -45,7 +45,7 @@ def test_the_council_lost_its_quorum_at_nineteen_forty_two_and_was_called_again(
 
 
 def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build.DemoInfo) -> None:
-    number = get_story_number("estate-parking")
+    number = get_story_reference_number("estate-parking")
     duties = Duty.objects.filter(number=number).order_by("due_on")
     matter = Matter.objects.get(thread__number=number)
     late = [row for row in matter.commitments.all() if row.delivered_at and row.delivered_at.date() > row.due_on]
@@ -59,7 +59,7 @@ def test_one_promise_was_late_and_one_judged_not_solved_and_reopened(demo: build
 
 
 def test_the_whole_leadership_sat_in_the_second_meeting(demo: build.DemoInfo) -> None:
-    resolution = Resolution.objects.get(matters__number=get_story_number("stamp-journey"))
+    resolution = Resolution.objects.get(matters__number=get_story_reference_number("stamp-journey"))
     asked = resolution.meeting.invitations.values_list("office", flat=True)
     assert len(asked) == 5
     assert set(asked) <= set(resolution.meeting.attendance.values_list("office", flat=True))
@@ -88,7 +88,9 @@ def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.Dem
     state = meetings.load_meeting_state(council)
     assert (to_local_date(council.starts_at), len(state.roll)) == (demo.today, 9)  # type: ignore[arg-type]
     missing = [
-        one.code for one in list_action_violations(state.procedure or NO_PROCEDURE, state, "open", now) if one.blocks
+        one.code
+        for one in list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", now)
+        if one.blocks
     ]
     assert missing == [], "its doors are open"
     assert talk.starts_at > now  # type: ignore[operator]

@@ -16,7 +16,7 @@ YEAR = 2026
 def plan(residents: int, told: list[Story], seed: int = 1) -> list[list[PlannedResident]]:
     return people.generate_households(
         layout.generate_town_layout(seed),
-        list(stories.list_named_voices(told)),
+        list(stories.list_non_anonymous_story_voices(told)),
         residents=residents,
         seed=seed,
         year=YEAR,
@@ -34,7 +34,7 @@ def test_there_are_as_many_as_asked_and_each_household_has_its_door(residents: i
 
 def test_who_speaks_in_a_story_lives_as_it_says(all_stories: list[Story]) -> None:
     living = {(one.community, one.door, one.name, one.born) for home in plan(3000, all_stories) for one in home}
-    for said in stories.list_named_voices(all_stories):
+    for said in stories.list_non_anonymous_story_voices(all_stories):
         assert (said.community, said.door, said.speaker, said.born) in living
 
 

@@ -20,7 +20,7 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.queries import get_community_path
 from mulin.project.demo import build, english, newspaper_issues
-from mulin.project.demo.context import get_story_number
+from mulin.project.demo.context import get_story_reference_number
 from tests.project.demo.conftest import Home, lives_in
 
 LAMP = "七号楼二楼到三楼灯不亮、扶手断"
@@ -42,11 +42,11 @@ def test_activities_take_place_in_many_communities(demo: build.DemoInfo) -> None
 
 def test_every_matter_and_activity_has_an_english_title(demo: build.DemoInfo) -> None:
     titles = {*Matter.objects.values_list("title", flat=True), *Activity.objects.values_list("title", flat=True)}
-    assert titles - set(english.load_subtitles()) == set()
+    assert titles - set(english.load_demo_translations()) == set()
 
 
 def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.DemoInfo, settings: object) -> None:
-    address = f"/search/?q={get_story_number('flagship')}"
+    address = f"/search/?q={get_story_reference_number('flagship')}"
 
     def read_heading(language: str) -> str:
         page = Client(headers={"accept-language": language}).get(address, follow=True).text
@@ -63,11 +63,11 @@ def test_an_english_browser_reads_english_titles_in_the_demo_alone(demo: build.D
     "kept", [f'<input value="{LAMP}">', f"<textarea>\n{LAMP}</textarea>", "<p>我想问问理发，多少钱</p>"]
 )
 def test_fields_and_a_visitors_own_sentences_stay_as_they_are(kept: str) -> None:
-    assert english.add_subtitles(f"{kept}<b>理发</b>") == f"{kept}<b>Haircuts</b>"
+    assert english.translate_demo_texts_in_html(f"{kept}<b>理发</b>") == f"{kept}<b>Haircuts</b>"
 
 
 def test_a_shortened_quotation_is_shortened_in_english_too() -> None:
-    shown = english.add_subtitles("<p>“那石墩是我摆的，怕车撞墙…”</p>")
+    shown = english.translate_demo_texts_in_html("<p>“那石墩是我摆的，怕车撞墙…”</p>")
     assert shown == "<p>“I put that stone there, so…”</p>"
 
 

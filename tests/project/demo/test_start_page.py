@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.core.i18n.language import format_short_date
 from mulin.project.demo import build
 from mulin.project.demo.staff import PASSWORD
-from mulin.project.demo_start import ROLES, choose_receipt_story, find_demo_card_and_pin, get_story_receipt
+from mulin.project.demo_start import ROLES, choose_story_for_demo_receipt, find_demo_card_and_pin, get_story_receipt
 
 
 @pytest.fixture
@@ -52,7 +52,7 @@ def test_looking_at_a_role_does_not_step_into_it(visitor: Client) -> None:
 
 def test_another_role_leaves_nothing_of_the_one_before(visitor: Client) -> None:
     visitor.post("/demo/step/slip/")
-    number, _secret = get_story_receipt(choose_receipt_story())
+    number, _secret = get_story_receipt(choose_story_for_demo_receipt())
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 200
     visitor.post("/demo/step/unit/")
     assert visitor.get(reverse("voice:slip", args=[number])).status_code == 404
@@ -68,7 +68,7 @@ def test_it_gives_the_day_of_a_list_that_lets_one_elect_today(visitor: Client) -
 
 
 def test_the_slip_waits_to_be_judged(visitor: Client) -> None:
-    assert choose_receipt_story() == "now-bench-slats"
+    assert choose_story_for_demo_receipt() == "now-bench-slats"
     number, secret = get_story_receipt("now-bench-slats")
     answer = visitor.post("/slip/", {"number": number, "secret": secret})
     assert answer["Location"] == reverse("voice:slip", args=[number])

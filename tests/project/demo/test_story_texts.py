@@ -59,7 +59,7 @@ def test_stories_name_only_what_there_is(all_stories: list[Story]) -> None:
 def test_every_photo_has_something_drawn_and_is_the_same_every_time(all_stories: list[Story]) -> None:
     captions = [(step.text("photo"), story.key) for story in all_stories for step in story.steps if step.text("photo")]
     assert len(captions) > 100
-    assert all(1 <= len(pictures.choose_object_painters(caption)) <= 3 for caption, _key in captions)
+    assert all(1 <= len(pictures.choose_drawing_functions_for_caption(caption)) <= 3 for caption, _key in captions)
     some = captions[::25]
     drawn = [pictures.get_demo_photo(*caption) for caption in some]
     assert drawn == [pictures.get_demo_photo(*caption) for caption in some]

@@ -11,7 +11,7 @@ from django.urls import reverse
 from mulin.core.records.models import Chain, Entry
 from mulin.project import tamper
 from mulin.project.demo import build
-from mulin.project.demo.context import get_story_number
+from mulin.project.demo.context import get_story_reference_number
 from mulin.project.demo.stories import get_tour_story
 from tests.apps.sheets.form_filling import Desk, read_rows
 
@@ -50,7 +50,7 @@ def test_its_links_lead_somewhere(visitor: Client) -> None:
 
 def test_the_slip_it_shows_opens(visitor: Client) -> None:
     told = visitor.get("/tour/").content.decode()
-    number = get_story_number("flagship")
+    number = get_story_reference_number("flagship")
     found = re.search(r'tourslip__secret">([0-9A-Z-]+)<', told)
     assert found is not None
     answer = visitor.post("/slip/", {"number": number, "secret": found[1]})
@@ -67,7 +67,7 @@ def test_the_button_shows_red_for_the_copies_and_green_for_the_original(visitor:
 
 def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo: build.DemoInfo) -> None:
     found = tamper.simulate_tampering(
-        get_story_number("flagship"), verb="promised", field="what", word="焊上", other="绑好"
+        get_story_reference_number("flagship"), verb="promised", field="what", word="焊上", other="绑好"
     )
     assert found is not None
     assert found.original.whole
@@ -82,7 +82,7 @@ def test_a_clumsy_change_breaks_the_chain_and_a_clever_one_the_printed_code(demo
 
 def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> None:
     found = tamper.simulate_tampering(
-        get_story_number("flagship"), verb="promised", field="what", word="焊上", other="焊上"
+        get_story_reference_number("flagship"), verb="promised", field="what", word="焊上", other="焊上"
     )
     assert found is not None
     assert found.clumsy.whole
@@ -91,7 +91,9 @@ def test_a_change_that_changes_nothing_is_not_caught(demo: build.DemoInfo) -> No
 
 def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> None:
     assert (
-        tamper.simulate_tampering(get_story_number("flagship"), verb="promised", field="what", word="没有", other="有")
+        tamper.simulate_tampering(
+            get_story_reference_number("flagship"), verb="promised", field="what", word="没有", other="有"
+        )
         is None
     )
 

@@ -12,7 +12,7 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
 from mulin.apps.care.queries.due import filter_overdue_pairs
 from mulin.apps.election.models import Election, Pledge
-from mulin.apps.election.queries.election_file import load_election_file
+from mulin.apps.election.queries.election_file import load_election_with_state
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
@@ -49,7 +49,7 @@ def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
     over, coming = Election.objects.order_by("starts_at")
     assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
     assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
-    assert load_election_file(coming).headcount == (41, 38)
+    assert load_election_with_state(coming).headcount == (41, 38)
 
 
 def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:

@@ -12,6 +12,6 @@ UUID = "5a0e1c00-0000-4000-8000-000000000001"
 
 def card_file(revision: int = 1) -> str:
     card = MethodCard("板凳会", "没有人听", ("摆板凳", "谈"), "书记", "不花钱", "办成了")
-    return working_method_file.dump_method_file(
+    return working_method_file.dump_working_method_file(
         [working_method_file.ExportedMethod(UUID, revision, "", "青石街道河东社区", card)], made=date(2026, 1, 5)
     ).decode()

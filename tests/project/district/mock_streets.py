@@ -74,7 +74,7 @@ class MockStreet:
         return {"files": self.files, "offers": []}
 
     def add(self) -> Street:
-        return actions.add_street(address=self.address, token=TOKEN, by=SYSTEM, now=timezone.now())
+        return actions.connect_street_server(address=self.address, token=TOKEN, by=SYSTEM, now=timezone.now())
 
 
 @contextmanager

@@ -16,14 +16,14 @@ RUN, SEE = "system.run at street", "office.see at street"
 
 @who_may(
     {
-        actions.add_street: RUN,
-        actions.change_street_address: RUN,
+        actions.connect_street_server: RUN,
+        actions.change_street_server_url: RUN,
         actions.replace_street_token: RUN,
-        actions.reorder_street: RUN,
-        actions.remove_street: RUN,
+        actions.change_street_display_position: RUN,
+        actions.disconnect_street_server: RUN,
         actions.queue_street_poll: f"{SEE} or {RUN}",
         actions.acknowledge_alarm: f"{SEE} or {RUN}",
-        actions.forward_method_card: SEE,
+        actions.forward_working_method_card: SEE,
     }
 )
 def test_the_district(s: Scene) -> None:
@@ -31,19 +31,24 @@ def test_the_district(s: Scene) -> None:
         source, target = start("青石街道"), start("乙街道")
         source.files = [card_file()]
         source.add()
-        street = s.do(actions.add_street, address=target.address, token=TOKEN, by=s.steward)
-        s.do(actions.change_street_address, street=street, address=target.address, by=s.steward)
+        street = s.do(actions.connect_street_server, address=target.address, token=TOKEN, by=s.steward)
+        s.do(actions.change_street_server_url, street=street, address=target.address, by=s.steward)
         target.days.clear()
         s.do(actions.replace_street_token, street=street, token=TOKEN + "2", by=s.steward)
-        s.do(actions.reorder_street, street=street, position=1, by=s.steward)
+        s.do(actions.change_street_display_position, street=street, position=1, by=s.steward)
         s.do(actions.queue_street_poll, by=s.clerk)
         s.do(actions.acknowledge_alarm, alarm=Alarm.objects.get(), reason="恢复过备份", by=s.clerk)
-        s.do(actions.forward_method_card, card=MethodCard.objects.get(), streets=[street], by=s.clerk)
-        s.do(actions.remove_street, street=street, by=s.steward)
+        s.do(actions.forward_working_method_card, card=MethodCard.objects.get(), streets=[street], by=s.clerk)
+        s.do(actions.disconnect_street_server, street=street, by=s.steward)
 
 
-@who_may({offers.decline_card_offer: "press.publish at street", offers.accept_card_offer: "press.publish at street"})
+@who_may(
+    {
+        offers.decline_working_method_card_offer: "press.publish at street",
+        offers.accept_working_method_card_offer: "press.publish at street",
+    }
+)
 def test_an_offer(s: Scene) -> None:
-    offer = offers.store_card_offer(file=card_file(), now=s.now)
-    s.do(offers.decline_card_offer, offer=offer, by=s.clerk)
-    s.do(offers.accept_card_offer, offer=offer, based_on=1, place=s.world.street, by=s.clerk)
+    offer = offers.store_working_method_card_offer(file=card_file(), now=s.now)
+    s.do(offers.decline_working_method_card_offer, offer=offer, by=s.clerk)
+    s.do(offers.accept_working_method_card_offer, offer=offer, based_on=1, place=s.world.street, by=s.clerk)

@@ -9,7 +9,7 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
 from mulin.project.district import actions, polling
-from mulin.project.district.fetching import PollRequest, fetch_street_reading
+from mulin.project.district.fetching import PollRequest, fetch_street_poll_data
 from mulin.project.district.models import Alarm, Street, WitnessedCode
 from mulin.project.upkeep.alerts import list_grave_problems
 from tests.project.district.mock_streets import TOKEN, digest, read_all
@@ -74,7 +74,7 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
 def test_an_overtaken_answer_is_dropped(start):
     street = start("甲街道")
     row = street.add()
-    early = fetch_street_reading(PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
+    early = fetch_street_poll_data(PollRequest(street.address, TOKEN, ["2026-01", "2026-02"], row.head_seq))
     street.entries.append(digest("new"))
     read_all()
     polling.store_poll_result(row, early, timezone.now())
@@ -86,7 +86,7 @@ def test_a_street_that_is_added_again_with_another_register_raises_an_alarm(star
     street = start("甲街道")
     row = street.add()
     if removed:
-        actions.remove_street(street=row, by=SYSTEM, now=timezone.now())
+        actions.disconnect_street_server(street=row, by=SYSTEM, now=timezone.now())
     street.entries.reverse()
     assert street.add() == row
     alarm = Alarm.objects.get()

@@ -48,7 +48,7 @@ def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, 
     large.counts["solved"] = 40
     read_all()
     assert total(office)[4] == "50%"
-    actions.reorder_street(street=second, position=1, by=SYSTEM)
+    actions.change_street_display_position(street=second, position=1, by=SYSTEM)
     assert [row["街道"] for row in exported(office)] == ["大街道", "小街道", "合计"]
 
 
@@ -187,12 +187,12 @@ def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
     assert TOKEN not in row.token
     with serving(street) as second:
         with pytest.raises(Refusal, match="已经接入了"):
-            actions.add_street(address=second, token=TOKEN, **how)
+            actions.connect_street_server(address=second, token=TOKEN, **how)
         with pytest.raises(Refusal, match="不是同一本"):
-            actions.change_street_address(street=row, address=other.address, **how)
-        actions.change_street_address(street=row, address=f"{second}/desk/", **how)
+            actions.change_street_server_url(street=row, address=other.address, **how)
+        actions.change_street_server_url(street=row, address=f"{second}/desk/", **how)
         assert Street.objects.get().address == second
-    actions.remove_street(street=row, **how)
+    actions.disconnect_street_server(street=row, **how)
     assert (Street.objects.get().token, office.get(PAGE).context["rows"]) == ("", [])
     street.days["2026-01-02"] = "CCCC-CCCC-CCCC"
     assert street.add() == row

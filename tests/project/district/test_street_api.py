@@ -66,14 +66,16 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
         compute.store_monthly_indicators(now=timezone.now())
         answers = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
         own = compute_overview(world.clerk, span=12, now=timezone.now())
-    figures = validation.validate_figures_response(answers["figures"].json(), [month.text for month in own.year.months])
+    figures = validation.validate_case_statistics_response(
+        answers["figures"].json(), [month.text for month in own.year.months]
+    )
     monthly, standing = ("opened", "delivered", "judged", "solved"), ("running", "late")
     sent = [sum(row[name] for row in figures["monthly"]) for name in (*monthly, "due", "on_time")]
     sent += [sum(row[name] for row in figures["standing"]) for name in standing]
     shown = [*map(own.sum_period, monthly), *(own.counts[name, TOTAL] for name in ("due", "on-time", *standing))]
     assert sent == shown == [3, 1, 1, 1, 3, 1, 2, 2]
     assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
-    distances = validation.validate_distances_response(answers["distances"].json(), "2999-01")
+    distances = validation.validate_indicators_response(answers["distances"].json(), "2999-01")
     assert {row["distance"] for row in distances["figures"]} == {"voice", "care", "culture", "contact"}
     assert not [word for word in (WORDS, NAME, PHONE, "河边的树") for one in answers.values() if word in one.text]
     fixed = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()

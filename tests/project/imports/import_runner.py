@@ -8,7 +8,7 @@ from mulin.core.gate import SYSTEM
 from mulin.project.imports import history, undoing
 from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
 from mulin.project.imports.models import Import
-from mulin.project.imports.rejected_rows import strip_reasons_and_examples
+from mulin.project.imports.rejected_rows import strip_error_column_and_example_rows
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
 
@@ -16,7 +16,7 @@ from mulin.project.spreadsheet.fields import guess_column_mapping
 def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
     """The draft of a list, with those answers by key; `columns` are chosen ones, by field."""
     sheet, kind = (
-        strip_reasons_and_examples(read_spreadsheet(text if isinstance(text, bytes) else text.encode())),
+        strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode())),
         IMPORT_TYPES[code],
     )
     mapped = guess_column_mapping(kind.fields, sheet.head) | (columns or {})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import Any
 
-from mulin.apps.collective.actions.books import open_books
+from mulin.apps.collective.actions.books import open_account_books
 from mulin.apps.sharing.actions.stations import open_lending_station
 from mulin.project import message_import
 from mulin.project.imports import history, lists, undoing, workbooks
@@ -58,7 +58,7 @@ def wrote(plan: Any) -> bool:
 @who_may({lists.import_list: "people.edit"})
 def test_bringing_in_each_kind_of_list(s: Scene) -> None:
     assert LISTS.keys() == lists.IMPORT_TYPES.keys(), "give the new kind of list a line"
-    open_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
+    open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (line, text) in LISTS.items():
         how = {"allowed": "" if kind == "people" else line, "by": s.steward if kind == "logins" else s.secretary}

@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from mulin.core.people.models import Person
 from mulin.project.imports import staging
 from mulin.project.imports.command import add_list_import_parsers
-from mulin.project.imports.workbooks import find_sheet_community
+from mulin.project.imports.workbooks import find_community_by_worksheet_name
 from tests.core.street_setup import build, client
 from tests.project.spreadsheet.files import xlsx
 
@@ -58,7 +58,7 @@ def test_a_sheet_is_named_after_its_community():
         "Sheet1",
         "银杏路",
     )
-    found = [place and place.code for place in map(find_sheet_community, names)]
+    found = [place and place.code for place in map(find_community_by_worksheet_name, names)]
     assert found == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
 
 

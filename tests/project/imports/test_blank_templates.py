@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from django.utils import timezone, translation
 
-from mulin.apps.collective.actions.books import open_books
+from mulin.apps.collective.actions.books import open_account_books
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.gate import SYSTEM
 from mulin.project.imports import hints
@@ -34,7 +34,7 @@ def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) 
 
 @pytest.mark.parametrize(("language", "colon", "mark"), [("zh-hans", "：", "；"), ("en", ": ", "; ")])
 def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str) -> None:
-    open_books(place=build().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
+    open_account_books(place=build().gh, kind="collective", name="甲", by=SYSTEM, now=timezone.now())
     with translation.override(language):
         lists = [
             (kind, *column)

@@ -14,7 +14,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_place_by_address
 from mulin.project.imports import history, undoing
 from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
-from mulin.project.imports.rejected_rows import strip_reasons_and_examples
+from mulin.project.imports.rejected_rows import strip_error_column_and_example_rows
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import PEOPLE, guess_column_mapping
 
@@ -176,7 +176,7 @@ def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
 
 def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
-    sheet = strip_reasons_and_examples(read_spreadsheet(rows.encode()))
+    sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
     how = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
     assert [
         one.line

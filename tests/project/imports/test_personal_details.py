@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
 from mulin.core.people import encryption
-from mulin.core.people.actions.marks import confirm_marks
+from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.project.imports import staging, undoing
 from mulin.project.imports.journal import compute_row_checksum
@@ -109,7 +109,7 @@ def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(take):
 
 def test_a_mark_that_was_checked_since_stays_with_its_resident(take):
     take(ROLL)
-    confirm_marks(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
+    confirm_resident_marks_still_true(marks=list(Mark.objects.filter(kind="veteran")), by=SYSTEM, now=NOW)
     source = undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
     assert set(undoing.list_unreverted_rows(source)) == {
         ("陆阿根", "后来又有人改过"),

@@ -4,7 +4,7 @@ import openpyxl
 import pytest
 
 from mulin.project.imports.plan import RowProblem
-from mulin.project.imports.rejected_rows import build_rejected_rows_file, strip_reasons_and_examples
+from mulin.project.imports.rejected_rows import build_rejected_rows_file, strip_error_column_and_example_rows
 from mulin.project.spreadsheet import read_spreadsheet
 
 LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
@@ -27,7 +27,7 @@ def test_rows_go_back_in_the_file_they_came_in(encoding, separator):
     assert file.ending == "csv"
     text = file.data.decode("gb18030" if encoding == "gb18030" else "utf-8-sig")
     assert text.splitlines()[0] == separator.join(["编号", "姓名", "备注", "哪里不对"])
-    again = strip_reasons_and_examples(read_spreadsheet(file.data))
+    again = strip_error_column_and_example_rows(read_spreadsheet(file.data))
     assert again.head == ("编号", "姓名", "备注")
     assert [cell.text for cell in again.lines[0].cells][:2] == ["007", "王桂芳"]
     assert "姓名：重复了。；看不懂。" in text
@@ -51,13 +51,15 @@ def test_a_formula_goes_back_as_words():
 
 
 def test_examples_of_an_office_are_not_read():
-    sheet = strip_reasons_and_examples(
+    sheet = strip_error_column_and_example_rows(
         read_spreadsheet("序号,姓名\n例,张三\n示例,李四\n,王五（样例）\n1,李建国\n".encode())
     )
     assert [line.cells[1].text for line in sheet.lines] == ["李建国"]
 
 
 def test_examples_of_the_empty_list_are_not_read():
-    sheet = strip_reasons_and_examples(read_spreadsheet("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode()))
+    sheet = strip_error_column_and_example_rows(
+        read_spreadsheet("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode())
+    )
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]
     assert sheet.told == ("第 2 行是例子，没有读。",)

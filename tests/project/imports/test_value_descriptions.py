@@ -100,7 +100,7 @@ def as_csv(rows, encoding="utf-8"):
 
 def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
-    sheet, answers = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data)), dict(given)
+    sheet, answers = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data)), dict(given)
     columns = (
         (memory or RememberedChoices())
         .with_returned_columns(sheet)
@@ -193,7 +193,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         original,
         sheet,
         [RowProblem(line, "", "要改，请核对。") for line in back],
-        choices=rejected_rows.collect_choices_to_embed(sheet.head, draft),
+        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
     # Whether to create buildings is asked anew on purpose (see the next test); she answers as before.
@@ -212,7 +212,7 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
         original,
         sheet,
         [RowProblem(2, "", "要改，请核对。")],
-        choices=rejected_rows.collect_choices_to_embed(sheet.head, draft),
+        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
     )
 
     _sheet, unanswered, refused = read_list("people", file.data, village.place)

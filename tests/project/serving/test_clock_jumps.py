@@ -24,7 +24,7 @@ def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
     now, watch, sealed = timezone.now(), ClockJumpDetector(), []
     for ahead in (timedelta(0), MONTH, timedelta(0)):
         time_machine.move_to(now + ahead, tick=False)
-        worker._tick_if_clock_trusted(watch)
+        worker._run_periodic_tasks_if_clock_trusted(watch)
         sealed.append((Day.objects.count(), watch.jumped))
     assert sealed == [(3, False), (3, True), (3, False)]
 

@@ -124,7 +124,7 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
         return
     helper, starts = street.dice.choice([one for one in people[:4] if one != row.served]), street.now + DAY
     plan = helping.HelpPlan(service, helper, row.served, starts, starts + HOUR, row.from_card, insurance="街道统一投保")
-    do(helping.plan_help, plan=plan, place_path=street.world.gh.path)
+    do(helping.schedule_help_session, plan=plan, place_path=street.world.gh.path)
     yield 2
     do(helping.record_help_given, began=starts, ended=starts + HOUR)
     if street.chance(0.2):

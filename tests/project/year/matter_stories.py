@@ -85,7 +85,7 @@ def _called(street: Street, procedure: Procedure, place: Place, about: str, days
     do = partial(street.do, number=row.thread.number)
     for order, (title, number) in enumerate((("楼道灯", about), (f"第{row.pk}处晾衣架", "")), start=1):
         do(meetings.add_agenda_item, title=title, about=number)
-        do(meetings.publish_item_material, order=order, text="两种报价")
+        do(meetings.publish_agenda_item_material, order=order, text="两种报价")
     if procedure.consent:
         do(meetings.record_mediation_consent, given=True)
     if procedure.powers in {"all", "delegated"}:
@@ -102,7 +102,7 @@ def _called(street: Street, procedure: Procedure, place: Place, about: str, days
     )
     if capacity := CAPACITY.get(procedure.eligible):
         people = street.dice.sample(street.residents(place)[4:], max(8, procedure.representatives_least))
-        do(meetings.add_to_roll, lines=[meetings.NewRollLine(capacity, one, affected=True) for one in people])
+        do(meetings.add_to_meeting_roll, lines=[meetings.NewRollLine(capacity, one, affected=True) for one in people])
     do(meetings.invite_to_meeting, unit=street.dice.choice(street.units[1:]))
     do(meetings.record_notice_posted, posted_at=street.now, where="公开栏")
     return row.thread.number
@@ -150,8 +150,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
         areas = {"area": 100 * len(seats), "area_yes": 100 * (len(seats) - 1)} if procedure.by_area else {}
         do(room.record_vote_count, motion=motion, counts=[ChannelCount("hand", len(seats) - 1, 1, 0, **areas)])
         street.begin(resolution(street, number, motion, about), 1)
-    do(meetings.record_item_result, order=1, text="照大家说的办。")
-    do(meetings.record_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
+    do(meetings.record_agenda_item_result, order=1, text="照大家说的办。")
+    do(meetings.record_agenda_item_result, order=2, text="再看看。", postponed=street.chance(0.3))
     do(meetings.close_meeting)
     yield 2
     do(meetings.post_minutes, text="议了两件事。")
@@ -163,8 +163,8 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     """Posted, perhaps objected to or revoked, in force, done."""
     row = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
     do, unit = partial(street.do, number=row.thread.number), street.dice.choice(street.units[1:])
-    do(room.add_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
-    do(room.add_duty, owner=unit, what="数一数", due=street.day(25))
+    do(room.add_resolution_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
+    do(room.add_resolution_duty, owner=unit, what="数一数", due=street.day(25))
     do(room.post_resolution, where="公开栏")
     yield 2
     if street.every(6, "revoked"):
@@ -200,9 +200,11 @@ def article(street: Street, kind: str) -> Story:
 def issue(street: Street, place: Place) -> Story:
     """What happened since the last issue is laid out and printed."""
     row = street.do(
-        issues.create_issue, place=place, shape=issues.IssueSettings(name="邻里简讯", day=street.day(1), pages=2)
+        issues.create_newspaper_issue,
+        place=place,
+        shape=issues.IssueSettings(name="邻里简讯", day=street.day(1), pages=2),
     )
     yield 1
     row.refresh_from_db()
-    issues.lay_out_issue(uuid=row.uuid, version=row.version, now=street.now)
-    street.do(issue_publishing.print_issue, uuid=row.uuid, version=row.version)
+    issues.lay_out_newspaper_issue(uuid=row.uuid, version=row.version, now=street.now)
+    street.do(issue_publishing.publish_newspaper_issue, uuid=row.uuid, version=row.version)

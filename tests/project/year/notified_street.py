@@ -193,7 +193,7 @@ class ListeningStreet(Street):
         """The worker reads out her list; now and then a plan changes while she is on the telephone."""
         worker = self.staff[2]
         for line in sorted(
-            queries.build_recipient_rows(list(queries.list_waiting_recipients(worker)), worker, self.now),
+            queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(worker)), worker, self.now),
             key=self._order_calls,
         ):
             if reached := self.clear or self.chance(0.3):

@@ -60,15 +60,15 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
     }
     what = street.dice.choice([*moves, "put back", "cancelled", "cancelled", "added", "rain", "given up"])
     if what in moves and moves[what].starts not in taken:
-        do(dates.move_occasion, order=row.order, to=moves[what], why=street.some_reason())
+        do(dates.reschedule_activity_occasion, order=row.order, to=moves[what], why=street.some_reason())
     elif what == "cancelled":
-        do(dates.cancel_occasion, order=row.order, why=street.some_reason())
+        do(dates.cancel_activity_occasion, order=row.order, why=street.some_reason())
     elif what == "added" and other.starts not in {*taken, row.starts_at}:
-        do(dates.add_occasions, when=[other])
+        do(dates.add_occasions_to_activity, when=[other])
     elif what == "rain":
-        do(dates.move_or_cancel_day, day=day, why="下雨")
+        do(dates.move_or_cancel_activity_day, day=day, why="下雨")
     elif what == "given up" and street.chance(0.3):
-        do(dates.move_or_cancel_day, day=None, why="停办")
+        do(dates.move_or_cancel_activity_day, day=None, why="停办")
 
 
 def _sign_up(street: Street, activity: Activity, people: list[Person]) -> None:
@@ -83,7 +83,7 @@ def _give_back_and_accept(street: Street, activity: Activity) -> None:
         _try(partial(street.do, sign_ups.cancel_sign_up, number=activity.number, code=street.dice.choice(placed).code))
     for row in rows.filter(state="offered"):
         if activity.title in street.listener(row.person).answer_by and street.chance(0.3):
-            _try(partial(street.do, sign_ups.accept_offered_place, number=activity.number, code=row.code))
+            _try(partial(street.do, sign_ups.accept_offered_seat, number=activity.number, code=row.code))
 
 
 def activity(street: Street, kind: str) -> Story:
@@ -116,10 +116,10 @@ def activity(street: Street, kind: str) -> Story:
             _try(*[change] * street.dice.randint(1, 4))
             street.meanwhile.append(change)
         if kind == "course" and day == 5 and street.every(3, "course given up"):
-            _try(partial(do, dates.move_or_cancel_day, number=made.number, day=None, why="停办"))
+            _try(partial(do, dates.move_or_cancel_activity_day, number=made.number, day=None, why="停办"))
         if kind == "festival" and day in {4, 7}:
             rain = {"day": to_local_date(when[day % 3].starts), "to": street.day(14) if day == 4 else None}
-            _try(partial(do, dates.move_or_cancel_day, number=whole.number, why="下雨", **rain))
+            _try(partial(do, dates.move_or_cancel_activity_day, number=whole.number, why="下雨", **rain))
         _give_back_and_accept(street, made)
         yield 1
 

@@ -39,7 +39,7 @@ CONTACTS_LINK = IndicatorLink(_("看有事找谁"), "care:near", query="communit
 UNPAIRED_LINKS = (IndicatorLink(_("看还没有人帮的人家"), "care:desk", CARE_PERMISSION), CONTACTS_LINK)
 
 
-def _match_current_at(at: datetime) -> Q:
+def _build_not_ended_at_filter(at: datetime) -> Q:
     """Return a filter for care rows that had not ended, of residents who had not left, at a given moment."""
     day = to_local_date(at)
     return (Q(ended_at=None) | Q(ended_at__gte=at)) & (Q(person__left_on=None) | Q(person__left_on__gte=day))
@@ -47,25 +47,25 @@ def _match_current_at(at: datetime) -> Q:
 
 def _select_pairs_at_period_end(span: MonthRange) -> QuerySet[Pair]:
     """Return the care pairs active at a period's end, except substitutes' pairs, which add no household."""
-    return Pair.objects.filter(_match_current_at(span.end), began_at__lt=span.end, covers=None).order_by("pk")
+    return Pair.objects.filter(_build_not_ended_at_filter(span.end), began_at__lt=span.end, covers=None).order_by("pk")
 
 
-def _list_pair_walks(span: MonthRange) -> list[tuple[int, str, int, bool]]:
+def _list_pair_walking_times(span: MonthRange) -> list[tuple[int, str, int, bool]]:
     """Return each pair's resident, place path, walking time and whether that is estimated, at a period's end."""
     columns = ("person", "person__place_path", "walk", "walk_guessed")
     return span.memoize("pairs", lambda: list(_select_pairs_at_period_end(span).values_list(*columns)))
 
 
-def _select_assessments_at(at: datetime) -> QuerySet[Assessment]:
+def _select_assessments_current_at_time(at: datetime) -> QuerySet[Assessment]:
     """Return the needs assessments current at a moment; expired ones count, because the need remains."""
-    return Assessment.objects.filter(_match_current_at(at), assessed_on__lt=to_local_date(at)).order_by("pk")
+    return Assessment.objects.filter(_build_not_ended_at_filter(at), assessed_on__lt=to_local_date(at)).order_by("pk")
 
 
 def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]:
-    helped = {person for person, _path, *_walk in _list_pair_walks(span)}
+    helped = {person for person, _path, *_walk in _list_pair_walking_times(span)}
     before, after = (
         dict(
-            _select_assessments_at(at)
+            _select_assessments_current_at_time(at)
             .filter(risk__gte=URGENT_RISK, **living)
             .values_list("person", "person__place_path")
         )
@@ -85,7 +85,7 @@ def _were_visits_on_time(began: date, every: int, visited: Iterable[date], span:
 
 
 def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
-    rhythm = dict(_select_assessments_at(span.end).values_list("person", "every"))
+    rhythm = dict(_select_assessments_current_at_time(span.end).values_list("person", "every"))
     began = dict(Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at")))
     rows = Visit.objects.filter(
         state__in=[Visit.State.ENDED, Visit.State.CONFIRMED],
@@ -97,7 +97,7 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
         day = to_local_date(at or span.end)
         said[person].append(day)
         confirmed[person] += [day] if state == Visit.State.CONFIRMED else []
-    for person, path in {person: path for person, path, *_walk in _list_pair_walks(span)}.items():
+    for person, path in {person: path for person, path, *_walk in _list_pair_walking_times(span)}.items():
         since, every = to_local_date(began[person]), rhythm.get(person, FIRST_DAYS)
         if compute_first_visit_due(since, every) <= span.last or said[person]:
             good = _were_visits_on_time(since, every, confirmed[person], span) and (
@@ -109,13 +109,13 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
 
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
-    pairs = _list_pair_walks(span)
+    pairs = _list_pair_walking_times(span)
     yield from (Observation(path, round_up_to_minutes(walk)) for _person, path, walk, guessed in pairs if not guessed)
     if any(guessed for *_rest, guessed in pairs):
-        yield from _measure_estimated_walks(span)
+        yield from _remeasure_estimated_walking_times(span)
 
 
-def _measure_estimated_walks(span: MonthRange) -> Iterator[Observation]:
+def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation]:
     """Yield mapped walking times for pairs whose walk was only estimated, once both buildings are on the map."""
     rows = (
         _select_pairs_at_period_end(span)
@@ -137,7 +137,7 @@ def _measure_estimated_walks(span: MonthRange) -> Iterator[Observation]:
             yield Observation(door, None, silent=True)
 
 
-def _map_households_to_answered(span: MonthRange) -> dict[str, bool]:
+def _map_households_to_timely_answer(span: MonthRange) -> dict[str, bool]:
     """Return, for each household that asked for contact, whether it was always answered within a day."""
     rows = Ask.objects.filter(asked_at__range=(span.end - contacts.MEASURED_PERIOD, span.end))
     kept: dict[str, bool] = {}
@@ -148,12 +148,12 @@ def _map_households_to_answered(span: MonthRange) -> dict[str, bool]:
     return kept
 
 
-def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
+def _count_households_by_answer_speed(span: MonthRange, named: tuple[str, ...]) -> Counter[Observation]:
     """Count households by whether their contact requests were answered in time.
 
     A household under one of the `named` place paths that never asked is counted without a result.
     """
-    kept = span.memoize("asking", lambda: _map_households_to_answered(span))
+    kept = span.memoize("asking", lambda: _map_households_to_timely_answer(span))
     found = Counter(Observation(path, int(good)) for path, good in kept.items())
     for house, some in group_doors_by_building(span).items():
         others = [door for door in some if door not in kept]
@@ -166,11 +166,11 @@ def _count_contact_request_cases(span: MonthRange, named: tuple[str, ...]) -> Co
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
     """Count households for the indicator of timely answers from contacts; having no contact is a failure."""
     rows = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
-    return _count_contact_request_cases(span, tuple(set(rows.values_list("place_path", flat=True))))
+    return _count_households_by_answer_speed(span, tuple(set(rows.values_list("place_path", flat=True))))
 
 
-def _measure_requests_answered(span: MonthRange) -> Counter[Observation]:
-    return _count_contact_request_cases(span, ("",))
+def _measure_contact_requests_answered(span: MonthRange) -> Counter[Observation]:
+    return _count_households_by_answer_speed(span, ("",))
 
 
 def _list_active_helper_ids(span: MonthRange) -> Iterable[int]:
@@ -250,7 +250,7 @@ def register_distances() -> None:
             silent=_("另有 %(n)s 户没有找过。"),
             nobody=_("没有人找过。"),
             how=_("只数月底以前九十天里自己请联系人回过话的人家。联系人回了一家的话，别家怎么样还不知道。"),
-            count=_measure_requests_answered,
+            count=_measure_contact_requests_answered,
             caveat=True,
             months=3,
             doors=(CONTACTS_LINK,),

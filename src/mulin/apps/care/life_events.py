@@ -24,7 +24,7 @@ def _select_open_pairs(_now: datetime) -> QuerySet[Pair]:
     return Pair.objects.filter(state__in=OPEN)
 
 
-def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
     """Yield how many households a person helps; being helped is shown only on pages that log the access."""
     if n := _select_open_pairs(now).filter(helper__person=person).count():
         yield _("担任帮扶人：%(n)s 户") % {"n": n}
@@ -54,6 +54,6 @@ life_events.register(
             ),
             build_unchanged_link("care.Ban.person", "it holds again if she returns"),
         ),
-        preview=_preview_departure,
+        preview=_describe_roles_ended_by_departure,
     ),
 )

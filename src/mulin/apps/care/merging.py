@@ -19,7 +19,7 @@ HELPER_FIELDS = ("kind", "capacity", "skills", "dialects", "slots", "sex", "trai
 
 
 def _merge_care_records(work: MergeContext) -> None:
-    _refuse_if_different_people(work)
+    _refuse_merging_different_people(work)
     _keep_latest_assessment(work)
     theirs = Helper.objects.filter(person=work.other).first()
     own = Helper.objects.filter(person=work.kept).first()
@@ -28,7 +28,7 @@ def _merge_care_records(work: MergeContext) -> None:
     _merge_recipient_pairs(work)
 
 
-def _refuse_if_different_people(work: MergeContext) -> None:
+def _refuse_merging_different_people(work: MergeContext) -> None:
     """Refuse to merge two people if one helped, was banned from or confirmed the other, or visits overlap."""
     both = (work.kept, work.other)
     crossed = {"helper__person__in": both, "person__in": both}

@@ -14,7 +14,7 @@ from mulin.core.records.days import to_local_date
 MIN_PUBLIC_PAIRS = 10  # pairs; of fewer one would know who they are
 
 
-def _describe_shortfalls(span: NewsPeriod) -> Iterator[str]:
+def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence on the shortfalls: unvisited pairs, unpaired households and denied visits."""
     active = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
     visits = Visit.objects.filter(
@@ -50,7 +50,7 @@ def build_care_stories(span: NewsPeriod) -> Iterator[Story]:
         title=f"{pairs}户人家，门上有人敲",
         text=(
             f"到{format_chinese_date(to_local_date(span.until))}，有{pairs}户人家结了对：谁会来，叫什么，长什么样，家里人都知道。{visited}",
-            *_describe_shortfalls(span),
+            *_describe_care_shortfalls(span),
             f"家里老人一个人住，想有个人常来看看？打{phone}，或者到窗口说一声。愿意去看别人的，也是这个号码。",
         ),
         weight=5,

@@ -110,19 +110,19 @@ def _get_letter_placeholders(person: Person, what: str) -> dict[str, str]:
     return {"name": person.name, "what": what, "phone": person.phone or "—"}
 
 
-def render_visit_slips(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
+def render_visit_report_forms(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
     """Render paper visit reports for helpers without a phone, which the resident signs and a worker types in."""
     discloses = _build_pair_disclosure(pairs, gettext_noop("打印走访回条"))
     return render_pdf_response(
         "form",
-        [_build_visit_slip(request, pair) for pair in pairs],
+        [_build_visit_report_form(request, pair) for pair in pairs],
         file="visit",
         place_path=_compute_common_place_path(pairs),
         discloses=discloses,
     )
 
 
-def _build_visit_slip(request: HttpRequest, pair: Pair) -> typeset.Form:
+def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
     community, phone = _get_sender_and_phone(pair.person)
     return typeset.Form(
         title=_("走访回条"),

@@ -75,7 +75,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         )
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Assessment.objects.filter(person=person))
     yield ErasureOutcome(Helper.objects.filter(person=person))
     yield ErasureOutcome(_select_pairs_of_person(person))
@@ -127,7 +127,7 @@ def register_personal_data() -> None:
         "care",
         gettext_lazy("帮扶"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_rows_affected_by_erasure,
         erase=_erase_care_data,
         covers=[
             "care.Assessment",

@@ -15,7 +15,7 @@ CARE_PERMISSION, CONFIRM, TRUST = "care.work", "care.confirm", "care.trust"
 ACTIVE = Pair.State.ACTIVE
 
 
-def _match_nothing() -> Q:
+def _build_no_rows_filter() -> Q:
     return Q(pk__in=[])
 
 
@@ -29,7 +29,7 @@ class _CarePolicy:
         return Q(person__uuid=viewer.person)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        own = self.build_own_rows_filter(viewer) if viewer.person else _match_nothing()
+        own = self.build_own_rows_filter(viewer) if viewer.person else _build_no_rows_filter()
         return rows.filter(own | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
@@ -67,7 +67,9 @@ class PairPolicy(_CarePolicy):
         """Filter pairs for a viewer; for the purpose `asked`, a helper's proposed pairs, shown anonymously."""
         if purpose == "asked":
             own = (
-                Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED) if viewer.person else _match_nothing()
+                Q(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED)
+                if viewer.person
+                else _build_no_rows_filter()
             )
             return rows.filter(own)
         return super().visible(rows, viewer, purpose)
@@ -100,7 +102,7 @@ class FollowUpPolicy(_CarePolicy):
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
         """Match no follow-up: residents are notified of the result instead."""
-        return _match_nothing()
+        return _build_no_rows_filter()
 
 
 class RunPolicy:
@@ -133,7 +135,7 @@ class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
-        opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _match_nothing()
+        opened = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _build_no_rows_filter()
         return rows.filter(opened | viewer.build_scope_filter(TRUST, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:  # noqa: ARG002

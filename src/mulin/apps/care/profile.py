@@ -26,19 +26,19 @@ PURPOSE = gettext_noop("了解走访情况")
 VISITED_STATES = (Visit.State.BEGUN, Visit.State.ENDED, Visit.State.CONFIRMED)
 
 
-def _select_visits_made(viewer: Viewer) -> QuerySet[Visit]:
+def _select_visits_where_resident_met(viewer: Viewer) -> QuerySet[Visit]:
     """Return the visits on which the helper came and met the resident, as far as the viewer may see them."""
     rows = Visit.objects.filter(state__in=VISITED_STATES, began_at__isnull=False)
     return gate.filter_visible(rows.exclude(outcome=codes.NOT_MET), viewer, "list")
 
 
-def _match_visited_people(viewer: Viewer, since: datetime | None) -> Q:
-    rows = _select_visits_made(viewer)
+def _build_visited_people_filter(viewer: Viewer, since: datetime | None) -> Q:
+    rows = _select_visits_where_resident_met(viewer)
     return Q(pk__in=(rows.filter(began_at__gte=since) if since else rows).values("pair__person"))
 
 
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> Iterable[tuple[int, datetime]]:
-    rows = _select_visits_made(viewer).filter(pair__person__in=people)
+    rows = _select_visits_where_resident_met(viewer).filter(pair__person__in=people)
     last = dict(rows.values_list("pair__person").annotate(at=Max("began_at")))
     log_person_access(
         [one.uuid for one in people if one.pk in last], field="care", purpose=PURPOSE, viewer=viewer, now=now
@@ -55,7 +55,7 @@ def _build_next_visit_cell(pairs: list[Pair], viewer: Viewer, now: datetime) -> 
     return build_due_cell(due, today) if due else None
 
 
-def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
+def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:
     if not viewer.can(CARE_PERMISSION, person.place_path):
         return profile.ProfileSection()
     rows = gate.filter_visible(Pair.objects.filter(person=person, state=Pair.State.ACTIVE), viewer, "list")
@@ -77,5 +77,5 @@ def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.Pro
 
 
 def register_profile() -> None:
-    profile.register("care", _build_profile)
-    profile.register_visit_source("care", _find_last_visits, verb=CARE_PERMISSION, since=_match_visited_people)
+    profile.register("care", _build_care_profile_section)
+    profile.register_visit_source("care", _find_last_visits, verb=CARE_PERMISSION, since=_build_visited_people_filter)

@@ -18,16 +18,18 @@ YEAR, TWO_YEARS, THIRTY_YEARS = 366, 731, 10_958
 _LEGAL_BASIS = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
 
 
-def _match_ended_before(then: datetime) -> Q:
+def _build_ended_before_filter(then: datetime) -> Q:
     return Q(ended_at__lt=then) | Q(person__left_on__lt=to_local_date(then))
 
 
 def _select_expired_assessments(now: datetime, days: int) -> QuerySet[Assessment]:
     # Villages must keep welfare records for thirty years, whatever period is configured.
-    lawful = ~build_village_filter("person__place_path") | _match_ended_before(
+    lawful = ~build_village_filter("person__place_path") | _build_ended_before_filter(
         compute_retention_cutoff(now, THIRTY_YEARS)
     )
-    return Assessment.objects.filter(_match_ended_before(compute_retention_cutoff(now, days)), lawful).order_by("pk")
+    return Assessment.objects.filter(_build_ended_before_filter(compute_retention_cutoff(now, days)), lawful).order_by(
+        "pk"
+    )
 
 
 def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:
@@ -37,7 +39,7 @@ def _select_expired_pairs(now: datetime, days: int) -> QuerySet[Pair]:
     ).order_by("pk")
 
 
-def _select_expired_runs(now: datetime, days: int) -> QuerySet[Run]:
+def _select_expired_pairing_runs(now: datetime, days: int) -> QuerySet[Run]:
     return Run.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -45,7 +47,7 @@ def _select_expired_contact_requests(now: datetime, days: int) -> QuerySet[Ask]:
     return Ask.objects.filter(asked_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _select_expired_emergencies(now: datetime, days: int) -> QuerySet[Emergency]:
+def _select_expired_emergency_accesses(now: datetime, days: int) -> QuerySet[Emergency]:
     return Emergency.objects.filter(opened_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -79,13 +81,13 @@ def register_retention() -> None:
         )
     )
     retention.register(
-        RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_runs, plain)
+        RetentionCategory("care.runs", _("结对方案"), TWO_YEARS, _LEGAL_BASIS, _select_expired_pairing_runs, plain)
     )
     retention.register(
         RetentionCategory("care.asks", _("请人联系的记录"), YEAR, _LEGAL_BASIS, _select_expired_contact_requests, plain)
     )
     retention.register(
         RetentionCategory(
-            "care.emergencies", _("紧急查看的记录"), YEAR, _LEGAL_BASIS, _select_expired_emergencies, plain
+            "care.emergencies", _("紧急查看的记录"), YEAR, _LEGAL_BASIS, _select_expired_emergency_accesses, plain
         )
     )

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
-from mulin.apps.care.queries.rounds import SETTLED, select_open_stops, select_visited_stops
+from mulin.apps.care.queries.rounds import SETTLED, select_stops_where_resident_met, select_unfinished_round_stops
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import history, merging, personal_data, profile
@@ -41,7 +41,7 @@ def _build_round_task_type(kind: Round.Kind, title: Text, icon: str) -> tasks.Ta
         f"rounds.{kind}",
         title,
         CARE_PERMISSION,
-        lambda viewer, _now: select_open_stops(viewer).filter(round__kind=kind),
+        lambda viewer, _now: select_unfinished_round_stops(viewer).filter(round__kind=kind),
         day="round__due_on",
         text="round__title",
         key=Concat(round_, Value("/"), stop, output_field=TextField()),
@@ -57,15 +57,20 @@ def _build_round_task_type(kind: Round.Kind, title: Text, icon: str) -> tasks.Ta
 
 
 def _find_last_visits(people: Sequence[Person], viewer: Viewer, _now: datetime) -> Iterable[tuple[int, datetime]]:
-    return select_visited_stops(viewer).filter(person__in=people).values_list("person").annotate(at=Max("noted_at"))
+    return (
+        select_stops_where_resident_met(viewer)
+        .filter(person__in=people)
+        .values_list("person")
+        .annotate(at=Max("noted_at"))
+    )
 
 
-def _match_visited_people(viewer: Viewer, since: datetime | None) -> Q:
-    rows = select_visited_stops(viewer)
+def _build_visited_people_filter(viewer: Viewer, since: datetime | None) -> Q:
+    rows = select_stops_where_resident_met(viewer)
     return Q(pk__in=(rows.filter(noted_at__gte=since) if since else rows).values("person"))
 
 
-def _list_stop_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_person_visiting_round_history(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     rows = gate.filter_visible(Stop.objects.filter(person=person, noted_at__isnull=False), viewer, "list")
     for stop in rows.select_related("round").order_by("-noted_at", "-pk")[:most]:
         url = (
@@ -83,25 +88,25 @@ def _list_personal_data_rows(person: Person) -> Iterator[personal_data.PersonalD
         )
 
 
-def _merge_stop_outcomes(work: merging.MergeContext) -> None:
+def _merge_round_stop_outcomes(work: merging.MergeContext) -> None:
     """When merging two people on the same visiting round, copy a final outcome to the kept person."""
     for stop in Stop.objects.filter(person=work.other, outcome__in=SETTLED).order_by("pk"):
         hers = Stop.objects.filter(person=work.kept, round=stop.round_id).exclude(outcome__in=SETTLED)
         work.update_rows(hers, outcome=stop.outcome, noted_at=stop.noted_at, noted_by=stop.noted_by)
 
 
-def _select_old_rounds(now: datetime, days: int) -> QuerySet[Round]:
+def _select_old_visiting_rounds(now: datetime, days: int) -> QuerySet[Round]:
     return Round.objects.filter(due_on__lt=to_local_date(retention.compute_retention_cutoff(now, days))).order_by("pk")
 
 
-def register_rounds() -> None:
+def register_visiting_rounds() -> None:
     """Register the policies, tasks, history, merging, personal data and retention of visiting rounds."""
     gate.register(Round, gate.PermissionPolicy(CARE_PERMISSION))
     gate.register(Stop, gate.PermissionPolicy(CARE_PERMISSION, "person__place_path"))
     tasks.register(*(_build_round_task_type(kind, *words) for kind, words in TASKS.items()))
-    profile.register_visit_source("rounds", _find_last_visits, verb=CARE_PERMISSION, since=_match_visited_people)
-    history.register("rounds", _list_stop_history, history.Topic.VISITS)
-    merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_merge_stop_outcomes))
+    profile.register_visit_source("rounds", _find_last_visits, verb=CARE_PERMISSION, since=_build_visited_people_filter)
+    history.register("rounds", _list_person_visiting_round_history, history.Topic.VISITS)
+    merging.register("rounds", merging.MergeRules(moves=("care.Stop.person",), settle=_merge_round_stop_outcomes))
     personal_data.register(
         "rounds",
         _("走访和电话名单"),
@@ -114,6 +119,6 @@ def register_rounds() -> None:
     ground = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
     retention.register(
         retention.RetentionCategory(
-            "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_old_rounds, retention.delete_rows
+            "care.rounds", _("走访和电话名单"), TWO_YEARS, ground, _select_old_visiting_rounds, retention.delete_rows
         )
     )

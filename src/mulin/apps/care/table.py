@@ -20,7 +20,7 @@ def _join_code_labels(codes: str, known: dict[str, Text]) -> str:
     return LABEL_SEPARATOR.join(str(word) for word in list_code_labels(codes, known))
 
 
-def _get_helpers_and_next_due(rows: list[Pair | Assessment]) -> tuple[str, object]:
+def _get_helpers_and_visit_deadline(rows: list[Pair | Assessment]) -> tuple[str, object]:
     """Return a household's helpers' names and the due date of its next visit."""
     pairs = [row for row in rows if isinstance(row, Pair)]
     days = [pair.next_due for pair in pairs if pair.next_due]
@@ -58,7 +58,7 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
                 stands.expires_on,
                 "是",
             )
-        yield *where.get_cells(person), *needs, *_get_helpers_and_next_due(about)
+        yield *where.get_cells(person), *needs, *_get_helpers_and_visit_deadline(about)
 
 
 def export_helper_rows(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:

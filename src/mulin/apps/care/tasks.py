@@ -85,7 +85,7 @@ def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Asse
     return rows.filter(expires_on__lte=to_local_date(now) + ADVANCE_NOTICE)
 
 
-def _select_pauses_to_review(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
+def _select_visit_pauses_to_review(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
     here = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"])
     return due.select_paused_assessments().filter(here, person__left_on=None, paused_until__lte=to_local_date(now))
 
@@ -150,7 +150,7 @@ def register_tasks() -> None:
             "care.visit",
             _("安排走访"),
             CARE_PERMISSION,
-            lambda viewer, now: weekly_visits.select_pairs_due_planning(viewer, to_local_date(now)),
+            lambda viewer, now: weekly_visits.select_pairs_needing_visit_planned(viewer, to_local_date(now)),
             day="next_due",
             text=HELPER_NAME_COLUMN,
             refine=_label_task_with_helper,
@@ -165,7 +165,7 @@ def register_tasks() -> None:
             "care.slip",
             _("录入走访回条"),
             CARE_PERMISSION,
-            weekly_visits.select_visits_awaiting_slips,
+            weekly_visits.select_visits_awaiting_paper_reports,
             day="starts_at",
             due=_make_deadline_function(6),
             text=f"pair__{HELPER_NAME_COLUMN}",
@@ -208,7 +208,7 @@ def register_tasks() -> None:
             "care.paused",
             _("询问是否恢复走访"),
             CARE_PERMISSION,
-            _select_pauses_to_review,
+            _select_visit_pauses_to_review,
             day="paused_until",
             text=Value(""),
             key="person__uuid",
@@ -247,7 +247,7 @@ def register_tasks() -> None:
             "care.emergency",
             _("复核紧急调阅"),
             TRUST,
-            lambda viewer, _now: contacts.select_emergencies_to_review(viewer),
+            lambda viewer, _now: contacts.select_emergency_accesses_to_review(viewer),
             day="until",
             text=Value(""),
             key="uuid",

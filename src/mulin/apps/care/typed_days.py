@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Visit
-from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.records.day_corrections import (
@@ -43,11 +43,11 @@ def _validate_and_save_times(row: Visit, now: datetime) -> None:
     update_next_visit_due(pair, now)
 
 
-def _apply_time_correction(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_visit_time_correction(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
     by, now = writer.by, writer.now
     require(
-        not is_actor_among(by, row.pair.person.uuid, row.pair.helper.person.uuid),
+        not is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid),
         _("这件事和您自己有关，要请同事来办。"),
     )
     if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
@@ -69,7 +69,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row),
         list_days=lambda row: list_column_dates(row, **LABELS) if row.ended_at else [],
-        follow=_apply_time_correction,
+        follow=_apply_visit_time_correction,
         note=_("下次走访的日子随之重新计算。已计入的时长整笔冲销，更正后重新核实、审核。"),
         shown_on=attrgetter("pair"),
     ),

@@ -22,7 +22,7 @@ class CollectiveConfig(AppConfig):
 
         checks.register_checks()
         entry_text.register_entry_text()
-        motions.register_draft_source()
+        motions.register_draft_motion_provider()
         news.register_news()
         tasks.register_tasks()
         personal_data.register_personal_data()

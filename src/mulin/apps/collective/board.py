@@ -118,7 +118,7 @@ def load_lease_summary(row: Contract, today: date) -> BoardData:
     return serialize_lease(row, queries.get_rent_paid(row), load_comparison_prices([row], today), today)
 
 
-def _is_shown_on_board(row: Contract, today: date) -> bool:
+def _is_contract_on_public_board(row: Contract, today: date) -> bool:
     """Return whether a contract belongs on the public board.
 
     Voiding a contract takes its arrears off the board, so it stays for at least one quarterly statement.
@@ -130,16 +130,16 @@ def _is_shown_on_board(row: Contract, today: date) -> bool:
     return (known or row.called_off_on is not None) and (today - dropped).days <= law.DROPPED_DAYS
 
 
-def list_board_leases(books: Books, today: date) -> list[BoardData]:
+def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     """Return the publicly shown contracts: drafts, running, ended with rent owed, and recently voided."""
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
     found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*LOADED_FIELDS).order_by("pk")
-    rows = [row for row in found if _is_shown_on_board(row, today)]
+    rows = [row for row in found if _is_contract_on_public_board(row, today)]
     paid, known = queries.get_rent_paid_by_thread(books), load_comparison_prices(rows, today)
     return [serialize_lease(row, paid[row.thread_id], known, today) for row in rows]
 
 
-def build_board_content(books: Books, first: date, last: date, today: date) -> BoardData:
+def build_public_accounts_content(books: Books, first: date, last: date, today: date) -> BoardData:
     """Return a period's accounts together with today's assets, contracts and latest payouts."""
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
     assets = books.assets.annotate(let=Exists(let)).order_by("pk").values(*ASSET_FIELDS, "let", "missing_on")
@@ -153,7 +153,7 @@ def build_board_content(books: Books, first: date, last: date, today: date) -> B
             {**{name: one[name] for name in (*ASSET_FIELDS, "let")}, "missing": one["missing_on"] is not None}
             for one in sorted(assets, key=lambda one: one["state"] == Asset.State.GONE)
         ],
-        "leases": list_board_leases(books, today),
+        "leases": list_public_board_leases(books, today),
         "payouts": [
             {
                 "number": one.thread.number,

@@ -256,7 +256,7 @@ def describe_payout_plan(row: Payout) -> Pairs:
     ]
 
 
-def _format_exact_share(fen: int, part: int, whole: int) -> str:
+def _format_unrounded_payout_amount(fen: int, part: int, whole: int) -> str:
     """Format a proportional amount in yuan to six places, truncated as a pocket calculator would."""
     millionths, rest = divmod(fen * part * 10_000, whole)
     return _("%(n)s 元") % {"n": f"{millionths // 10**6:,}.{millionths % 10**6:06d}{'…' if rest else ''}"}
@@ -267,7 +267,7 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
     facts = {
         "sum": format_yuan(row.shared),
         "shares": format_shares(row.shares),
-        "each": _format_exact_share(row.shared, 100, row.shares),
+        "each": _format_unrounded_payout_amount(row.shared, 100, row.shares),
     }
     return [
         (_("按哪一天的份额"), format_full_date(row.decided_on or row.pay_on)),
@@ -279,13 +279,13 @@ def describe_payout_arithmetic(row: Payout) -> Pairs:
     ]
 
 
-def describe_member_portion(one: Portion, row: Payout) -> str:
+def describe_member_payout_calculation(one: Portion, row: Payout) -> str:
     """Return the calculation of one member's part of a payout, so that a pocket calculator can check it."""
     facts = {
         "sum": format_yuan(row.shared),
         "own": format_shares(one.stake.shares),
         "all": format_shares(row.shares),
-        "exact": _format_exact_share(row.shared, one.stake.shares, row.shares),
+        "exact": _format_unrounded_payout_amount(row.shared, one.stake.shares, row.shares),
         "gets": format_yuan(one.fen),
     }
     return _("%(sum)s × %(own)s ÷ %(all)s = %(exact)s，实得 %(gets)s") % facts

@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.payouts import hash_portions
+from mulin.apps.collective.actions.payouts import hash_payout_portions
 from mulin.apps.collective.entry_text import ENTRY_TITLES, KINDS
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payout, Stake, Statement
 from mulin.apps.collective.rules.apportionment import apportion_by_stakes
@@ -35,14 +35,16 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
     for payout in Payout.objects.iterator():
         portions = list(payout.portions.select_related("stake").order_by("stake"))
         again = apportion_by_stakes(payout.shared, [one.stake.shares for one in portions]) if portions else []
-        if [one.fen for one in portions] != again or (hash_portions(portions) if portions else "") != payout.proof:
+        if [one.fen for one in portions] != again or (
+            hash_payout_portions(portions) if portions else ""
+        ) != payout.proof:
             yield Finding(payout.thread.number, "各人分到的钱和重新算的不一样")
         net = Money.objects.filter(thread=payout.thread_id).aggregate(net=queries.NET_AMOUNT)["net"] or 0
         if (-net, sum(one.fen for one in portions if one.unpaid)) != (payout.paid, payout.unpaid):
             yield Finding(payout.thread.number, "记着已发、未发的钱和账上的对不上")
 
 
-def _list_inferred_approvals() -> Iterator[Finding]:
+def _list_approvals_without_exact_motion() -> Iterator[Finding]:
     """Report drafts that earlier releases approved on any resolution about them, not on their exact motion."""
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb="allowed").order_by("seq")
     latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", "payload")}
@@ -61,6 +63,6 @@ def register_checks() -> None:
             "集体资产",
             lambda: sum(model.objects.count() for model in MODELS),
             _verify_collective_rows,
-            _list_inferred_approvals,
+            _list_approvals_without_exact_motion,
         )
     )

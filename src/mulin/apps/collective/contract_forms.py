@@ -65,7 +65,7 @@ def _parse_public_thread_number(text: str) -> str:
     return number
 
 
-def format_due_choice(contract: Contract, due: rent.Instalment) -> str:
+def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
     day = (
         gettext("旧账欠租")
@@ -169,7 +169,7 @@ class RentForm(PaymentForm):
                 rent.list_unpaid_instalments(queries.list_contract_instalments(contract), paid), DUES_OFFERED
             )
         }
-        offered = {day.isoformat(): format_due_choice(contract, one) for day, one in self.left.items()}
+        offered = {day.isoformat(): format_rent_due_choice_label(contract, one) for day, one in self.left.items()}
         set_field_choices(self, "through", [("", _("只交这一期")), *islice(offered.items(), 1, None)])
         sent = self.data.get("due")  # paid since the page was opened: the action says so
         offered |= {
@@ -225,7 +225,10 @@ class RemissionForm(PublicReasonForm):
         set_field_choices(
             self,
             "first",
-            ((str(one.day), format_due_choice(contract, one)) for one in queries.list_contract_instalments(contract)),
+            (
+                (str(one.day), format_rent_due_choice_label(contract, one))
+                for one in queries.list_contract_instalments(contract)
+            ),
         )
 
 

@@ -62,7 +62,7 @@ UNDECIDED = {
 }
 
 
-def _list_change_phrases(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
+def _list_phrases_describing_changes(verb: str, fact: Mapping[str, Any]) -> Iterator[str]:
     if "order" in fact:
         yield _("第 %(order)s 次变更") % fact
     if "first" in fact:
@@ -91,7 +91,9 @@ def describe_collective_entry(line: EntryData) -> str:
     fact = line.payload
     if line.verb == "left_undecided":
         return UNDECIDED[fact["obstacle"]] % fact
-    return " · ".join(filter(None, (*_list_change_phrases(line.verb, fact), fact.get("why"), fact.get("resolution"))))
+    return " · ".join(
+        filter(None, (*_list_phrases_describing_changes(line.verb, fact), fact.get("why"), fact.get("resolution")))
+    )
 
 
 def register_entry_text() -> None:

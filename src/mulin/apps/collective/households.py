@@ -55,7 +55,7 @@ def get_household_payees(books: Books) -> dict[str, Stake]:
     return {row.household: row for row in reversed(ranked)}
 
 
-def group_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
+def group_payout_portions_by_household(row: Payout, portions: Iterable[Portion]) -> list[HouseholdPayment]:
     """Group a payout's portions into household payments, omitting the collective's own, which is not paid out."""
     groups: dict[tuple[str, bool], list[Portion]] = defaultdict(list)
     for one in portions:
@@ -67,7 +67,9 @@ def group_portions_by_household(row: Payout, portions: Iterable[Portion]) -> lis
 
 def list_household_payments(row: Payout) -> list[HouseholdPayment]:
     """Return all household payments of a decided payout plan, in member list order."""
-    return group_portions_by_household(row, row.portions.select_related("stake__person__place").order_by("stake"))
+    return group_payout_portions_by_household(
+        row, row.portions.select_related("stake__person__place").order_by("stake")
+    )
 
 
 def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment]) -> list[HouseholdPayment]:
@@ -77,7 +79,7 @@ def filter_outstanding_payments(row: Payout, payments: Sequence[HouseholdPayment
     return [one for one in payments if one.portions[0].unpaid or not row.unpaid]
 
 
-def list_excluded_members(books: Books, day: date) -> list[tuple[Stake, str]]:
+def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Stake, str]]:
     """Return the current or recent members who would get no payout on a day, each with the reason."""
     rows = list(books.stakes.exclude(kind=Stake.Kind.COLLECTIVE).select_related("person__place").order_by("pk"))
     holding = [row for row in rows if row.starts_on <= day <= (row.ends_on or day)]
@@ -101,7 +103,10 @@ def list_non_member_residents(books: Books) -> QuerySet[Person]:
 
 def describe_payout_exclusions(books: Books, day: date) -> str:
     """Return a public sentence that counts, without names, the people left out of a payout."""
-    facts = {"members": len(list_excluded_members(books, day)), "residents": list_non_member_residents(books).count()}
+    facts = {
+        "members": len(list_members_excluded_from_payout(books, day)),
+        "residents": list_non_member_residents(books).count(),
+    }
     if not any(facts.values()):
         return _("成员名册上的人都参加分配，本村居民都在名册上。")
     return _("不参加分配的：名册上 %(members)s 人，不在名册上的本村居民 %(residents)s 人。名单在服务台查阅。") % facts
@@ -109,7 +114,7 @@ def describe_payout_exclusions(books: Books, day: date) -> str:
 
 def describe_collective_shares(books: Books, day: date) -> str:
     """Return a sentence about the shares that the collective itself holds, or "" if it holds none."""
-    own = queries.filter_stakes_held_on(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day).aggregate(
+    own = queries.filter_stakes_held_on_day(books.stakes.filter(kind=Stake.Kind.COLLECTIVE), day).aggregate(
         shares=Sum("shares")
     )["shares"]
     return (
@@ -121,6 +126,6 @@ def describe_collective_shares(books: Books, day: date) -> str:
 
 def are_in_same_household(group: str, day: date, one: ServingMember, other: ServingMember) -> bool:
     """Return whether a collective's member list puts two members in one household on a day."""
-    rows = queries.filter_stakes_held_on(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
+    rows = queries.filter_stakes_held_on_day(Stake.objects.filter(books__group__uuid=group), day).exclude(household="")
     first, second = (Q(person=who.person) if who.person else Q(person=None, name=who.name) for who in (one, other))
     return rows.filter(first, household__in=rows.filter(second).values("household")).exists()

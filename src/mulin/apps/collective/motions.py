@@ -27,7 +27,7 @@ PROCEDURES = {
 }
 
 
-def get_motion_subject(row: Draft) -> str:
+def get_draft_decision_category(row: Draft) -> str:
     """Return the key for which meetings may decide a draft; delegates may not on land compensation (art. 28)."""
     if not row.books.has_members:
         return OWNERS
@@ -36,7 +36,7 @@ def get_motion_subject(row: Draft) -> str:
 
 def list_deciding_procedures(row: Draft) -> tuple[str, ...]:
     """Return the codes of the meeting procedures that may decide a draft."""
-    return PROCEDURES[get_motion_subject(row)]
+    return PROCEDURES[get_draft_decision_category(row)]
 
 
 def _format_chinese_date(day: date) -> str:
@@ -110,7 +110,7 @@ def find_undecided_draft(number: str) -> Draft | None:
     )
 
 
-def _build_meeting_draft(number: str) -> drafts.DraftProposal | None:
+def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | None:
     row = find_undecided_draft(number)
     if row is None:
         return None
@@ -120,7 +120,7 @@ def _build_meeting_draft(number: str) -> drafts.DraftProposal | None:
         duty, due = f"签订{row.what}的合同", row.starts_on
     else:
         duty, due = f"把{row.contract.what}合同的变更书面告知承租方", date.min
-    return drafts.DraftProposal(format_draft_motion(row), get_motion_subject(row), duty, due)
+    return drafts.DraftProposal(format_draft_motion(row), get_draft_decision_category(row), duty, due)
 
 
 def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
@@ -133,6 +133,6 @@ def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
     return None
 
 
-def register_draft_source() -> None:
+def register_draft_motion_provider() -> None:
     """Register draft contracts, amendments and payouts as a source of motions for meetings."""
-    drafts.register("collective", drafts.DraftSource(_build_meeting_draft, _find_step_after_resolution))
+    drafts.register("collective", drafts.DraftSource(_build_draft_proposal_for_meeting, _find_step_after_resolution))

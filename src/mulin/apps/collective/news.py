@@ -17,7 +17,7 @@ from mulin.core.records import figures
 from mulin.core.records.models import Money
 
 
-def _list_account_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
+def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]:
     """Yield a story on the latest accounts that each group posted in a time span."""
     rows = Statement.objects.filter(
         kind=Statement.Kind.ACCOUNT,
@@ -60,7 +60,7 @@ def _compute_income_in_yuan(path: str, first: date, last: date) -> int:
 
 def register_news() -> None:
     """Register the story on posted accounts and the income figure with the newspaper."""
-    news.register("collective", _list_account_stories)
+    news.register("collective", _list_news_on_posted_accounts)
     figures.register(
         figures.QuotableFigure("collective.income", _("集体和业主共有的收入（元）"), _compute_income_in_yuan)
     )

@@ -22,7 +22,7 @@ from mulin.engines.typeset import Column, Heading, Paragraph, Table
 MEMBERS_PER_ROW = 3  # members in a row of the list
 
 
-def _build_document(
+def _build_printable_collective_document(
     row: Statement | Payout, title: str, blocks: list[typeset.Block], day: date, **more: Any
 ) -> typeset.Record:
     return typeset.Record(
@@ -45,7 +45,7 @@ def _build_wall_notice(
     asking = said % {"n": LocalRule.get_in_force(row.posted_on or day).objection_days, "number": row.thread.number}
     blocks = [*blocks, typeset.Framed(asking), typeset.Signing([_("经手人"), _("监督人")])]
     more = {"link": link, "scan": _("扫码核对"), "standing": standing, "proof": f"SHA-256 {row.sha256}"}
-    return _build_document(row, row.get_kind_display(), blocks, day, **more)
+    return _build_printable_collective_document(row, row.get_kind_display(), blocks, day, **more)
 
 
 def _build_money_lines_table(rows: Iterable[Money]) -> Table:
@@ -68,7 +68,7 @@ def _build_totals_table(board: board_text.BoardData) -> Table:
     return Table([Column(_("是什么钱"), 2), Column(_("金额"), 1, "right")], board_text.list_account_totals(board))
 
 
-def _build_lease_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
+def _build_lease_pdf_blocks(board: board_text.BoardData) -> Iterator[typeset.Block]:
     leases = [board_text.build_lease_description(one) for one in board["leases"]]
     if leases:
         yield Heading(_("谁租着，交了没有"))
@@ -104,7 +104,7 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     if row.books.has_members:
         said = [text for _number, text in board_text.describe_recent_payouts(board)] or [_("还没有分配方案。")]
         blocks += [Heading(_("什么时候分")), *map(Paragraph, said)]
-    blocks += _build_lease_blocks(board)
+    blocks += _build_lease_pdf_blocks(board)
     heads, assets = board_text.build_asset_table(board)
     if assets:
         columns = [Column(title, share) for title, share in zip(heads, (5, 3, 5, 5, 4, 4, 3), strict=True)]
@@ -114,7 +114,7 @@ def build_account_notice(row: Statement, day: date, link: str) -> typeset.Record
     return _build_wall_notice(row, blocks, day, link, board_text.format_date_range(row.first, row.last))
 
 
-def list_statement_stakes(row: Statement) -> list[Stake]:
+def list_frozen_member_list_stakes(row: Statement) -> list[Stake]:
     """Return the shareholdings (stakes) on a frozen member list, ordered by household and address."""
     wanted = set(json.loads(row.content)["stakes"])
     stakes = row.books.stakes.select_related("person__place").order_by("household", "person__place_path", "pk")
@@ -126,7 +126,7 @@ def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Re
     listed = json.loads(row.content)
     names = [
         " ".join(filter(None, (one.name, households.describe_member_home(one), _("（已故）") if one.kind else "")))
-        for one in list_statement_stakes(row)
+        for one in list_frozen_member_list_stakes(row)
         if one.kind != Stake.Kind.COLLECTIVE
     ]
     padded = [*names, *[""] * MEMBERS_PER_ROW]
@@ -147,13 +147,13 @@ def build_member_list_notice(row: Statement, day: date, link: str) -> typeset.Re
 
 def _select_payments_to_print(row: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:
     """Return a plan's outstanding payments, so that nobody is paid twice, or all if none is outstanding."""
-    payments = households.group_portions_by_household(row, portions)
+    payments = households.group_payout_portions_by_household(row, portions)
     return households.filter_outstanding_payments(row, payments) or payments
 
 
 def _describe_payment_calculation(row: Payout, payment: households.HouseholdPayment) -> str:
     if [one.stake for one in payment.portions] == [payment.payee]:
-        return board_text.describe_member_portion(payment.portions[0], row)
+        return board_text.describe_member_payout_calculation(payment.portions[0], row)
     parts = (
         f"{one.stake.name} {board_text.format_shares(one.stake.shares)} {board_text.format_yuan(one.fen)}"
         for one in payment.portions
@@ -174,7 +174,7 @@ def build_payout_receipts(row: Payout, portions: Sequence[Portion], day: date) -
         ),
         typeset.Facts([(_("合计"), board_text.format_yuan(sum(one.fen for one in payments)))]),
     ]
-    return _build_document(row, _("收益分配签收单"), blocks, day)
+    return _build_printable_collective_document(row, _("收益分配签收单"), blocks, day)
 
 
 def list_bank_transfer_rows(row: Payout, portions: Sequence[Portion]) -> Iterator[Sequence[object]]:

@@ -31,7 +31,7 @@ def _list_person_stakes(person: Person) -> QuerySet[Stake]:
     return Stake.objects.filter(person=person).select_related("books__thread").order_by("-starts_on", "-pk")
 
 
-def _list_person_portions(person: Person) -> QuerySet[Portion]:
+def _list_person_payout_portions(person: Person) -> QuerySet[Portion]:
     return Portion.objects.filter(stake__person=person).select_related("payout__thread", "stake").order_by("-pk")
 
 
@@ -55,18 +55,18 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         )
         if row.account:
             yield PersonalDataRow(row.starts_on, str(ACCOUNT), row.account, row.books.thread.number)
-    for one in _list_person_portions(person):
+    for one in _list_person_payout_portions(person):
         plan = one.payout
         yield PersonalDataRow(
             plan.decided_on,
             str(PORTION),
-            board_text.describe_member_portion(one, plan),
+            board_text.describe_member_payout_calculation(one, plan),
             plan.thread.number,
             str(RETENTION_REASON),
         )
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Stake.objects.filter(person=person), str(RETENTION_REASON))
     yield ErasureOutcome(Stake.objects.filter(person=person).exclude(account=""))
 
@@ -78,16 +78,16 @@ def _erase_member_data(person: Person, _by: Viewer, _now: datetime) -> ErasureRe
     return ErasureResult(gone, ((kept, str(RETENTION_REASON)),) if kept else ())
 
 
-def _list_history_items(person: Person, viewer: Viewer, most: int) -> list[history.HistoryItem]:
+def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> list[history.HistoryItem]:
     found = []
     stakes = list(gate.filter_visible(_list_person_stakes(person), viewer, "counter")[:most])
     for row in stakes:
         url = reverse("collective:board", args=[row.books.thread.number])
         found.append(history.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
-    for one in gate.filter_visible(_list_person_portions(person), viewer, "counter")[:most] if stakes else ():
+    for one in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most] if stakes else ():
         plan = one.payout
         text, url = (
-            f"{plan.title} · {board_text.describe_member_portion(one, plan)}",
+            f"{plan.title} · {board_text.describe_member_payout_calculation(one, plan)}",
             reverse("collective:payout", args=[plan.thread.number]),
         )
         found.append(history.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
@@ -122,7 +122,7 @@ def register_personal_data() -> None:
         "collective",
         _("集体的份额和分红"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_rows_affected_by_erasure,
         erase=_erase_member_data,
         covers=["collective.Stake", "collective.Portion"],
         rank=44,
@@ -131,7 +131,7 @@ def register_personal_data() -> None:
     merging.register(
         "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
     )
-    history.register("collective", _list_history_items)
+    history.register("collective", _list_person_history_items)
     title, source = _("份额终止以后的银行账号"), _("最后一次分红发完就用不着了，是本地定的")
     retention.register(
         retention.RetentionCategory(

@@ -52,7 +52,7 @@ def list_contract_instalments(row: Contract, since: date | None = None) -> Itera
     listed = chain(
         [rent.Instalment(day, day, row.arrears)] if row.arrears else [], rent.list_instalments(terms, row.counts_from)
     )
-    return dropwhile(lambda one: one.day < (since or date.min), rent.apply_remissions(listed, terms))
+    return dropwhile(lambda one: one.day < (since or date.min), rent.apply_rent_waivers(listed, terms))
 
 
 def get_agreed_end_date(row: Contract) -> date:
@@ -106,6 +106,6 @@ def filter_expiring_leases(rows: QuerySet[Contract], today: date) -> QuerySet[Co
     )
 
 
-def filter_stakes_held_on(rows: QuerySet[Stake], day: date) -> QuerySet[Stake]:
+def filter_stakes_held_on_day(rows: QuerySet[Stake], day: date) -> QuerySet[Stake]:
     """Return the members' shareholdings (stakes) that are in force on a day."""
     return rows.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)

@@ -37,28 +37,28 @@ def _list_books_with_missing_assets(viewer: Viewer, _now: datetime) -> QuerySet[
     return rows.alias(since=Subquery(lacking.values("missing_on")[:1]))
 
 
-def _build_local_rule_subquery(name: str) -> Coalesce:
+def _build_local_threshold_subquery(name: str) -> Coalesce:
     """Return an SQL expression for a local finance threshold as it stood on a transaction's date."""
     begun = LocalRule.objects.filter(starts_on__lte=OuterRef("day")).order_by("-starts_on", "-pk")
     return Coalesce(Subquery(begun.values(name)[:1]), getattr(LocalRule(), name), output_field=BigIntegerField())
 
 
-def _list_unposted_large_sums(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
+def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
     """Return the large transactions that no publicly posted statement covers, with the task key `days:number`."""
     same, day = {"thread__holder_ref": OuterRef("thread__holder_ref")}, OuterRef("day")
     posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
     rows = Money.objects.filter(
         viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS
     )
-    rows = rows.filter(fen__gte=_build_local_rule_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
+    rows = rows.filter(fen__gte=_build_local_threshold_subquery("large_fen"), countered_by=None).exclude(kind=OPENING)
     number = Subquery(Books.objects.filter(**same).values("thread__number")[:1])
     task = Concat(
-        Cast(_build_local_rule_subquery("large_days"), TextField()), Value(":"), number, output_field=TextField()
+        Cast(_build_local_threshold_subquery("large_days"), TextField()), Value(":"), number, output_field=TextField()
     )
     return rows.exclude(Exists(posted.filter(posted_on__isnull=False))).alias(task=task)
 
 
-def _apply_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
+def _set_task_posting_deadline(task: tasks.Task, _today: date) -> tasks.Task:
     days, _colon, number = task.key.partition(":")
     return replace(task, key=number, due=task.due + timedelta(days=int(days)))
 
@@ -137,11 +137,11 @@ def register_tasks() -> None:
             _("公布大额收支"),
             "desk",
             "?do=account",
-            rows=_list_unposted_large_sums,
+            rows=_list_unpublished_large_transactions,
             day="day",
             text="what",
             key="task",
-            refine=_apply_posting_deadline,
+            refine=_set_task_posting_deadline,
             place="thread__place_path",
         ),
         _build_task_type(

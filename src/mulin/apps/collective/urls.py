@@ -8,13 +8,13 @@ from mulin.apps.collective.views import contracts, desk, lists, members, payouts
 
 app_name = "collective"
 urlpatterns = [
-    path("collective/", public.list_open_books, name="overview"),
-    path("collective/<str:number>/", public.show_public_board, name="board"),
+    path("collective/", public.list_public_account_books, name="overview"),
+    path("collective/<str:number>/", public.show_public_accounts_board, name="board"),
     path("contracts/<str:number>/", contracts.show_contract, name="contract"),
     path("statements/<str:number>/", public.show_statement, name="statement"),
     path("statements/<str:number>/wall.pdf", public.download_statement_pdf, name="wall"),
     path("payouts/<str:number>/", payouts.show_payout, name="payout"),
-    path("desk/collective/<str:number>/", desk.show_books_desk, name="desk"),
+    path("desk/collective/<str:number>/", desk.show_bookkeeping_desk, name="desk"),
     path("desk/collective/<str:number>/members/", members.list_collective_members, name="members"),
     path("desk/collective/<str:number>/contracts/", lists.list_contracts, name="contracts"),
     path("desk/collective/<str:number>/assets/", lists.list_assets, name="assets"),

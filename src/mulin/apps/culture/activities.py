@@ -13,8 +13,8 @@ from mulin.core.places import bookings
 def register_activities() -> None:
     """Register the activities' checks, tasks, notifications, bookings and other hooks with core."""
     place_notices.register_admission_notifications()
-    arrangements.register_activity_watch()
-    waiting_list_offers.register_offer_notifications()
+    arrangements.register_activity_obstacle_check()
+    waiting_list_offers.register_seat_offer_notifications()
     checks.register_checks()
     entry_text.register_entry_text()
     figures.register_figures()
@@ -22,6 +22,6 @@ def register_activities() -> None:
     tasks.register_tasks()
     personal_data.register_personal_data()
     retention.register_retention()
-    availability.register("activities", activities.list_shift_spans)
+    availability.register("activities", activities.list_helper_shift_periods)
     bookings.register("activities", activities.list_activity_room_bookings)
     certificates.register(THREAD, attendance.recompute_certificate_minutes)

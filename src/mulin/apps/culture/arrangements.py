@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.culture.actions.date_notices import list_expected_people
+from mulin.apps.culture.actions.date_notices import list_participants_and_helpers
 from mulin.apps.culture.festival_days import FestivalDays
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
@@ -55,13 +55,13 @@ def _count_sign_ups(activities: Sequence[Activity]) -> dict[int, _SignUpCounts]:
     return found
 
 
-def _list_oversized_party_members(activity: Activity) -> list[Person]:
+def _list_people_in_oversized_parties(activity: Activity) -> list[Person]:
     rows = activity.sign_ups.filter(occasion=None, state__in=(State.ENTERED, State.WAITING))
     codes = rows.values("code").annotate(size=Count("pk")).filter(size__gt=(activity.places or 0) - activity.kept)
     return list(Person.with_guests.filter(pk__in=rows.filter(code__in=codes.values("code")).values("person")))
 
 
-def _find_room_obstacle(
+def _find_booked_room_problem(
     activity: Activity, room: Facility, dates: Sequence[Occasion], listed: _SignUpCounts, history: HoursHistory
 ) -> Obstacle | None:
     if any(is_permanently_closed(room, to_local_date(row.starts_at)) for row in dates):
@@ -136,8 +136,8 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
                 key=f"{activity.number}/{room.uuid}",
                 day=to_local_date(there[0].starts_at),
                 rests_on={(Facility, room.pk)},
-                obstacle=_find_room_obstacle(activity, room, there, people, history),
-                people=partial(list_expected_people, activity, there, now),
+                obstacle=_find_booked_room_problem(activity, room, there, people, history),
+                people=partial(list_participants_and_helpers, activity, there, now),
                 all_clear=MessageWording(
                     f"“{title}”：{room.name}又能用了，照常在那里办。",
                     ShortMessage(f"{room.name}又能用了，照常办", title=title),
@@ -157,7 +157,7 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
             yield replace(
                 whole,
                 obstacle=too_few if people.largest > activity.places - activity.kept else None,
-                people=partial(_list_oversized_party_members, activity),
+                people=partial(_list_people_in_oversized_parties, activity),
             )
         if activity.group_id:
             runners = [one for one in by_group[activity.group_id] if activity.leader_id in {None, one.person_id}]
@@ -183,7 +183,7 @@ def has_closed_room(file: ActivityDetails) -> bool:
     )
 
 
-def register_activity_watch() -> None:
+def register_activity_obstacle_check() -> None:
     """Register the check that detects obstacles to coming activities, such as a closed room."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(WATCH, _("调整受影响的活动"), RUN_PERMISSION, list_activity_arrangements)

@@ -16,7 +16,7 @@ from django.utils.translation import gettext_lazy
 from mulin import canon
 from mulin.apps.culture.actions.associations import FILE, KEEP, RUN, THREAD
 from mulin.apps.culture.models import Association, YearAccount
-from mulin.apps.culture.queries.associations import AnnualFigures, build_owes_account_filter
+from mulin.apps.culture.queries.associations import AnnualFigures, build_annual_account_due_filter
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -93,7 +93,7 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
     for row in Association.objects.select_related("thread").prefetch_related("accounts"):
         lines = said.get(row.thread_id, [])
         try:
-            state = associations.fold_association_state(line.verb for line in lines)
+            state = associations.compute_association_state(line.verb for line in lines)
         except Refusal:
             state = ""
         if state != row.state:
@@ -109,15 +109,15 @@ def _list_filing_requests(viewer: Viewer, _now: datetime) -> QuerySet[Associatio
     return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk")
 
 
-def _list_unposted_accounts(viewer: Viewer, now: datetime) -> QuerySet[Association]:
+def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:
     """Return the associations that still owe last year's account, due by the end of March by local custom."""
     year = to_local_date(now).year
     posted = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
-    rows = Association.objects.filter(build_owes_account_filter(year - 1), ~Exists(posted))
+    rows = Association.objects.filter(build_annual_account_due_filter(year - 1), ~Exists(posted))
     return gate.filter_visible(rows, viewer, "desk").annotate(last_day=Value(date(year, 3, 31), DateField()))
 
 
-def _list_groups_with_phone(person: Person) -> QuerySet[Group]:
+def _list_associations_showing_phone(person: Person) -> QuerySet[Group]:
     """Return the associations whose public page shows this person's telephone number."""
     rows = Group.objects.exclude(association=None).exclude(phone="")
     hers = phone.parse_phone_search(person.phone)
@@ -130,7 +130,7 @@ def _list_groups_with_phone(person: Person) -> QuerySet[Group]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for group in _list_groups_with_phone(person):
+    for group in _list_associations_showing_phone(person):
         yield PersonalDataRow(None, _("想加入打哪个电话"), group.phone, group.title)
 
 
@@ -158,7 +158,7 @@ def register_associations() -> None:
             title=gettext_lazy("公示年度账目"),
             url=lambda key: reverse("culture:association_keep", args=[key], query={"do": "post"}),
             verb=RUN,
-            rows=_list_unposted_accounts,
+            rows=_list_associations_owing_account,
             day="last_day",
             place="group__place_path",
         ),
@@ -167,8 +167,8 @@ def register_associations() -> None:
         "associations",
         gettext_lazy("社团"),
         lines=_list_personal_data_rows,
-        fates=lambda person: [ErasureOutcome(_list_groups_with_phone(person))],
-        erase=lambda person, _by, _now: ErasureResult(_list_groups_with_phone(person).update(phone="")),
+        fates=lambda person: [ErasureOutcome(_list_associations_showing_phone(person))],
+        erase=lambda person, _by, _now: ErasureResult(_list_associations_showing_phone(person).update(phone="")),
         covers=[],
         rank=37,
     )

@@ -29,7 +29,7 @@ class RegisteredActivity:
     places: tuple[int | None, int] = (None, 0)
 
 
-def fold_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
+def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
     """Replay an activity's register entries in order and return the resulting state."""
     said = RegisteredActivity()
     for line in lines:
@@ -43,7 +43,7 @@ def fold_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
     return said
 
 
-def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
+def _find_lottery_inconsistencies(row: Activity, said: RegisteredActivity) -> Iterator[str]:
     closed, drawn = said.last.get("sign_up_closed"), said.last.get("places_drawn")
     tickets = sign_up_lists.list_lottery_tickets(row)
     if (sample.list_hash(tickets), row.drawn_for) != (
@@ -52,12 +52,13 @@ def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
         yield "报名的名单在截止以后被改过"
         return
     placed = row.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED))
-    day = sign_up_lists.find_sealed_closing_day(row) if drawn else None
+    day = sign_up_lists.find_sealed_sign_up_closing_day(row) if drawn else None
     if not row.day_code == (drawn["code"] if drawn else "") == (day.code if day else ""):
         yield "抽签用的不是截止那天的校验码"
     elif drawn:
         turns = {
-            lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(sign_up_lists.compute_draw(row, tickets), 1)
+            lot.ticket.code: (rank, lot.placed)
+            for rank, lot in enumerate(sign_up_lists.compute_lottery_result(row, tickets), 1)
         }
         for one in row.sign_ups.filter(slips__gt=0):
             rank, won = turns[one.code]
@@ -68,11 +69,11 @@ def _find_draw_faults(row: Activity, said: RegisteredActivity) -> Iterator[str]:
                 yield f"报名号 {one.code} 的结果和重新算出来的不一样"
     elif row.stage != Activity.Stage.FITS and placed.exists():
         yield "还没有抽签，已经有人得了名额"
-    if sign_up_lists.count_free_places(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
+    if sign_up_lists.count_free_seats(row) < 0 or row.sign_ups.filter(kept=True, state=State.IN).count() > row.kept:
         yield "给出去的名额比公布的多"
 
 
-def _find_activity_faults(row: Activity, said: RegisteredActivity, occasions: list[Occasion]) -> Iterator[str]:
+def _find_activity_inconsistencies(row: Activity, said: RegisteredActivity, occasions: list[Occasion]) -> Iterator[str]:
     announced = said.last.get("activity_announced", {})
     if (row.kind, row.words, (row.places, row.kept)) != (announced.get("kind"), announced.get("words"), said.places):
         yield "活动的类别、名额或者抽签用的话和台账不一致"
@@ -82,12 +83,12 @@ def _find_activity_faults(row: Activity, said: RegisteredActivity, occasions: li
         if one.came != vars(one)["named"] + one.guests:
             yield f"第 {one.order} 场的点名册和台账里的人数不一致"
     if row.places:
-        yield from _find_draw_faults(row, said)
+        yield from _find_lottery_inconsistencies(row, said)
 
 
 def _verify_activities() -> Iterator[int | checks.Finding]:
     folded = {
-        thread: fold_activity_entries(lines)
+        thread: replay_activity_entries(lines)
         for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__kind=THREAD))
     }
     dates: dict[int, list[Occasion]] = defaultdict(list)
@@ -95,7 +96,7 @@ def _verify_activities() -> Iterator[int | checks.Finding]:
         dates[one.activity_id].append(one)
     for row in Activity.objects.select_related("thread"):
         for fault in dict.fromkeys(
-            _find_activity_faults(row, folded.pop(row.thread_id, RegisteredActivity()), dates[row.pk])
+            _find_activity_inconsistencies(row, folded.pop(row.thread_id, RegisteredActivity()), dates[row.pk])
         ):
             yield checks.Finding(row.number, fault)
         yield 1

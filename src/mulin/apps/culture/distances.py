@@ -61,7 +61,7 @@ def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
     return span.memoize("came", lambda: set(rows.values_list("person", flat=True)))
 
 
-def _list_place_request_outcomes(span: MonthRange) -> Iterator[Observation]:
+def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
     rows = SignUp.objects.filter(
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
@@ -132,7 +132,7 @@ def register_distances() -> None:
             how=_(
                 "一次报名算一位，算在报名截止的那个月。候补轮到了、回话说要的才算得到；没有回话、名额给了下一位的，算没有得到。"
             ),
-            count=_list_place_request_outcomes,
+            count=_list_seat_request_outcomes,
             version=2,  # the first counted an offer as a place
             caveat=True,
             shape=Aggregation.SUMMED,

@@ -9,7 +9,7 @@ from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
 
-from mulin.apps.culture.actions.date_notices import list_expected_people
+from mulin.apps.culture.actions.date_notices import list_participants_and_helpers
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
@@ -21,7 +21,7 @@ SCHEDULE_EVENTS = ("activity_announced", "occasions_added", "occasion_moved", "o
 Span = tuple[datetime, datetime]
 
 
-def _is_span_covered(span: Span, hours: Iterable[Span]) -> bool:
+def _is_time_span_within_hours(span: Span, hours: Iterable[Span]) -> bool:
     """Return whether a time span lies wholly within the given time ranges; true for an empty span."""
     reached, end = span
     for starts, ends in sorted(hours):
@@ -46,17 +46,17 @@ class _OccasionHistory:
             self.spans[order] = span
             self.given_up.pop(to_local_date(span[0]), None)
         self.arranged[order], self.versions[seq] = seq, dict(self.spans)
-        if before and not _select_spans_on_day(self.spans, day := to_local_date(before[0])):
+        if before and not _select_time_spans_on_day(self.spans, day := to_local_date(before[0])):
             self.given_up[day] = seq, order
 
     def find_hours_as_arranged(self, day: date, seq: int) -> dict[int, Span]:
         """Return a day's scheduled hours as of register entry `seq` or, if it had none, as first scheduled later."""
         since = max((one for one in self.versions if one < seq), default=0)
-        held = (_select_spans_on_day(spans, day) for one, spans in self.versions.items() if one >= since)
+        held = (_select_time_spans_on_day(spans, day) for one, spans in self.versions.items() if one >= since)
         return next(filter(None, held), {})
 
 
-def _select_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
+def _select_time_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int, Span]:
     return {order: span for order, span in spans.items() if to_local_date(span[0]) == day}
 
 
@@ -72,7 +72,9 @@ def _load_occasion_histories(threads: set[int]) -> dict[int, _OccasionHistory]:
     return found
 
 
-def _find_dropped_festival_time(festival: _OccasionHistory, row: Occasion, arranged: int) -> tuple[Cause, int] | None:
+def _find_disruptive_festival_change(
+    festival: _OccasionHistory, row: Occasion, arranged: int
+) -> tuple[Cause, int] | None:
     """Return the cause and the festival's date if a festival dropped hours that a sub-activity needs.
 
     Time that lay outside the festival from the start, such as setting up or a dinner afterwards, is no loss.
@@ -82,12 +84,14 @@ def _find_dropped_festival_time(festival: _OccasionHistory, row: Occasion, arran
         seq, order = festival.given_up[day]
         return (Cause.FESTIVAL_DAY, order) if arranged < seq else None
     for order, (starts, ends) in festival.find_hours_as_arranged(day, arranged).items():
-        if not _is_span_covered((max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()):
+        if not _is_time_span_within_hours(
+            (max(starts, row.starts_at), min(ends, row.ends_at)), festival.spans.values()
+        ):
             return Cause.FESTIVAL_HOURS, order
     return None
 
 
-def _build_obstacle(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
+def _build_festival_change_warning(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
     if cause == Cause.FESTIVAL_DAY:
         news, short = f"有变动，{when}这一项办不办还没有定", f"{when}可能不办，请先打电话"
     else:
@@ -112,7 +116,7 @@ class FestivalDays:
 
     def _list_occasions_outside_festival(self, part: Activity, rows: Sequence[Occasion]) -> list[Occasion]:
         hours = [(row.starts_at, row.ends_at) for row in self.dates.get(part.parent_id or 0, ())]
-        return [row for row in rows if not _is_span_covered((row.starts_at, row.ends_at), hours)]
+        return [row for row in rows if not _is_time_span_within_hours((row.starts_at, row.ends_at), hours)]
 
     def list_arrangements(self, whole: Arrangement, part: Activity, now: datetime) -> Iterator[Arrangement]:
         """Yield, for each coming day of a festival's sub-activity, its dependence on the festival; else nothing."""
@@ -124,8 +128,8 @@ class FestivalDays:
             obstacle, left, when = None, [], format_brief_time(day)
             for row in self._list_occasions_outside_festival(part, own):
                 arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
-                if loss := _find_dropped_festival_time(self.histories[festival.thread_id], row, arranged):
-                    obstacle = _build_obstacle(loss[0], part, festival, when)
+                if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], row, arranged):
+                    obstacle = _build_festival_change_warning(loss[0], part, festival, when)
                     rests_on.append(self.keys[festival.pk, loss[1]])
                     left.append(row)
             yield replace(
@@ -134,7 +138,7 @@ class FestivalDays:
                 day=day,
                 rests_on={(Occasion, key) for key in rests_on},
                 obstacle=obstacle,
-                people=partial(list_expected_people, part, left or own, now),
+                people=partial(list_participants_and_helpers, part, left or own, now),
                 all_clear=MessageWording(
                     f"“{part.title}”：{when}照常办，请按最近通知的时间来。",
                     ShortMessage(f"{when}照常办", title=part.title),

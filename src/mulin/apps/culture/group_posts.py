@@ -23,7 +23,7 @@ from mulin.core.workbench import Link
 MOST_DATES, MOST_CODES = 4, 120
 
 
-def _list_date_facts(file: ActivityDetails) -> Iterator[tuple[str, str]]:
+def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]]:
     """Yield the labelled lines for an activity's next dates, their rooms, and coming cancelled dates."""
     own = [slot.row for slot in file.slots if slot.activity == file.row]
     coming = [row for row in own if row.ends_at > file.now]
@@ -67,14 +67,14 @@ def _describe_how_to_sign_up(file: ActivityDetails) -> str:
     return _("不用报名，来就是了")
 
 
-def _build_notice_post(file: ActivityDetails) -> GroupPost:
+def _build_activity_notice_chat_post(file: ActivityDetails) -> GroupPost:
     row = file.row
     if not file.open:
         text = (
             _("这个活动不办了。") if row.thread.state == "cancelled" else _("这个活动已经结束。") + f"\n{row.outcome}"
         )
         return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(text), call=_("看详情"))
-    facts = [*_list_date_facts(file), (_("报名"), _describe_how_to_sign_up(file))]
+    facts = [*_list_activity_date_lines(file), (_("报名"), _describe_how_to_sign_up(file))]
     if row.traits.signs_up or file.gaps:
         facts.append((_("怎么报"), _("扫码或者点链接，写上姓名、门牌、电话就行，不用邻里卡")))
     if row.rain_plan:
@@ -85,9 +85,9 @@ def _build_notice_post(file: ActivityDetails) -> GroupPost:
     return GroupPost(kind=str(row.traits.title), title=row.title, text=shorten_text(row.text), facts=facts, call=call)
 
 
-def _build_draw_post(row: Activity) -> GroupPost:
+def _build_lottery_result_chat_post(row: Activity) -> GroupPost:
     tickets = sign_up_lists.list_lottery_tickets(row)
-    lots = sign_up_lists.compute_draw(row, tickets) if len(tickets) <= MOST_CODES else []
+    lots = sign_up_lists.compute_lottery_result(row, tickets) if len(tickets) <= MOST_CODES else []
     codes = [
         (_("抽中的报名号"), _("、").join(sorted(lot.ticket.code for lot in lots if lot.placed))),
         (_("候补，按先后"), _("、").join(lot.ticket.code for lot in lots if not lot.placed)),
@@ -103,15 +103,15 @@ def _build_draw_post(row: Activity) -> GroupPost:
     )
 
 
-def build_activity_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
+def build_activity_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield an activity's group-chat posts: the lottery result while dates are still to come, then the notice."""
     file = ActivityDetails(Activity.objects.select_related("thread").get(thread=thread), now)
     if file.row.day_code and file.open:
-        yield _build_draw_post(file.row)
-    yield _build_notice_post(file)
+        yield _build_lottery_result_chat_post(file.row)
+    yield _build_activity_notice_chat_post(file)
 
 
-def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[Link]:
+def list_organiser_next_step_links(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[Link]:
     """Yield an organiser's links to print or post the wall notice and to return to the activity."""
     row = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
     if not policies.may_run_activity(viewer, row, to_local_date(now)):
@@ -125,4 +125,4 @@ def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[L
 
 
 def register_group_posts() -> None:
-    group_posts.register("activity", build_activity_posts, list_next_steps)
+    group_posts.register("activity", build_activity_chat_posts, list_organiser_next_step_links)

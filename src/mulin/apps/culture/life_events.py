@@ -21,7 +21,7 @@ from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_refere
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE
-from mulin.apps.culture.queries.cardless_review import list_unchecked_guests
+from mulin.apps.culture.queries.cardless_review import list_unverified_guest_ids
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
@@ -53,7 +53,7 @@ def _list_upcoming_activities(now: datetime) -> QuerySet[Activity]:
     return Activity.objects.filter(Exists(Occasion.objects.filter(family, cancelled=False, ends_at__gt=now)))
 
 
-def _end_sign_ups(work: DepartureContext) -> None:
+def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
     """Cancel a departing person's coming sign-ups and notify those affected.
 
     The person's own messages are kept on hold, and are pending again if the departure was a mistake.
@@ -97,7 +97,7 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
                 row.refresh_from_db()
                 _report_restored_sign_up(work, held, row, state)
             else:
-                private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
+                private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
             date_notices.drop_date_notices_for_leavers(held, [row.person])
 
 
@@ -119,7 +119,7 @@ def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransacti
     elif before == State.ENTERED and row.state in (State.IN, State.WAITING):
         text = "您有名额了。" if row.state == State.IN else "这次没有抽中。有人退出会通知您。"
     if row.state != State.OFFERED and (text or row.state == State.GONE):
-        private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
+        private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
     if text:
         held.notify_people([(row.person, format_sign_up_reference(row), text)])
 
@@ -168,11 +168,11 @@ def drop_merged_duplicate_sign_ups(work: MergeContext) -> None:
     for row in sorted(both, key=_compute_sign_up_sort_key):
         if (row.activity_id, row.occasion_id) in seen:
             work.update_rows(SignUp.objects.filter(pk=row.pk), state=State.GONE.value, lost=False)
-            private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=work.now)
+            private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=work.now)
         seen.add((row.activity_id, row.occasion_id))
 
 
-def offer_freed_places(work: MergeContext) -> None:
+def offer_seats_freed_by_merge(work: MergeContext) -> None:
     """Offer the seats freed by merging two people's records to the next people on the waiting list."""
     coming = list_upcoming_sign_ups(work.now).filter(person=work.kept, activity__places__isnull=False)
     for number in sorted(set(coming.values_list("activity__thread__number", flat=True))):
@@ -200,7 +200,7 @@ def restore_sign_ups_after_unmerge(work: MergeContext) -> None:
             )
 
 
-def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+def _describe_roles_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
     for title in _list_upcoming_activities(now).filter(leader=person).order_by("pk").values_list("title", flat=True):
         yield _("担任老师或带队人：%(title)s") % {"title": title}
     for title in (
@@ -226,7 +226,7 @@ def _list_active_guest_ids(since: datetime) -> QuerySet[Any, Any]:
 
 groups.register_successor_page("culture", _find_leader_change_page)
 guests.register_activity_source("culture", _list_active_guest_ids)
-guests.register_namesake_check("culture", list_unchecked_guests)
+guests.register_namesake_check("culture", list_unverified_guest_ids)
 life_events.register(
     "activities",
     LifeEventHandlers(
@@ -241,10 +241,10 @@ life_events.register(
             build_unchanged_link("culture.Presence.person", "it says who was there", OnMerge.ONE),
             build_unchanged_link("culture.Lesson_shown.person", "it was published with her consent"),
         ),
-        end=_end_sign_ups,
+        end=_cancel_departing_person_sign_ups,
         undo=_restore_sign_ups,
         returns=True,
-        preview=_preview_departure,
+        preview=_describe_roles_ended_by_departure,
     ),
 )
 life_events.register(

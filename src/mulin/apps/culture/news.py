@@ -22,7 +22,7 @@ from mulin.core.records.days import to_local_date
 AHEAD = timedelta(days=45)
 
 
-def _build_story(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Story:
+def _build_activity_news_story(row: Activity, key: str, title: str, text: list[str], weight: int) -> news.Story:
     return news.Story(
         key=f"{key}:{row.number}",
         section=news.HELP,
@@ -35,7 +35,7 @@ def _build_story(row: Activity, key: str, title: str, text: list[str], weight: i
     )
 
 
-def _build_report_story(file: ActivityDetails, span: news.NewsPeriod) -> news.Story:
+def _build_past_activity_news_story(file: ActivityDetails, span: news.NewsPeriod) -> news.Story:
     row = file.row
     there = [slot for slot in file.slots if span.since < slot.row.starts_at <= span.until]
     held = [slot for slot in there if slot.row.came]
@@ -60,12 +60,12 @@ def _build_report_story(file: ActivityDetails, span: news.NewsPeriod) -> news.St
     text += [f"{day}的安排取消了：{why}" for day, why in off]
     if whole and (went := money.compute_money_totals(file.money).went):
         text.append(f"一共花了{amounts.format_hundredths(went)}元，每一笔都可以查")
-    return _build_story(
+    return _build_activity_news_story(
         row, "held", f"{row.title}：{counted}", [*text, row.outcome if whole else ""], 7 if row.traits.whole else 4
     )
 
 
-def _build_invitation_story(file: ActivityDetails) -> news.Story:
+def _build_upcoming_activity_news_story(file: ActivityDetails) -> news.Story:
     row, first = file.row, next(slot.row for slot in file.slots if slot.open)
     text = [f"{format_spoken_time(first.starts_at)}，{first.where}", row.text]
     if row.closes_at and row.closes_at > file.now:
@@ -81,7 +81,7 @@ def _build_invitation_story(file: ActivityDetails) -> news.Story:
         text.append("不用报名，来就是了")
     if gap := sum(slot.gap for slot in file.gaps):
         text.append(f"还缺帮手{gap}人次")
-    return _build_story(row, "coming", f"请您来：{row.title}", text, 5)
+    return _build_activity_news_story(row, "coming", f"请您来：{row.title}", text, 5)
 
 
 def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
@@ -90,11 +90,11 @@ def _list_activity_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
     rows = rows.select_related("thread", "place", "group").order_by("pk")
     held = Occasion.objects.filter(came__gt=0, starts_at__gt=span.since, starts_at__lte=span.until)
     for row in rows.filter(Q(pk__in=held.values("activity")) | Q(pk__in=held.values("activity__parent"))):
-        yield _build_report_story(ActivityDetails(row, span.until), span)
+        yield _build_past_activity_news_story(ActivityDetails(row, span.until), span)
     soon = Occasion.objects.filter(cancelled=False, starts_at__gt=span.until, starts_at__lt=span.until + AHEAD)
     invites = Q(stage=Activity.Stage.OPEN) | Q(places=None)
     for row in () if span.past else rows.filter(invites, pk__in=soon.values("activity")):
-        yield _build_invitation_story(ActivityDetails(row, span.until))
+        yield _build_upcoming_activity_news_story(ActivityDetails(row, span.until))
 
 
 def register_news() -> None:

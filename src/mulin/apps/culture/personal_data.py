@@ -16,7 +16,7 @@ from mulin.apps.culture.actions import sign_ups
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.life_events import (
     drop_merged_duplicate_sign_ups,
-    offer_freed_places,
+    offer_seats_freed_by_merge,
     restore_sign_ups_after_unmerge,
 )
 from mulin.apps.culture.models import Activity, Presence, SignUp
@@ -58,7 +58,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(proof.issued_at, str(_("学习证明")), proof.number, proof.place_path)
 
 
-def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
+def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(SignUp.objects.filter(person=person))
     yield ErasureOutcome(Presence.objects.filter(person=person))
     yield ErasureOutcome(Activity.objects.filter(leader=person))
@@ -73,7 +73,7 @@ def _erase_personal_data(person: Person, _by: Viewer, now: datetime) -> ErasureR
     )
 
 
-def _list_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     rows = gate.filter_visible(SignUp.objects.filter(person=person), viewer, "list").select_related("activity__thread")
     for row in rows.order_by("-signed_at", "-pk")[:most]:
         yield HistoryItem(
@@ -91,7 +91,7 @@ def register_personal_data() -> None:
         "activities",
         _("活动的报名和到场"),
         lines=_list_personal_data_rows,
-        fates=_list_erasure_outcomes,
+        fates=_list_rows_affected_by_erasure,
         erase=_erase_personal_data,
         covers=["culture.Activity", "culture.SignUp", "culture.Presence", "people.Proof"],
         rank=42,
@@ -102,8 +102,8 @@ def register_personal_data() -> None:
         moves=moves,
         names=names,
         settle=drop_merged_duplicate_sign_ups,
-        joined=offer_freed_places,
+        joined=offer_seats_freed_by_merge,
         parted=restore_sign_ups_after_unmerge,
     )
     merging.register("activities", part)
-    history.register("activities", _list_history_items, history.Topic.ACTIVITIES)
+    history.register("activities", _list_person_history_items, history.Topic.ACTIVITIES)

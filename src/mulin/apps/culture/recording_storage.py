@@ -53,20 +53,20 @@ def store_recording(path: Path, ending: str) -> str:
     return name
 
 
-def get_proxy_folder() -> Path | None:
+def get_proxy_recordings_folder() -> Path | None:
     """Return the folder from which the proxy serves recordings, or None if none is configured."""
     return Path(settings.MULIN_FILMS) if settings.MULIN_FILMS else None
 
 
 def get_recording_url(name: str) -> str:
     """Return the URL at which the proxy serves a recording, or an empty string if it does not."""
-    there = get_proxy_folder()
+    there = get_proxy_recordings_folder()
     return f"{URL}{name}" if name and there and (there / name).is_file() else ""
 
 
 def copy_recordings_to_proxy(names: Collection[str]) -> None:
     """Copy the named recordings to the proxy's folder if they are missing there."""
-    there = get_proxy_folder()
+    there = get_proxy_recordings_folder()
     for name in names:
         if there and not get_recording_url(name) and get_recording_size(name):
             # Copied under a temporary name and then renamed, so that a recording's URL never serves half a file.
@@ -93,7 +93,7 @@ def remove_stray_files(files: Iterable[storage.StoredFile], known: Collection[st
 
 def prune_proxy_folder(names: Collection[str]) -> None:
     """Delete all but the named recordings from the proxy's folder; files not named like recordings stay."""
-    there = get_proxy_folder()
+    there = get_proxy_recordings_folder()
     for path in there.glob("*.mp*") if there else ():
         if NAME.fullmatch(path.name) and path.name.removesuffix(".part") not in names:
             path.unlink(missing_ok=True)

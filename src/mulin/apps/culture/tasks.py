@@ -28,7 +28,7 @@ from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE, build_count_subquery, list_understaffed_occasions
 from mulin.apps.culture.queries.attendance import list_unconfirmed_shifts
-from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_check
+from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_verification
 from mulin.apps.culture.rules import kinds
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -37,7 +37,7 @@ SOON, A_WEEK = timedelta(days=3), timedelta(days=7)
 OCCASION_KEY = Concat("activity__thread__number", Value("/"), Cast("order", TextField()), output_field=TextField())
 
 
-def _build_scope_filter(viewer: Viewer) -> Q:
+def _build_managed_activities_filter(viewer: Viewer) -> Q:
     return viewer.build_scope_filter(RUN_PERMISSION, "activity__place_path")
 
 
@@ -48,28 +48,30 @@ def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySe
         activity__kind__in=[*kinds.list_kinds_with_trait("signs_up"), *kinds.list_kinds_with_trait("learning")]
     ) | Q(helped)
     return Occasion.objects.filter(
-        _build_scope_filter(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now
+        _build_managed_activities_filter(viewer), matters, cancelled=False, rolled_at=None, ends_at__lte=now
     )
 
 
-def _list_occasions_to_confirm(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+def _list_occasions_with_unconfirmed_shifts(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
     rows = Occasion.objects.filter(
-        _build_scope_filter(viewer), Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))), ends_at__lte=now
+        _build_managed_activities_filter(viewer),
+        Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))),
+        ends_at__lte=now,
     )
     # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.
     return rows.exclude(recorder=viewer.person or viewer.ref.rpartition(":")[2])
 
 
-def _list_unnotified_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
+def _list_unnotified_seat_offers(viewer: Viewer, _now: datetime) -> QuerySet[SignUp]:
     """Return one sign-up for each waiting group not yet told of the seats offered, which stay empty meanwhile."""
     offered = SignUp.objects.filter(state=SignUp.State.OFFERED, untold=True)
     earlier = offered.filter(activity=OuterRef("activity"), code=OuterRef("code"), pk__lt=OuterRef("pk"))
-    return offered.filter(_build_scope_filter(viewer), ~Exists(earlier))
+    return offered.filter(_build_managed_activities_filter(viewer), ~Exists(earlier))
 
 
-def _list_activities_to_check(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
+def _list_activities_with_unverified_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
     """Return activities with sign-ups to verify, due when sign-up closes if a lottery follows, else in a day."""
-    due = list_sign_ups_needing_check(now).filter(activity=OuterRef("pk"))
+    due = list_sign_ups_needing_verification(now).filter(activity=OuterRef("pk"))
     next_day = ExpressionWrapper(F("signed_at") + timedelta(days=1), DateTimeField())
     earliest = Subquery(due.annotate(at=next_day).values("at")[:1])
     drawing = When(stage__in=(Activity.Stage.OPEN, Activity.Stage.CLOSED), then="closes_at")
@@ -93,7 +95,7 @@ def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QueryS
     return rows.exclude(thread__state=CANCELLED)
 
 
-def _build_party_url(key: str) -> str:
+def _build_party_sign_up_url(key: str) -> str:
     number, code = key.split("/")
     return reverse("culture:sign_ups", args=[number], query={"code": code})
 
@@ -118,7 +120,7 @@ def register_tasks() -> None:
         tasks.TaskType(
             name="culture.hours",
             title=_("确认服务时长"),
-            rows=_list_occasions_to_confirm,
+            rows=_list_occasions_with_unconfirmed_shifts,
             url=_make_action_url_builder("confirm"),
             day="ends_at",
             due=lambda day: day + A_WEEK,
@@ -128,7 +130,7 @@ def register_tasks() -> None:
             name="culture.helpers",
             title=_("招募帮手"),
             rows=lambda viewer, now: list_understaffed_occasions(now).filter(
-                _build_scope_filter(viewer), starts_at__lt=now + SOON
+                _build_managed_activities_filter(viewer), starts_at__lt=now + SOON
             ),
             url=_make_action_url_builder("help"),
             day="starts_at",
@@ -138,18 +140,18 @@ def register_tasks() -> None:
             name="culture.offer",
             title=_("联系候补的人"),
             verb=RUN_PERMISSION,
-            rows=_list_unnotified_offers,
+            rows=_list_unnotified_seat_offers,
             day="offer_until",
             text="activity__title",
             key=Concat("activity__thread__number", Value("/"), "code", output_field=TextField()),
             place="activity__place_path",
-            url=_build_party_url,
+            url=_build_party_sign_up_url,
         ),
         tasks.TaskType(
             name="culture.check",
             title=_("核对扫码报名"),
             verb=RUN_PERMISSION,
-            rows=_list_activities_to_check,
+            rows=_list_activities_with_unverified_sign_ups,
             day="check_by",
             text="title",
             key="thread__number",

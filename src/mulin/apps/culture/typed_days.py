@@ -25,7 +25,7 @@ from mulin.core.refusals import require
 DAYS = {"association_filed": ("on", _("备案日期")), "association_registered": ("on", _("登记日期"))}
 
 
-def _apply_date_correction(row: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _apply_filing_date_correction(row: Association, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     require(
         not may_manage_group(writer.by, row.group, to_local_date(writer.now)), _("您在这个社团里任职，请别的同事来办。")
     )
@@ -46,7 +46,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, FILE, row),
         list_days=lambda row: list_entry_dates(load_thread_entries(row.thread), DAYS),
-        follow=_apply_date_correction,
+        follow=_apply_filing_date_correction,
         thread=attrgetter("thread"),
     ),
 )

@@ -30,12 +30,12 @@ def get_working_folder() -> Path:
     )
 
 
-def get_part_path(upload: UUID, what: str = SOURCE) -> Path:
+def get_upload_temp_file_path(upload: UUID, what: str = SOURCE) -> Path:
     """Return the local path of an upload's temporary file, which exists once made or fetched."""
     return get_working_folder() / f"{upload.hex}-{what}.part"
 
 
-def _get_part_storage_name(upload: UUID, what: str) -> str:
+def _get_temp_file_storage_name(upload: UUID, what: str) -> str:
     return recording_storage.get_recording_storage_name(f"{upload.hex}-{what}.part")
 
 
@@ -48,52 +48,52 @@ def count_free_bytes() -> int:
 def count_received_bytes(upload: UUID) -> int:
     """Return how many bytes of an upload have arrived."""
     if storage.is_storage_local():
-        return storage.get_file_size(_get_part_storage_name(upload, SOURCE))
-    return int(storage.read_file(_get_part_storage_name(upload, "received")) or 0)
+        return storage.get_file_size(_get_temp_file_storage_name(upload, SOURCE))
+    return int(storage.read_file(_get_temp_file_storage_name(upload, "received")) or 0)
 
 
 def append_chunks(upload: UUID, pieces: Iterable[bytes], *, offset: int, size: int) -> None:
     """Append data at `offset` unless the upload would exceed its size; the caller holds the lesson's lock."""
     if storage.is_storage_local():
-        with get_part_path(upload).open("ab") as source:
+        with get_upload_temp_file_path(upload).open("ab") as source:
             source.writelines(pieces)
             if source.tell() > size:
                 source.truncate(offset)
-        fsync_path(get_part_path(upload))
+        fsync_path(get_upload_temp_file_path(upload))
         return
     with TemporaryFile() as file:
         file.writelines(pieces)
         file.flush()
         if (end := offset + file.tell()) <= size:
-            storage.save_file(_get_part_storage_name(upload, f"from{offset}"), file)
-            storage.save_file(_get_part_storage_name(upload, "received"), str(end).encode())
+            storage.save_file(_get_temp_file_storage_name(upload, f"from{offset}"), file)
+            storage.save_file(_get_temp_file_storage_name(upload, "received"), str(end).encode())
 
 
 def fetch_upload_source(upload: UUID, size: int) -> Path:
     """Return the local path of a complete upload, assembling it from the object store if needed."""
-    path = get_part_path(upload)
+    path = get_upload_temp_file_path(upload)
     if not storage.is_storage_local() and not (path.is_file() and path.stat().st_size == size):
         path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         with path.open("wb") as file:
             while file.tell() < size:
-                file.writelines(storage.read_file_chunks(_get_part_storage_name(upload, f"from{file.tell()}")))
+                file.writelines(storage.read_file_chunks(_get_temp_file_storage_name(upload, f"from{file.tell()}")))
     return path
 
 
-def store_step_result(upload: UUID, what: str) -> None:
+def store_conversion_step_output(upload: UUID, what: str) -> None:
     """Store the output of a conversion step for whichever server runs the last step."""
     if storage.is_storage_local():
-        fsync_path(get_part_path(upload, what))
+        fsync_path(get_upload_temp_file_path(upload, what))
         return
-    with get_part_path(upload, what).open("rb") as file:
-        storage.save_file(_get_part_storage_name(upload, what), file)
+    with get_upload_temp_file_path(upload, what).open("rb") as file:
+        storage.save_file(_get_temp_file_storage_name(upload, what), file)
 
 
-def fetch_step_result(upload: UUID, what: str) -> Path:
+def fetch_conversion_step_output(upload: UUID, what: str) -> Path:
     """Return the local path of an earlier conversion step's output, downloading it if needed."""
     if not storage.is_storage_local():
-        storage.copy_to_local_path(_get_part_storage_name(upload, what), get_part_path(upload, what))
-    return get_part_path(upload, what)
+        storage.copy_to_local_path(_get_temp_file_storage_name(upload, what), get_upload_temp_file_path(upload, what))
+    return get_upload_temp_file_path(upload, what)
 
 
 def discard_upload_files(upload: UUID) -> None:

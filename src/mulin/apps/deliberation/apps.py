@@ -26,11 +26,11 @@ class DeliberationConfig(AppConfig):
             tasks,
         )
         from mulin.apps.deliberation.actions import event_handlers, notifying  # noqa: PLC0415
-        from mulin.apps.deliberation.desk.meeting_record import extend_meeting_record  # noqa: PLC0415
-        from mulin.apps.deliberation.queries.option_ballots import list_settled_priorities  # noqa: PLC0415
+        from mulin.apps.deliberation.desk.meeting_record import build_meeting_page_additions  # noqa: PLC0415
+        from mulin.apps.deliberation.queries.option_ballots import list_final_spending_poll_results  # noqa: PLC0415
         from mulin.apps.deliberation.queries.related_meetings import (  # noqa: PLC0415
-            build_posting_end_subquery,
-            build_remark_meetings_filter,
+            build_matter_origin_meetings_filter,
+            build_posting_period_end_subquery,
         )
         from mulin.apps.deliberation.rules import room  # noqa: PLC0415
         from mulin.core.meetings import audience, rules  # noqa: PLC0415
@@ -41,12 +41,12 @@ class DeliberationConfig(AppConfig):
         from mulin.core.publications import priorities  # noqa: PLC0415
 
         rules.register_event_types(room.ROOM_EVENT_TYPES, self.label)
-        register(build_remark_meetings_filter)
-        record.register(self.label, extend_meeting_record)
-        upcoming.register(self.label, build_posting_end_subquery)
+        register(build_matter_origin_meetings_filter)
+        record.register(self.label, build_meeting_page_additions)
+        upcoming.register(self.label, build_posting_period_end_subquery)
         audience.register(self.label, notifying.list_participant_recipients)
         contacts.register(notifying.APP, notifying.get_objector_contacts)
-        priorities.register(self.label, list_settled_priorities)
+        priorities.register(self.label, list_final_spending_poll_results)
         policies.register_policies()
         group_posts.register_group_posts()
         merging.register_merging()

@@ -16,16 +16,18 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _verify_meeting_rooms() -> Iterator[int | Finding]:
+def _verify_meeting_proceedings() -> Iterator[int | Finding]:
     """Replay each meeting's entries and compare its stored speeches, motions, counts and opinions."""
     spoken = Entry.objects.filter(thread__kind="meeting", verb__in=room_rules.ROOM_EVENT_TYPES).values("thread")
     meetings = {row.thread_id: row for row in Meeting.objects.filter(thread__in=spoken).select_related("thread")}
     series = {row.meeting_id: str(row.series.uuid) for row in SeriesStep.objects.select_related("series")}
-    rows = projection.load_all_room_rows()
+    rows = projection.load_all_meeting_room_rows()
 
     def describe_mismatches(meeting: Meeting, lines: list[EntryData]) -> Iterator[str]:
-        _state, room = room_rules.compute_meeting_and_room(lines)
-        yield from (f"会场和台账不一致：{what}" for what in projection.list_room_mismatches(meeting, room, rows))
+        _state, room = room_rules.compute_meeting_and_room_states(lines)
+        yield from (
+            f"会场和台账不一致：{what}" for what in projection.list_meeting_room_mismatches(meeting, room, rows)
+        )
         if series.get(meeting.pk, "") != room.series:
             yield "三会和台账不一致"
 
@@ -55,5 +57,5 @@ def _verify_resolutions() -> Iterator[int | Finding]:
 
 
 def register_checks() -> None:
-    checks.register(checks.Check("会场", Meeting.objects.count, _verify_meeting_rooms))
+    checks.register(checks.Check("会场", Meeting.objects.count, _verify_meeting_proceedings))
     checks.register(checks.Check("决议", Resolution.objects.count, _verify_resolutions))

@@ -60,7 +60,7 @@ def _build_meeting_story(read: MeetingPage) -> Story:
         title=meeting.title,
         deck=f"{on}，{meeting.room or meeting.place.name}",
         text=(
-            _write_opening_paragraph(read, on, kind),
+            _write_meeting_story_opening(read, on, kind),
             *(part for topic in read.topics for part in _describe_agenda_item(number, topic)),
         ),
         weight=6 + 2 * voted + (read.total >= 20) + bool(photo),
@@ -73,7 +73,7 @@ def _build_meeting_story(read: MeetingPage) -> Story:
     )
 
 
-def _write_opening_paragraph(read: MeetingPage, on: str, kind: str) -> str:
+def _write_meeting_story_opening(read: MeetingPage, on: str, kind: str) -> str:
     meeting, came = read.meeting, read.total
     where, asked = meeting.room or meeting.place.name, ensure_full_stop(meeting.notice)
     units = sum(power.came for power in read.powers)
@@ -88,7 +88,7 @@ def _write_opening_paragraph(read: MeetingPage, on: str, kind: str) -> str:
     )
 
 
-def _quote_side_speeches(side: str, texts: list[str]) -> str:
+def _quote_speeches_for_or_against(side: str, texts: list[str]) -> str:
     """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
     told, quoted = [], 0
     for text in map(ensure_full_stop, texts[:MAX_QUOTED_GISTS]):
@@ -101,7 +101,7 @@ def _quote_side_speeches(side: str, texts: list[str]) -> str:
 
 
 def _describe_agenda_item(number: str, topic: AgendaItemSummary) -> Iterator[str]:
-    said = "".join(_quote_side_speeches(side, texts) for side, texts in topic.sides)
+    said = "".join(_quote_speeches_for_or_against(side, texts) for side, texts in topic.sides)
     if said:
         yield said
     for vote in topic.votes:

@@ -24,7 +24,7 @@ from mulin.core.records.models import Sealed, Thread
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
-def _filter_by_person(model: type[Any], person: Person, **more: Any) -> Any:
+def _select_meeting_rows_of_person(model: type[Any], person: Person, **more: Any) -> Any:
     return model.objects.filter(**(more or {"seat__person": person})).select_related("meeting__thread").order_by("pk")
 
 
@@ -47,33 +47,33 @@ def erase_objections(rows: list[ResolutionObjection], by: Viewer, now: datetime)
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in _list_person_objections(person):
         yield PersonalDataRow(row.at, _("对决议的异议"), row.text.text, row.resolution.thread.number)
-    for speech in _filter_by_person(Speech, person).select_related("gist"):
+    for speech in _select_meeting_rows_of_person(Speech, person).select_related("gist"):
         number = speech.meeting.thread.number
         if speech.gist and speech.gist.text:
             yield PersonalDataRow(speech.spoke_at, _("会上说的话"), speech.gist.text, number)
         yield PersonalDataRow(
             speech.asked_at, _("会上发言"), str(speech.get_side_display()), number, _describe_retention_reason()
         )
-    for opinion in _filter_by_person(Opinion, person).select_related("text"):
+    for opinion in _select_meeting_rows_of_person(Opinion, person).select_related("text"):
         number = opinion.meeting.thread.number
         if opinion.text.text:
             yield PersonalDataRow(opinion.at, _("听证会上的意见"), opinion.text.text, number)
         yield PersonalDataRow(
             opinion.at, _("提过意见"), str(opinion.get_side_display()), number, _describe_retention_reason()
         )
-    for motion in _filter_by_person(Motion, person, mover__person=person):
+    for motion in _select_meeting_rows_of_person(Motion, person, mover__person=person):
         yield PersonalDataRow(
             motion.moved_at, _("提的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
-    for motion in _filter_by_person(Motion, person, seconder__person=person):
+    for motion in _select_meeting_rows_of_person(Motion, person, seconder__person=person):
         yield PersonalDataRow(
             motion.moved_at, _("附议的动议"), motion.text, motion.meeting.thread.number, _describe_retention_reason()
         )
-    for remark in _filter_by_person(Remark, person):
+    for remark in _select_meeting_rows_of_person(Remark, person):
         yield PersonalDataRow(
             remark.at, _("会上记成民声的话"), remark.number, remark.meeting.thread.number, _describe_retention_reason()
         )
-    for one in _filter_by_person(Appraisal, person):
+    for one in _select_meeting_rows_of_person(Appraisal, person):
         said = _("解决了") if one.solved else _("没有解决")
         yield PersonalDataRow(one.at, _("会上的评议"), said, one.meeting.thread.number, _describe_retention_reason())
 
@@ -88,7 +88,9 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Motion.objects.filter(Q(mover__person=person) | Q(seconder__person=person)), stays)
 
 
-def list_sealed_texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -> list[tuple[Thread, Sealed]]:
+def list_speech_and_opinion_texts(
+    speeches: Iterable[Speech], opinions: Iterable[Opinion]
+) -> list[tuple[Thread, Sealed]]:
     """Return the erasable texts of speeches and opinions, each with its meeting's thread."""
     found = [(row.meeting.thread, row.gist) for row in speeches if row.gist]
     return found + [(row.meeting.thread, row.text) for row in opinions]
@@ -97,10 +99,10 @@ def list_sealed_texts(speeches: Iterable[Speech], opinions: Iterable[Opinion]) -
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     before = list(_list_personal_data_rows(person))
     speeches, opinions = (
-        _filter_by_person(Speech, person).select_related("gist"),
-        _filter_by_person(Opinion, person).select_related("text"),
+        _select_meeting_rows_of_person(Speech, person).select_related("gist"),
+        _select_meeting_rows_of_person(Opinion, person).select_related("text"),
     )
-    gone = redact_sealed_texts(list_sealed_texts(speeches, opinions), by=by, now=now)
+    gone = redact_sealed_texts(list_speech_and_opinion_texts(speeches, opinions), by=by, now=now)
     gone += erase_objections(list(_list_person_objections(person)), by, now)
     return ErasureResult(gone, tuple(personal_data.count_retention_reasons(row.stays for row in before)))
 

@@ -16,7 +16,7 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.records.models import Sealed
 
 
-def _build_speech_columns(speech: state.Speech) -> dict[str, Any]:
+def _build_speech_column_values(speech: state.Speech) -> dict[str, Any]:
     return {
         "order": speech.item,
         "seat": speech.seat,
@@ -29,7 +29,7 @@ def _build_speech_columns(speech: state.Speech) -> dict[str, Any]:
     }
 
 
-def _build_motion_columns(motion: state.Motion) -> dict[str, Any]:
+def _build_motion_column_values(motion: state.Motion) -> dict[str, Any]:
     vote = motion.vote
     return {
         "order": motion.item,
@@ -49,7 +49,7 @@ def _build_motion_columns(motion: state.Motion) -> dict[str, Any]:
     }
 
 
-def _build_opinion_columns(opinion: state.Opinion) -> dict[str, Any]:
+def _build_opinion_column_values(opinion: state.Opinion) -> dict[str, Any]:
     return {
         "order": opinion.item,
         "seat": opinion.seat,
@@ -62,11 +62,11 @@ def _build_opinion_columns(opinion: state.Opinion) -> dict[str, Any]:
     }
 
 
-def _build_remark_columns(remark: state.Remark) -> dict[str, Any]:
+def _build_remark_column_values(remark: state.Remark) -> dict[str, Any]:
     return {"order": remark.item, "number": remark.number, "at": remark.at, "seat": remark.seat, "text": remark.text}
 
 
-def _build_appraisal_columns(appraisal: state.Appraisal) -> dict[str, Any]:
+def _build_appraisal_column_values(appraisal: state.Appraisal) -> dict[str, Any]:
     return {
         "order": appraisal.item,
         "seat": appraisal.seat,
@@ -83,18 +83,20 @@ RowsByMeeting = defaultdict[tuple[type[Model], int], list[Any]]
 Columns = Callable[[Any], dict[str, Any]]
 # Each attribute of `Room` that is stored in rows, with its model and the function that builds a row's columns.
 PARTS: tuple[tuple[str, type[Any], Columns], ...] = (
-    ("speeches", Speech, _build_speech_columns),
-    ("motions", Motion, _build_motion_columns),
-    ("opinions", Opinion, _build_opinion_columns),
-    ("remarks", Remark, _build_remark_columns),
-    ("appraisals", Appraisal, _build_appraisal_columns),
+    ("speeches", Speech, _build_speech_column_values),
+    ("motions", Motion, _build_motion_column_values),
+    ("opinions", Opinion, _build_opinion_column_values),
+    ("remarks", Remark, _build_remark_column_values),
+    ("appraisals", Appraisal, _build_appraisal_column_values),
 )
 _PART_LABELS = {"speeches": "发言", "motions": "动议", "opinions": "意见", "remarks": "随记", "appraisals": "评议"}
 _SEAT_COLUMNS = ("seat", "mover", "seconder")
 _SEALED_TEXT_COLUMNS = ("gist", "text")
 
 
-def save_room_rows(meeting: Meeting, before: Room, after: Room, loaded_rows: Mapping[str, Model]) -> dict[str, Model]:
+def save_meeting_room_rows(
+    meeting: Meeting, before: Room, after: Room, loaded_rows: Mapping[str, Model]
+) -> dict[str, Model]:
     """Save the speeches, motions and other meeting rows that an action changed, and return them by uuid.
 
     Rows given in `loaded_rows` are not read again.
@@ -106,7 +108,7 @@ def save_room_rows(meeting: Meeting, before: Room, after: Room, loaded_rows: Map
             if old_values.get(uuid) == new_value:
                 continue
             values = {
-                column: _resolve_reference(meeting, model, column, value, loaded_rows)
+                column: _resolve_uuid_to_row(meeting, model, column, value, loaded_rows)
                 for column, value in build_columns(new_value).items()
             }
             if uuid in old_values:
@@ -118,12 +120,12 @@ def save_room_rows(meeting: Meeting, before: Room, after: Room, loaded_rows: Map
                 row.counts.all().delete()
                 counts = new_value.vote.counts if new_value.vote else ()
                 Count.objects.bulk_create(
-                    Count(motion=row, **vote_counts.build_count_columns(count)) for count in counts
+                    Count(motion=row, **vote_counts.build_vote_count_column_values(count)) for count in counts
                 )
     return written
 
 
-def _resolve_reference(
+def _resolve_uuid_to_row(
     meeting: Meeting, model: type[Any], column: str, value: Any, loaded_rows: Mapping[str, Model]
 ) -> Any:
     """Return the row that a uuid in the room state refers to; other values pass through unchanged."""
@@ -136,7 +138,7 @@ def _resolve_reference(
     return value
 
 
-def load_all_room_rows() -> RowsByMeeting:
+def load_all_meeting_room_rows() -> RowsByMeeting:
     """Return every meeting's speeches, motions and similar rows, keyed by model and the meeting's primary key."""
     rows_by_meeting: RowsByMeeting = defaultdict(list)
     for _name, model, _build_columns in PARTS:
@@ -149,7 +151,7 @@ def load_all_room_rows() -> RowsByMeeting:
     return rows_by_meeting
 
 
-def list_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMeeting) -> Iterator[str]:
+def list_meeting_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMeeting) -> Iterator[str]:
     """Yield the Chinese name of each kind of meeting row, such as motions, that differs from the register."""
     for part, model, build_columns in PARTS:
         rows = {str(row.uuid): row for row in rows_by_meeting[model, meeting.pk]}
@@ -158,7 +160,7 @@ def list_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMe
             yield f"{_PART_LABELS[part]}的条数"
         for uuid in rows.keys() & expected.keys():
             for column, value in build_columns(expected[uuid]).items():
-                if _to_state_value(column, getattr(rows[uuid], column)) != value:
+                if _convert_column_to_state_value(column, getattr(rows[uuid], column)) != value:
                     yield f"{_PART_LABELS[part]}（{column}）"
     stored_counts = {
         (str(row.motion.uuid), row.channel): (row.issued, row.yes, row.no, row.abstain, row.invalid)
@@ -173,7 +175,7 @@ def list_room_mismatches(meeting: Meeting, room: Room, rows_by_meeting: RowsByMe
         yield "票数"
 
 
-def _to_state_value(column: str, value: Any) -> Any:
+def _convert_column_to_state_value(column: str, value: Any) -> Any:
     """Convert a column value to its form in the room state: a row becomes its uuid, a missing row ""."""
     if value is None and column in (*_SEAT_COLUMNS, *_SEALED_TEXT_COLUMNS, "amends"):
         return ""

@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Opinion, ResolutionObjection, Speech
-from mulin.apps.deliberation.personal_data import erase_objections, list_sealed_texts
+from mulin.apps.deliberation.personal_data import erase_objections, list_speech_and_opinion_texts
 from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
@@ -19,7 +19,7 @@ from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 
-def _list_expired_texts(now: datetime, days: int) -> Sequence[Any]:
+def _list_expired_meeting_texts(now: datetime, days: int) -> Sequence[Any]:
     old = Q(meeting__starts_at__lt=compute_retention_cutoff(now, days)) & ~build_village_filter("meeting__place_path")
     speeches = Speech.objects.filter(old, gist__isnull=False, gist__shredded_at=None)
     opinions = Opinion.objects.filter(old, text__shredded_at=None)
@@ -35,12 +35,12 @@ def _list_expired_texts(now: datetime, days: int) -> Sequence[Any]:
     ]
 
 
-def _erase_expired_texts(rows: Sequence[Any], now: datetime) -> int:
+def _erase_expired_meeting_texts(rows: Sequence[Any], now: datetime) -> int:
     speeches = [row for row in rows if isinstance(row, Speech)]
     opinions = [row for row in rows if isinstance(row, Opinion)]
     objections = [row for row in rows if isinstance(row, ResolutionObjection)]
     return erase_objections(objections, SYSTEM, now) + redact_sealed_texts(
-        list_sealed_texts(speeches, opinions), by=SYSTEM, now=now
+        list_speech_and_opinion_texts(speeches, opinions), by=SYSTEM, now=now
     )
 
 
@@ -52,8 +52,8 @@ def register_retention() -> None:
             _("会上说的原话"),
             FOREVER,
             source,
-            _list_expired_texts,
-            _erase_expired_texts,
+            _list_expired_meeting_texts,
+            _erase_expired_meeting_texts,
             archive=True,
             exempt=VILLAGES_EXEMPT,
         )

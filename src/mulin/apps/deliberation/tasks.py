@@ -38,7 +38,9 @@ DAY, WEEK = timedelta(days=1), timedelta(days=7)
 State, ResolutionState = Meeting.State, Resolution.State
 
 
-def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Callable[[Viewer, datetime], QuerySet[Any]]:
+def _build_meeting_organiser_task_query(
+    model: type[Any], *conditions: Q | Exists
+) -> Callable[[Viewer, datetime], QuerySet[Any]]:
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def list_rows_in_organiser_scope(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
@@ -49,7 +51,7 @@ def _build_managed_rows_query(model: type[Any], *conditions: Q | Exists) -> Call
     return list_rows_in_organiser_scope
 
 
-def _build_url_function(name: str, action: str = "") -> Callable[[str], str]:
+def _make_task_url_builder(name: str, action: str = "") -> Callable[[str], str]:
     return lambda number: reverse(name, args=[number]) + (f"?do={action}" if action else "")
 
 
@@ -62,7 +64,7 @@ def _list_unanswered_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invi
     return gate.filter_visible(rows, viewer, "answer")
 
 
-def _list_standalone_duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
+def _list_open_duties_without_matter(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the open duties without a matter; a duty with a matter is tracked there as a commitment."""
     rows = Duty.objects.filter(number="", done_at=None, resolution__state=ResolutionState.IN_FORCE)
     return gate.filter_visible(rows, viewer, "report")
@@ -75,7 +77,7 @@ def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invita
     return gate.filter_visible(rows.filter(answer__in=["comes", "sends"], meeting__starts_at__gt=now), viewer, "answer")
 
 
-def _list_posted_duties(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
+def _list_duties_in_posted_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the duties of the viewer's units in posted resolutions, while the units can still object."""
     if not viewer.groups:
         return Duty.objects.none()
@@ -93,7 +95,7 @@ def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resoluti
 def _build_meeting_task_types() -> list[TaskType]:
     each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("meetings:desk")
-    keep = _build_url_function("meetings:keep")
+    keep = _make_task_url_builder("meetings:keep")
     opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
     motions = Exists(Motion.objects.filter(meeting=OuterRef("pk"), state="passed", amends=None, resolution=None))
     # The thread's due moment is the midnight after the last day.
@@ -102,16 +104,16 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.call",
             _("安排会议"),
-            rows=_build_managed_rows_query(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=[State.WANTED, State.INQUORATE])),
             day=Coalesce("starts_at", "thread__opened_at"),
             due=_add_one_week,
-            url=_build_url_function("meetings:call"),
+            url=_make_task_url_builder("meetings:call"),
             **each,
         ),
         TaskType(
             "meetings.prepare",
             _("会前准备"),
-            rows=_build_managed_rows_query(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
             day="prepare_by",
             url=keep,
             covers=("meetings.Meeting.prepare_by",),
@@ -120,7 +122,7 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.hold",
             pgettext_lazy("button", "召开会议"),
-            rows=_build_managed_rows_query(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=[State.NOTICED, State.OPEN])),
             day="starts_at",
             url=keep,
             timed=True,
@@ -130,36 +132,36 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.minutes",
             _("公布纪要"),
-            rows=_build_managed_rows_query(Meeting, Q(state=State.HELD), ~Q(procedure="")),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.HELD), ~Q(procedure="")),
             day=minutes_by,
-            url=_build_url_function("meetings:keep", "minutes"),
+            url=_make_task_url_builder("meetings:keep", "minutes"),
             **each,
         ),
         TaskType(
             "meetings.confirm",
             _("确认纪要"),
-            rows=_build_managed_rows_query(Meeting, Q(state=State.MINUTES)),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.MINUTES)),
             day="thread__changed_at",
             due=_add_one_week,
-            url=_build_url_function("meetings:keep", "confirm"),
+            url=_make_task_url_builder("meetings:keep", "confirm"),
             **each,
         ),
         TaskType(
             "meetings.opinions",
             _("答复意见"),
-            rows=_build_managed_rows_query(Meeting, opinions),
+            rows=_build_meeting_organiser_task_query(Meeting, opinions),
             day="starts_at",
             due=_add_one_week,
-            url=_build_url_function("deliberation:opinions"),
+            url=_make_task_url_builder("deliberation:opinions"),
             **each,
         ),
         TaskType(
             "meetings.resolve",
             _("形成决议"),
-            rows=_build_managed_rows_query(Meeting, Q(state__in=HELD_STATES), motions),
+            rows=_build_meeting_organiser_task_query(Meeting, Q(state__in=HELD_STATES), motions),
             day="starts_at",
             due=_add_one_week,
-            url=_build_url_function("meetings:keep", "resolve"),
+            url=_make_task_url_builder("meetings:keep", "resolve"),
             **each,
         ),
         TaskType(
@@ -190,7 +192,7 @@ def _build_meeting_task_types() -> list[TaskType]:
 
 
 def _build_resolution_task_types() -> list[TaskType]:
-    desk = partial(_build_url_function, "deliberation:resolution_desk")
+    desk = partial(_make_task_url_builder, "deliberation:resolution_desk")
     each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "thread__title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
     waiting = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
@@ -199,7 +201,7 @@ def _build_resolution_task_types() -> list[TaskType]:
             "resolutions.post",
             _("公示决议"),
             url=desk(),
-            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.PASSED)),
+            rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.PASSED)),
             day="passed_at",
             due=_add_one_week,
             **each,
@@ -212,13 +214,13 @@ def _build_resolution_task_types() -> list[TaskType]:
             day="posted_until",
             text="thread__title",
             key="thread__number",
-            url=_build_url_function("deliberation:object"),
+            url=_make_task_url_builder("deliberation:object"),
         ),
         TaskType(
             "resolutions.objections",
             _("答复异议"),
             url=desk("answer"),
-            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.POSTED), Exists(waiting)),
+            rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED), Exists(waiting)),
             day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
             **each,
@@ -227,7 +229,7 @@ def _build_resolution_task_types() -> list[TaskType]:
             "resolutions.force",
             _("确认决议生效"),
             url=desk(),
-            rows=_build_managed_rows_query(Resolution, Q(state=ResolutionState.POSTED)),
+            rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED)),
             day="posted_until",
             covers=("deliberation.Resolution.posted_until",),
             **each,
@@ -236,18 +238,18 @@ def _build_resolution_task_types() -> list[TaskType]:
             "resolutions.announced",
             _("查看公示分工"),
             verb="",
-            rows=_list_posted_duties,
+            rows=_list_duties_in_posted_resolutions,
             day="due_on",
             text="what",
             key="resolution__thread__number",
-            url=_build_url_function("deliberation:resolution"),
+            url=_make_task_url_builder("deliberation:resolution"),
             place="resolution__place_path",
         ),
         TaskType(
             "resolutions.duty",
             _("办结决议分工"),
             verb="",
-            rows=_list_standalone_duties,
+            rows=_list_open_duties_without_matter,
             day="due_on",
             text="what",
             whom="owner__name",

@@ -10,14 +10,14 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.deliberation.actions.notifying import announce_corrected_period
+from mulin.apps.deliberation.actions.notifying import notify_corrected_objection_period
 from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
-from mulin.apps.deliberation.actions.resolutions import postpone_early_duties
+from mulin.apps.deliberation.actions.resolutions import postpone_duties_due_too_early
 from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.rules import room, vote_counts
 from mulin.core import gate
-from mulin.core.meetings.actions.deadlines import compute_posting_period_end
-from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
+from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
+from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,
@@ -29,21 +29,21 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 def _list_correctable_dates(row: Resolution) -> Iterator[CorrectableDate]:
     def derive_posting_period_end(hung: datetime) -> dict[str, str]:
-        meeting, _room = room.compute_meeting_and_room(load_thread_entries(row.meeting.thread))
+        meeting, _room = room.compute_meeting_and_room_states(load_thread_entries(row.meeting.thread))
         procedure = vote_counts.get_meeting_procedure(meeting)
-        require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
-        return {"until": compute_posting_period_end(procedure, hung).isoformat()}
+        require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
+        return {"until": compute_resolution_posting_end(procedure, hung).isoformat()}
 
     for day in list_entry_dates(load_thread_entries(row.thread), {"resolution_posted": ("posted_at", _("张贴时间"))}):
         yield replace(day, derive=derive_posting_period_end)
 
 
-def _postpone_duties_after_correction(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _postpone_duties_after_date_correction(row: Resolution, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     with resolution_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         if held.state.state == Resolution.State.POSTED and held.state.posted_until:
-            postpone_early_duties(held, held.state.posted_until)
+            postpone_duties_due_too_early(held, held.state.posted_until)
             if held.state.posted_until != held.row.posted_until:
-                announce_corrected_period(held, held.state.posted_until)
+                notify_corrected_objection_period(held, held.state.posted_until)
 
 
 register(
@@ -51,7 +51,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "keep", row),
         list_days=_list_correctable_dates,
-        follow=_postpone_duties_after_correction,
+        follow=_postpone_duties_after_date_correction,
         note=_("公示期随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),
     ),

@@ -23,4 +23,4 @@ class DiaryConfig(AppConfig):
         profile.register_profile()
         checks.register_checks()
         tasks.register_tasks()
-        recordings.register_conversion_job()
+        recordings.register_audio_conversion_job()

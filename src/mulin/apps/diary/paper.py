@@ -39,7 +39,7 @@ def render_diary_volume(
         community=community,
         period=_("%(period)s 第 %(part)s 册") % {"period": period, "part": part} if part else period,
         phone=phone,
-        notes=[_build_volume_note(row) for row in rows],
+        notes=[_build_printed_diary_entry(row) for row in rows],
         about=about,
         found=_("这是一本私人的工作笔记。捡到了请不要翻看，打个电话，我们来取。"),
         english=is_english_active(),
@@ -51,7 +51,9 @@ def render_diary_volume(
     )
 
 
-def render_excerpts_for_person(person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date) -> HttpResponse:
+def render_diary_excerpts_for_person(
+    person: Person, rows: Sequence[DiaryEntry], *, writer: str, today: date
+) -> HttpResponse:
     """Render the diary entries about one person in large print, hiding the names of other tagged people."""
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
         typeset.Paragraph(_("%(name)s：这是%(writer)s在日记里写到您的话。") % {"name": person.name, "writer": writer})
@@ -59,11 +61,16 @@ def render_excerpts_for_person(person: Person, rows: Sequence[DiaryEntry], *, wr
     for row in rows:
         others = [one.name for one in row.people.all() if one.pk != person.pk and one.name != person.name]
         heard = row.heard_at.astimezone(ZONE)
-        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_entry_place(row)}"[:120]))
+        blocks.append(typeset.Heading(f"{_format_full_date(heard.date())}　{_format_diary_entry_place(row)}"[:120]))
         blocks.append(typeset.Paragraph(redact_names(row.text, others)))
-        blocks += [typeset.Paragraph(redact_names(_describe_resolution(thing), others)) for thing in row.things.all()]
+        blocks += [
+            typeset.Paragraph(redact_names(_describe_diary_issue_resolution(thing), others))
+            for thing in row.things.all()
+        ]
         for more in row.additions.all():
-            blocks.append(typeset.Paragraph(f"{_format_addition_label(more.at)}\n{redact_names(more.text, others)}"))
+            blocks.append(
+                typeset.Paragraph(f"{_format_diary_addition_label(more.at)}\n{redact_names(more.text, others)}")
+            )
     community, phone = _get_community_and_phone(rows[-1])
     piece = typeset.LargePrint(
         title=_("日记里写到您的"),
@@ -95,10 +102,14 @@ def _format_full_date(day: date) -> str:
     return format_english_date(day) if is_english_active() else format_chinese_date(day)
 
 
-def _build_volume_note(row: DiaryEntry) -> typeset.Noted:
+def _build_printed_diary_entry(row: DiaryEntry) -> typeset.Noted:
     heard = row.heard_at.astimezone(ZONE)
     who = _("、").join(person.name for person in row.people.all())
-    margin = [who, *map(_describe_resolution, row.things.all()), *(one.voice.thread.number for one in row.drawn.all())]
+    margin = [
+        who,
+        *map(_describe_diary_issue_resolution, row.things.all()),
+        *(one.voice.thread.number for one in row.drawn.all()),
+    ]
     if row.follow_on:
         margin.append(
             _("回头看过了") if row.followed_at else _("%(day)s回头看") % {"day": format_short_date(row.follow_on)}
@@ -106,24 +117,24 @@ def _build_volume_note(row: DiaryEntry) -> typeset.Noted:
     return typeset.Noted(
         day=heard.date(),
         time=f"{heard:%H:%M}",
-        place=_format_entry_place(row),
+        place=_format_diary_entry_place(row),
         text=row.text,
         margin=[line for line in margin if line],
-        later=[(_format_addition_label(more.at), more.text) for more in row.additions.all()],
+        later=[(_format_diary_addition_label(more.at), more.text) for more in row.additions.all()],
     )
 
 
-def _format_entry_place(row: DiaryEntry) -> str:
+def _format_diary_entry_place(row: DiaryEntry) -> str:
     """Return an entry's door or building by its official name, so that each gets one line in the index."""
     named: str = row.place.name
     return (row.door or named if row.place.kind == Kind.COMMUNITY else named)[:120]
 
 
-def _format_addition_label(at: datetime) -> str:
+def _format_diary_addition_label(at: datetime) -> str:
     return _("补记 %(day)s") % {"day": format_short_date(to_local_date(at))}
 
 
-def _describe_resolution(thing: DiaryThing) -> str:
+def _describe_diary_issue_resolution(thing: DiaryThing) -> str:
     told = [thing.get_way_display(), thing.what, thing.whom]
     if thing.due_on:
         told.append(_("%(day)s前") % {"day": format_short_date(thing.due_on)})

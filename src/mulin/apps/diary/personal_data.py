@@ -29,7 +29,7 @@ from mulin.core.records import search
 REDACTED_NAME = "某人"
 
 
-def select_entries_mentioning(person: Person) -> QuerySet[DiaryEntry]:
+def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:
     """Return the entries that tag a person, or name the person in the community if the name is unique there."""
     about = Q(people=person)
     within = get_community_path(person.place_path)
@@ -41,7 +41,7 @@ def select_entries_mentioning(person: Person) -> QuerySet[DiaryEntry]:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    rows = list(select_entries_mentioning(person))
+    rows = list(select_entries_mentioning_person(person))
     writers = get_public_actor_names({row.author for row in rows})
     for row in rows:
         said = _("写的人：%(name)s。原话请写的人抄给您。") % {"name": writers.get(row.author, _("已经离开的社工"))}
@@ -49,11 +49,11 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(select_entries_mentioning(person))
+    yield ErasureOutcome(select_entries_mentioning_person(person))
 
 
 def _erase_diary_mentions(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    rows = list(select_entries_mentioning(person).select_related("place"))
+    rows = list(select_entries_mentioning_person(person).select_related("place"))
     for row in rows:
         redact_person_from_entry(row, person)
     search.refresh_search_index(DIARY, [row.pk for row in rows])

@@ -16,7 +16,7 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 TEN_YEARS = 3653
 
 
-def _select_expired_entries(now: datetime, days: int) -> QuerySet[DiaryEntry]:
+def _select_expired_diary_entries(now: datetime, days: int) -> QuerySet[DiaryEntry]:
     return DiaryEntry.objects.filter(heard_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -34,7 +34,7 @@ def register_retention() -> None:
             gettext_lazy("社工的民情日记"),
             TEN_YEARS,
             ground,
-            _select_expired_entries,
+            _select_expired_diary_entries,
             _delete_diary_entries,
         )
     )

@@ -32,17 +32,17 @@ def compute_text_digest(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
-def format_version_id(at: datetime) -> str:
+def format_diary_version_id(at: datetime) -> str:
     """Return the id of an entry's version: its writing time in microseconds since 1970.
 
     >>> from datetime import UTC
-    >>> format_version_id(datetime(2026, 3, 2, 4, 0, 0, 7000, tzinfo=UTC))
+    >>> format_diary_version_id(datetime(2026, 3, 2, 4, 0, 0, 7000, tzinfo=UTC))
     '1772424000007000'
     """
     return str((at - EPOCH) // timedelta(microseconds=1))
 
 
-def validate_heard_time(heard: datetime, now: datetime) -> None:
+def validate_diary_entry_time(heard: datetime, now: datetime) -> None:
     """Refuse an entry's time if it is in the future or implausibly old."""
     if heard > now + CLOCK_TOLERANCE:
         raise Refusal(_("听到的时间不能在将来。"))
@@ -50,7 +50,7 @@ def validate_heard_time(heard: datetime, now: datetime) -> None:
         raise Refusal(_("听到的时间太早了，请检查年份。"))
 
 
-def validate_resolution(way: str, whom: str, due_on: date | None) -> None:
+def validate_diary_issue_resolution(way: str, whom: str, due_on: date | None) -> None:
     """Refuse a diary issue marked as solved jointly without a partner, or as tracked without a deadline."""
     if way in WITH_WHOM and not whom.strip():
         raise Refusal(_("协调解决要写和谁一起。"))

@@ -18,7 +18,7 @@ def get_author_search_tags(author: str) -> list[str]:
     return [author]
 
 
-def _list_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
+def _list_diary_search_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
     rows, added = DiaryEntry.objects.order_by("pk"), DiaryAddition.objects.order_by("pk")
     things = DiaryThing.objects.order_by("pk")
     if keys is not None:
@@ -36,4 +36,6 @@ def _list_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
 
 def register_search() -> None:
     columns = ("door", "text", "additions__text", "things__what", "things__whom")
-    search.register(SearchKind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _list_index_texts, columns))
+    search.register(
+        SearchKind(DIARY, gettext_lazy("民情日记"), DiaryEntry.objects.count, _list_diary_search_index_texts, columns)
+    )

@@ -15,7 +15,7 @@ from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 
 
-def _select_due_supervised_issues(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:
+def _select_due_tracked_diary_issues(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:
     own = DiaryThing.objects.filter(entry__author=viewer.ref)
     return own.filter(way=Way.WATCHED, done_at=None, due_on__lte=to_local_date(now))
 
@@ -35,7 +35,7 @@ def register_tasks() -> None:
             name="voice.diary_watched",
             title=_("督办日记事项"),
             verb="voice.record",
-            rows=_select_due_supervised_issues,
+            rows=_select_due_tracked_diary_issues,
             day="due_on",
             text=Value(""),
             pile_url=lambda: reverse("diary:due"),

@@ -18,9 +18,9 @@ from mulin.core.records.day_corrections import (
 from mulin.core.records.writing import RegisterWriter
 
 
-def _apply_time_correction(entry: DiaryEntry, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+def _save_corrected_diary_entry_time(entry: DiaryEntry, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     # Compared with the entry's arrival, not with now: nothing is heard after it was written down.
-    rules.validate_heard_time(entry.heard_at, entry.received_at)
+    rules.validate_diary_entry_time(entry.heard_at, entry.received_at)
     entry.save(update_fields=["heard_at"])
 
 
@@ -29,7 +29,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda entry, by: gate.has_permission(by, "own", entry),
         list_days=lambda entry: [CorrectableDate("heard_at", _("时间"), entry.heard_at, typed_at=entry.written_at)],
-        follow=_apply_time_correction,
+        follow=_save_corrected_diary_entry_time,
         note=_("这一条在日记里排到更正后的那一天。"),
     ),
 )

@@ -40,7 +40,7 @@ class ElectionConfig(AppConfig):
         procedures.register_procedures()
         arrangements.register_arrangement_checks()
         events.subscribe(events.MeetingCalled, scheduling.on_meeting_called)
-        events.subscribe(events.PledgeTaken, results.on_pledge_taken)
+        events.subscribe(events.PledgeTaken, results.on_pledge_became_matter)
         register_guard(self.label, scheduling.require_organiser_not_candidate)
         appointments.register(date_notices.DATE_WORDING)
         bare_names.register("election", date_notices.list_candidate_and_voter_names)

@@ -9,7 +9,10 @@ from functools import partial
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.date_notices import list_affected_name_only_addressees, list_affected_people
+from mulin.apps.election.actions.date_notices import (
+    list_addressees_without_person_record,
+    list_people_affected_by_rescheduling,
+)
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.core.notifications import arrangement_checks
@@ -23,7 +26,7 @@ from mulin.core.records.days import to_local_date
 CHECKED_DURATION = timedelta(minutes=1)  # nobody records when the voting will end
 
 
-def _find_election_facility(row: Election, facilities: Sequence[Facility]) -> Facility | None:
+def _find_election_venue_facility(row: Election, facilities: Sequence[Facility]) -> Facility | None:
     """Return the community's facility with the name of an election's room, preferring one that is not closed."""
     found = [one for one in facilities if one.name == row.room and one.place_path.startswith(row.place.path)]
     return min(found, key=lambda one: (is_permanently_closed(one, to_local_date(row.starts_at)), one.pk), default=None)
@@ -36,7 +39,7 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     facilities = list(Facility.objects.filter(name__in={row.room for row in rows}))
     history = HoursHistory(one.pk for one in facilities)
     for row in rows:
-        if (room := _find_election_facility(row, facilities)) is None:
+        if (room := _find_election_venue_facility(row, facilities)) is None:
             continue
         title, number, day, obstacle = row.thread.title, row.thread.number, to_local_date(row.starts_at), None
         if is_permanently_closed(room, day):
@@ -58,8 +61,8 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
             link=reverse("election:election", args=[number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
-            people=partial(list_affected_people, row),
-            others=partial(list_affected_name_only_addressees, row),
+            people=partial(list_people_affected_by_rescheduling, row),
+            others=partial(list_addressees_without_person_record, row),
             all_clear=MessageWording(
                 f"{title}：{room.name}又能用了，照常在那里投票。",
                 ShortMessage(f"{room.name}又能用了，照常投票", title=title),

@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from mulin.apps.election.actions.election_transaction import build_election_columns
+from mulin.apps.election.actions.election_transaction import build_election_column_values
 from mulin.apps.election.models import Custody, Election
 from mulin.apps.election.queries import count
 from mulin.apps.election.queries.election_file import (
     ELECTION_RELATIONS,
     ElectionFile,
+    compute_ballot_box_custody_digest,
     compute_candidate_digest,
-    compute_custody_digest,
-    compute_table_digest,
-    load_election_file,
+    compute_counting_table_digest,
+    load_election_with_state,
 )
 from mulin.apps.election.rules.state import Vote
 from mulin.core.records import checks
@@ -21,15 +21,15 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 
 
-def _describe_vote_faults(file: ElectionFile, vote: Vote) -> Iterator[str]:
+def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator[str]:
     custody = Custody.objects.filter(box__election=file.row, vote=vote.number).select_related("box")
-    if tuple(map(compute_custody_digest, custody)) != vote.custody:
+    if tuple(map(compute_ballot_box_custody_digest, custody)) != vote.custody:
         yield f"第 {vote.number} 次投票的票箱交接记录和台账不一致"
     tables = {one.order: one for one in file.row.tables.filter(vote=vote.number)}
     changed = [
         order
         for order, closed in vote.tables.items()
-        if order not in tables or (closed and closed.digest != compute_table_digest(tables[order]))
+        if order not in tables or (closed and closed.digest != compute_counting_table_digest(tables[order]))
     ]
     yield from (f"第 {vote.number} 次投票第 {order} 桌录的票被改动过" for order in changed)
     if not changed and any(count.compute_vote_totals(file, vote, pile.tables) != pile.sums for pile in vote.piles):
@@ -38,7 +38,7 @@ def _describe_vote_faults(file: ElectionFile, vote: Vote) -> Iterator[str]:
 
 def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
     row, state = file.row, file.state
-    if any(getattr(row, name) != value for name, value in build_election_columns(state).items()):
+    if any(getattr(row, name) != value for name, value in build_election_column_values(state).items()):
         yield "选举的日子或者进度和台账不一致"
     if row.listed_on and not state.rules.by_meeting and row.voters.count() != state.listed:
         yield "选民的人数和台账不一致"
@@ -54,7 +54,7 @@ def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
         yield "候选人、承诺或者当选的人和台账不一致"
         return
     for vote in state.votes:
-        yield from _describe_vote_faults(file, vote)
+        yield from _describe_vote_record_mismatches(file, vote)
 
 
 def _verify_elections() -> Iterator[int | checks.Finding]:
@@ -63,7 +63,7 @@ def _verify_elections() -> Iterator[int | checks.Finding]:
         try:
             yield from (
                 checks.Finding(thread.number, what)
-                for what in (_describe_election_faults(load_election_file(row)) if row else ["选举不见了"])
+                for what in (_describe_election_faults(load_election_with_state(row)) if row else ["选举不见了"])
             )
         except (Refusal, LookupError, TypeError, ValueError) as error:  # a changed entry may be malformed in any way
             yield checks.Finding(thread.number, f"台账里有不合规矩的一步：{error}")

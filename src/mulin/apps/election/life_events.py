@@ -13,7 +13,7 @@ RUNNING = [phase for phase in Election.Phase.values if phase not in ENDED_PHASES
 AT_TABLES = (Election.Phase.VOTING, Election.Phase.COUNTING)
 
 
-def format_vacancy_key(row: Candidate | Seat) -> str:
+def format_replacement_task_key(row: Candidate | Seat) -> str:
     """Return the key of the task that asks the committee to replace a candidate or a counting table member."""
     return f"election:{row.uuid}"
 
@@ -22,7 +22,7 @@ def _handle_person_departure(work: DepartureContext) -> None:
     def open_replacement_task(row: Candidate | Seat, election: Election, what: str, url: str) -> None:
         title = f"{election.group.name}换届选举 {what}"
         work.open_vacancy(
-            format_vacancy_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
+            format_replacement_task_key(row), title, place_path=election.place.path, url=url, url_verb=RUN_PERMISSION
         )
 
     standing = Candidate.objects.filter(person=work.person, withdrawn=False, office=None, election__phase__in=RUNNING)

@@ -8,7 +8,7 @@ from django.urls import reverse
 
 from mulin.apps.election.models import Election
 from mulin.apps.election.queries import count, schedule
-from mulin.apps.election.queries.election_file import list_visible_elections, load_election_file
+from mulin.apps.election.queries.election_file import list_visible_elections, load_election_with_state
 from mulin.core.gate import ANONYMOUS
 from mulin.core.publications import news
 
@@ -21,7 +21,7 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         thread__entries__at__gt=span.since,
         thread__entries__at__lte=span.until,
     )
-    for file in map(load_election_file, ended.distinct()):
+    for file in map(load_election_with_state, ended.distinct()):
         first, day = file.state.decided[0], file.state.day
         won = [
             f"{post.title}{row.name}（{row.line.yes}票）"

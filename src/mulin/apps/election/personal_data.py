@@ -39,7 +39,7 @@ def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: dateti
     return rows.update(person=None)
 
 
-def _list_box_custodies(person: Person) -> list[Custody]:
+def _list_person_ballot_box_custodies(person: Person) -> list[Custody]:
     """Return the ballot box custody rows that name a person; custodians are recorded by name only."""
     rows = Custody.objects.filter(box__election__place__path=get_community_path(person.place_path))
     return [
@@ -61,13 +61,15 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         if voter.holder:
             yield build_data_row(voter.election, _("委托投票"), voter.holder.name)
     for objection in Objection.objects.filter(person=person):
-        to_result = objection.order in election_file.load_election_file(objection.election).state.result_objections
+        to_result = (
+            objection.order in election_file.load_election_with_state(objection.election).state.result_objections
+        )
         yield build_data_row(
             objection.election, _("对结果的异议") if to_result else _("对名单的申诉"), objection.text.text
         )
     for seat in Seat.objects.filter(person=person):
         yield build_data_row(seat.table.election, _("唱票、计票"), seat.get_role_display())
-    for one in _list_box_custodies(person):
+    for one in _list_person_ballot_box_custodies(person):
         yield build_data_row(one.box.election, _("看管票箱"), one.box.name)
     for candidate in Candidate.objects.filter(person=person):
         words = " ".join([candidate.speech, *(one.text for one in candidate.pledges.all())])
@@ -85,7 +87,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     gone = erase_election_objections(Objection.objects.filter(OVER, person=person), by, now)
     gone += Voter.objects.filter(OVER, person=person).update(person=None, name=ERASED_NAME, box=None)
     gone += Seat.objects.filter(TABLE_OVER, person=person).update(person=None, name=ERASED_NAME)
-    for one in _list_box_custodies(person):
+    for one in _list_person_ballot_box_custodies(person):
         if one.box.election.phase in ENDED_PHASES:
             names = [
                 ERASED_NAME if name == person.name else name for name in ballot_marks.split_typed_names(one.keepers)

@@ -28,14 +28,14 @@ def list_household_candidacies(name: str, person: str = "") -> QuerySet[Candidat
     return Candidate.objects.filter(hers, withdrawn=False).exclude(proposer=Candidate.Proposer.BALLOT, checker="")
 
 
-def list_recusing_candidacies(viewer: Viewer) -> QuerySet[Candidate]:
+def list_candidacies_forcing_recusal(viewer: Viewer) -> QuerySet[Candidate]:
     """Return the candidacies that bar the viewer from running an unfinished election and its meeting."""
     return list_household_candidacies(viewer.name, viewer.person).exclude(election__phase__in=ENDED_PHASES)
 
 
-def list_runnable_elections(viewer: Viewer) -> QuerySet[Election]:
+def list_elections_viewer_may_run(viewer: Viewer) -> QuerySet[Election]:
     """Return the elections that the viewer may run; recusal ends once the elected have taken office."""
-    return Election.objects.filter(_build_runnable_filter(viewer))
+    return Election.objects.filter(_build_may_run_election_filter(viewer))
 
 
 def may_oversee_election(viewer: Viewer, row: Election) -> bool:
@@ -46,7 +46,7 @@ def may_oversee_election(viewer: Viewer, row: Election) -> bool:
     )
 
 
-def _build_runnable_filter(viewer: Viewer) -> Q:
+def _build_may_run_election_filter(viewer: Viewer) -> Q:
     aside = list_household_candidacies(viewer.name, viewer.person).values("election")
     return viewer.build_scope_filter(RUN_PERMISSION, "place__path") & (Q(phase=Election.Phase.DONE) | ~Q(pk__in=aside))
 
@@ -66,9 +66,9 @@ class ElectionRowPolicy:
         if self.public and purpose != "run":
             return rows
         seen = (
-            _build_runnable_filter(viewer)
+            _build_may_run_election_filter(viewer)
             if rows.model is Election
-            else Q((self.lookup, list_runnable_elections(viewer)))
+            else Q((self.lookup, list_elections_viewer_may_run(viewer)))
         )
         return rows.filter(seen | self.build_resident_filter(viewer) if viewer.person and purpose != "run" else seen)
 

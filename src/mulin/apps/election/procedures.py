@@ -24,7 +24,7 @@ RANGES = {
 }
 
 
-def _build_rule_fields(rules: ElectionRules) -> dict[str, forms.Field]:
+def _build_election_rule_form_fields(rules: ElectionRules) -> dict[str, forms.Field]:
     made: dict[str, forms.Field] = {
         name: WholeNumberField(label=rules_text.LABELS[name], min_value=least, max_value=most)
         for name, (least, most) in RANGES.items()
@@ -44,7 +44,7 @@ def _build_rule_fields(rules: ElectionRules) -> dict[str, forms.Field]:
     return made
 
 
-def _is_laxer_than_binding(above: ElectionRules, name: str, value: Any) -> bool:
+def _is_laxer_than_mandatory_rule(above: ElectionRules, name: str, value: Any) -> bool:
     """Return whether a value is laxer than one that the law or the sub-district has made binding."""
     held = getattr(above, name)
     if above.get_legal_source(name) in {LOCAL, UNVERIFIED} or value == held:
@@ -53,20 +53,22 @@ def _is_laxer_than_binding(above: ElectionRules, name: str, value: Any) -> bool:
     return name not in RANGES or bool(value > held if name == "proxies" else value < held)
 
 
-def _summarize_rules(rules: ElectionRules) -> str:
+def _summarize_turnout_and_majority_rules(rules: ElectionRules) -> str:
     said = gettext("%(title)s：%(words)s")
-    return gettext("；").join(said % vars(rules_text.get_rule_figure(rules, one)) for one in ("turnout", "majority"))
+    return gettext("；").join(
+        said % vars(rules_text.get_election_rule_description(rules, one)) for one in ("turnout", "majority")
+    )
 
 
 def register_procedures() -> None:
     kind = rule_kinds.RuleKind(
         shipped=SHIPPED,
         read=parse_election_rules,
-        figures=lambda rules, _earlier: rules_text.list_rule_figures(rules),
-        in_short=_summarize_rules,
-        laxer=_is_laxer_than_binding,
+        figures=lambda rules, _earlier: rules_text.list_election_rule_descriptions(rules),
+        in_short=_summarize_turnout_and_majority_rules,
+        laxer=_is_laxer_than_mandatory_rule,
         verb=RUN_PERMISSION,
-        fields=_build_rule_fields,
+        fields=_build_election_rule_form_fields,
         title=_("选举的规则"),
         kept=_("已经开始办的选举还按原来的规则。"),
     )

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.models import Candidate, Election
-from mulin.apps.election.policies import RUN_PERMISSION, list_recusing_candidacies, list_runnable_elections
+from mulin.apps.election.policies import RUN_PERMISSION, list_candidacies_forcing_recusal, list_elections_viewer_may_run
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -21,7 +21,7 @@ LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybo
 
 
 def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election]:
-    return list_runnable_elections(viewer).filter(due_on__lte=to_local_date(now) + TASK_LEAD_TIME)
+    return list_elections_viewer_may_run(viewer).filter(due_on__lte=to_local_date(now) + TASK_LEAD_TIME)
 
 
 def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candidate]:
@@ -35,7 +35,7 @@ def _list_elected_without_login(viewer: Viewer, now: datetime) -> QuerySet[Candi
 def register_tasks() -> None:
     """Register the election tasks, and withhold the tasks of an election's meeting from its candidates."""
     tasks.register_recusal(
-        "election", tasks.Recusal("meeting.call", list_recusing_candidacies, "election__meeting__thread__number")
+        "election", tasks.Recusal("meeting.call", list_candidacies_forcing_recusal, "election__meeting__thread__number")
     )
     tasks.register(
         tasks.TaskType(

@@ -13,9 +13,9 @@ from typing import Any
 from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.election_transaction import build_election_columns
+from mulin.apps.election.actions.election_transaction import build_election_column_values
 from mulin.apps.election.models import Custody, Election
-from mulin.apps.election.queries.election_file import compute_custody_digest
+from mulin.apps.election.queries.election_file import compute_ballot_box_custody_digest
 from mulin.apps.election.rules import fold
 from mulin.apps.election.rules.preparation import NOTICES
 from mulin.core import gate
@@ -37,21 +37,21 @@ def _get_notice_title(line: EntryData) -> Text:
     return NOTICES[line.payload["kind"]]
 
 
-def _pair_custody_with_entries(row: Election, lines: list[EntryData]) -> list[tuple[Custody, EntryData]]:
+def _pair_box_handovers_with_entries(row: Election, lines: list[EntryData]) -> list[tuple[Custody, EntryData]]:
     """Pair each ballot box handover with its entry by position: both are written together and never deleted."""
     custody = Custody.objects.filter(box__election=row).select_related("box").order_by("pk")
     return list(zip(custody, (line for line in lines if line.verb == HANDED), strict=False))
 
 
-def _compute_corrected_digest(one: Custody, at: datetime) -> dict[str, str]:
+def _compute_corrected_custody_digest(one: Custody, at: datetime) -> dict[str, str]:
     moved = copy(one)
     moved.at = at
-    return {"digest": compute_custody_digest(moved)}
+    return {"digest": compute_ballot_box_custody_digest(moved)}
 
 
 def _save_corrected_custody_times(row: Election, lines: list[EntryData]) -> None:
     last: dict[tuple[int, int], datetime] = {}
-    for one, line in _pair_custody_with_entries(row, lines):
+    for one, line in _pair_box_handovers_with_entries(row, lines):
         if "at" in line.payload:  # only a correction puts the time into an entry
             one.at = datetime.fromisoformat(line.payload["at"])
             one.save(update_fields=["at"])
@@ -61,10 +61,10 @@ def _save_corrected_custody_times(row: Election, lines: list[EntryData]) -> None
 
 def _list_correctable_days(row: Election) -> Iterator[CorrectableDate]:
     seen, lines = Counter[int](), load_thread_entries(row.thread)
-    for nth, (one, line) in enumerate(_pair_custody_with_entries(row, lines)):
+    for nth, (one, line) in enumerate(_pair_box_handovers_with_entries(row, lines)):
         seen[one.box_id] += 1
         label = format_lazy("{} {} {}", one.box.name, _("交接时间"), seen[one.box_id])
-        entry, derive = (HANDED, nth, "at"), partial(_compute_corrected_digest, one)
+        entry, derive = (HANDED, nth, "at"), partial(_compute_corrected_custody_digest, one)
         yield CorrectableDate(f"{HANDED}_{nth}", label, one.at, entry, typed_at=line.at, derive=derive)
     yield from list_entry_dates(
         lines,
@@ -77,10 +77,12 @@ def _list_correctable_days(row: Election) -> Iterator[CorrectableDate]:
     )
 
 
-def _update_rows_after_correction(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _update_election_after_date_correction(row: Election, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     lines = writer.list_thread_entries(row.thread)
     _save_corrected_custody_times(row, lines)
-    Election.objects.filter(pk=row.pk).update(**(fresh := build_election_columns(fold.compute_election_state(lines))))
+    Election.objects.filter(pk=row.pk).update(
+        **(fresh := build_election_column_values(fold.compute_election_state(lines)))
+    )
     writer.update_thread(row.thread, state=fresh["phase"])
     for order, line in enumerate((line for line in lines if line.verb in OBJECTIONS), 1):
         row.objections.filter(order=order).update(on=line.payload["on"])
@@ -91,7 +93,7 @@ register(
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, "run", row),
         list_days=lambda row: () if row.phase == Election.Phase.CANCELLED else _list_correctable_days(row),
-        follow=_update_rows_after_correction,
+        follow=_update_election_after_date_correction,
         note=_("公告填张贴的那一天。申诉期和各项期限随之重新计算，更正会公开。"),
         thread=attrgetter("thread"),
     ),

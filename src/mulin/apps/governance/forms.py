@@ -12,7 +12,7 @@ from mulin.apps.governance.models import Demand
 from mulin.apps.governance.rules import GRADES
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.meetings.models import Listed
-from mulin.core.meetings.rules.powers import SUBJECTS, list_delegable_subjects
+from mulin.core.meetings.rules.powers import SUBJECTS, list_topics_assembly_may_delegate
 from mulin.core.places.models import Kind, Place
 
 
@@ -83,7 +83,7 @@ class MandateForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["subjects"] = forms.MultipleChoiceField(
             label=_("授权范围"),
-            choices=[(one, SUBJECTS[one]) for one in list_delegable_subjects(place.kind)],
+            choices=[(one, SUBJECTS[one]) for one in list_topics_assembly_may_delegate(place.kind)],
             widget=forms.CheckboxSelectMultiple,
         )
 

@@ -16,7 +16,7 @@ from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 
 
-def _build_record_sheet(
+def _build_governance_printout(
     row: Demand | Review | Meeting, title: str, blocks: list[typeset.Block], day: date, link: str = ""
 ) -> typeset.Record:
     return typeset.Record(
@@ -44,14 +44,14 @@ def build_signature_sheet(demand: Demand, day: date, link: str) -> typeset.Recor
         typeset.Table(_build_equal_columns(_("姓名"), _("门牌"), _("签名"), _("日期")), [[""] * 4] * 10, row_mm=12),
         typeset.Paragraph(_("请本人签名，签好交到服务台。")),
     ]
-    return _build_record_sheet(demand, _("联名提议开会"), blocks, day, link)
+    return _build_governance_printout(demand, _("联名提议开会"), blocks, day, link)
 
 
 def build_appraisal_ballot(meeting: Meeting, names: Iterable[str], day: date) -> typeset.Record:
     """Build the secret ballot for appraising all committee members."""
     columns = [typeset.Column(_("姓名"), 4), *(typeset.Column(str(one), 2, "center") for one in GRADES.values())]
     table = typeset.Table(columns, [[name, "", "", ""] for name in names], row_mm=14)
-    made = _build_record_sheet(
+    made = _build_governance_printout(
         meeting, _("民主评议票"), [typeset.Paragraph(_("每行只打一个勾，不写自己的名字。")), table], day
     )
     return replace(made, size=16)
@@ -65,4 +65,4 @@ def build_appraisal_result_sheet(review: Review, day: date, link: str) -> typese
         typeset.Table(_build_equal_columns(_("姓名"), *GRADES.values(), _("结果")), rows),
         typeset.Signing([_("主持人"), _("监票")]),
     ]
-    return _build_record_sheet(review, _("民主评议结果"), blocks, day, link)
+    return _build_governance_printout(review, _("民主评议结果"), blocks, day, link)

@@ -16,10 +16,10 @@ from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.meetings.queries.procedures import (
-    apply_local_figures,
+    apply_community_rule_overrides,
     get_procedure_in_force,
+    list_begun_community_rule_overrides,
     list_procedures_in_force,
-    list_started_local_overrides,
 )
 from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
@@ -42,7 +42,7 @@ def list_demand_signers(demand: Demand) -> QuerySet[Person]:
     return Person.objects.filter(pk__in=demand.signatures.values("person")).select_related("place").order_by("pk")
 
 
-def count_demand_support(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
+def count_valid_demand_signatures(demand: Demand, day: date) -> Iterator[rules.DemandSupport]:
     """Count a demand's signatures by every method that the procedure allows, ignoring people who have left."""
     procedure = get_procedure_in_force(demand.procedure, day, demand.place.path)
     people = list(list_demand_signers(demand).exclude(left_on__lte=day))
@@ -82,13 +82,13 @@ class RegularMeeting:
 def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tuple[Place, list[RegularMeeting]]]:
     """Yield each community with its recurring statutory meetings and their deadlines."""
     known = {one.code: one for one in list_procedures_in_force(today)}
-    own = {(row.place_id, row.code): row for row in list_started_local_overrides(today)}
+    own = {(row.place_id, row.code): row for row in list_begun_community_rule_overrides(today)}
     switches = get_feature_switches()
     for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
         found = []
         for body in rules.REGULAR:
             code, at = rules.PROCEDURES[body][place.kind], getattr(place, body)
-            procedure = apply_local_figures(known[code], own.get((place.pk, code)))
+            procedure = apply_community_rule_overrides(known[code], own.get((place.pk, code)))
             if procedure.every_months:
                 last = to_local_date(at) if at else None
                 since = switches.get_enabled_since("governance", place.path)

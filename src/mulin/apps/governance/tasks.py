@@ -28,7 +28,7 @@ NEVER = datetime(2000, 1, 1, tzinfo=UTC)
 TITLES = {"assembly": _("召开村民会议"), "delegates": _("召开代表会议"), "appraisal": _("组织民主评议")}
 
 
-def _list_unscheduled_demands(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
+def _list_demands_awaiting_meeting(viewer: Viewer, _now: datetime) -> QuerySet[Demand]:
     meetings = queries.list_demanded_meetings(OuterRef("thread__number"), OuterRef("body"))
     called = Exists(meetings.exclude(state__in=["wanted", "inquorate"]))
     return Demand.objects.filter(
@@ -36,7 +36,7 @@ def _list_unscheduled_demands(viewer: Viewer, _now: datetime) -> QuerySet[Demand
     )
 
 
-def _list_regular_meeting_places(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
+def _list_communities_with_meeting_intervals(body: str, viewer: Viewer, now: datetime) -> QuerySet[Place]:
     """Return the viewer's communities, each with a task key that holds its meeting intervals and its code.
 
     The sub-district office gets no such tasks; it has one overview instead.
@@ -47,20 +47,20 @@ def _list_regular_meeting_places(body: str, viewer: Viewer, now: datetime) -> Qu
     own = list_communities().filter(path__in=paths)
     code = Case(*(When(kind=kind, then=Value(code)) for kind, code in rules.PROCEDURES[body].items()))
     begun = Q(code=OuterRef("procedure"), starts_on__lte=to_local_date(now))
-    street = _build_interval_subquery(ProcedureVersion.objects.filter(begun), "facts")
-    local = _build_interval_subquery(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
+    street = _build_meeting_interval_subquery(ProcedureVersion.objects.filter(begun), "facts")
+    local = _build_meeting_interval_subquery(LocalFigures.objects.filter(begun, place=OuterRef("pk")), "figures")
     # The key reads "<sub-district's months>,<community's months>:<place code>".
     return own.alias(procedure=code).alias(
         task=Concat(street, Value(","), local, Value(":"), "code", output_field=TextField())
     )
 
 
-def _build_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
+def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
     newest = versions.alias(json=Cast(column, JSONField())).order_by("-starts_on")
     return Subquery(newest.values(n=KT("json__every_months"))[:1])
 
 
-def _refine_to_current_period(task: tasks.Task, today: date) -> tasks.Task | None:
+def _compute_regular_meeting_task_deadline(task: tasks.Task, today: date) -> tasks.Task | None:
     """Replace a task's last-meeting date with the next meeting's deadline; None if this period has had one."""
     written, _colon, code = task.key.partition(":")
     if not (months := min((int(one) for one in written.split(",") if one), default=0)):
@@ -78,7 +78,7 @@ def register_tasks() -> None:
             name="governance.demanded",
             title=_("安排联名会议"),
             verb=PERMISSION,
-            rows=_list_unscheduled_demands,
+            rows=_list_demands_awaiting_meeting,
             day="due_on",
             text="topic",
             key="thread__number",
@@ -93,12 +93,12 @@ def register_tasks() -> None:
                 name=f"governance.{body}",
                 title=title,
                 verb=PERMISSION,
-                rows=partial(_list_regular_meeting_places, body),
+                rows=partial(_list_communities_with_meeting_intervals, body),
                 day=Coalesce(queries.build_last_meeting_subquery(body), Value(NEVER)),
                 text="name",
                 key="task",
                 url=lambda code: reverse("governance:community", args=[code]),
-                refine=_refine_to_current_period,
+                refine=_compute_regular_meeting_task_deadline,
                 place="path",
             )
         )

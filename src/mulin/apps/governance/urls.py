@@ -17,7 +17,9 @@ urlpatterns = [
     path("ratings/<str:number>/", appraisals.show_appraisal_result, name="rating"),
     path("ratings/<str:number>/result.pdf", appraisals.download_appraisal_result, name="rating_pdf"),
     path("desk/governance/<str:code>/mandate/", mandates.submit_new_mandate, name="grant"),
-    path("desk/meetings/<str:number>/items/<int:order>/subject/", mandates.edit_agenda_item_subject, name="item"),
+    path(
+        "desk/meetings/<str:number>/items/<int:order>/subject/", mandates.edit_agenda_item_topic_category, name="item"
+    ),
     path("desk/meetings/<str:number>/ratings/", appraisals.edit_committee_ratings, name="rate"),
     path("desk/meetings/<str:number>/ratings/ballot.pdf", appraisals.download_appraisal_ballot, name="ballot_pdf"),
 ]

@@ -11,7 +11,7 @@ from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 
 
-def _list_case_mismatches(thread: Thread) -> Iterator[str]:
+def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     case, lines = Case.objects.filter(thread=thread).first(), load_thread_entries(thread)
     state, texts = (
         rules.compute_mediation_state(lines),
@@ -27,7 +27,7 @@ def _list_case_mismatches(thread: Thread) -> Iterator[str]:
 
 def _verify_mediation_cases() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind="mediation"):
-        yield from checks.report_thread_differences(thread.number, _list_case_mismatches(thread))
+        yield from checks.report_thread_differences(thread.number, _list_case_register_mismatches(thread))
 
 
 def register_checks() -> None:

@@ -9,7 +9,7 @@ from mulin.core.people import life_events
 from mulin.core.people.life_events import DepartureContext, LifeEventHandlers, build_unchanged_link
 
 
-def _warn_other_parties(work: DepartureContext) -> None:
+def _warn_parties_of_departure(work: DepartureContext) -> None:
     """Warn the other parties of a person who died or moved away that their meeting may not take place.
 
     The meeting is not cancelled, since that could not be undone. The message may go by SMS, so it
@@ -32,6 +32,6 @@ life_events.register(
     "mediation",
     LifeEventHandlers(
         links=(build_unchanged_link("mediation.Party.person", "only the mediator ends the case, so she gets a task"),),
-        end=_warn_other_parties,
+        end=_warn_parties_of_departure,
     ),
 )

@@ -27,7 +27,7 @@ def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
     return [
         direct_recipients.build_person_addressee(one.person)
         if one.person
-        else bare_names.build_bare_name_addressee(
+        else bare_names.build_name_only_addressee(
             _compute_party_uuid(one.case.thread.number, one.order), one.case.place.path
         )
         for one in parties.exclude(person=None, name=ERASED_NAME).select_related(
@@ -36,7 +36,7 @@ def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
     ]
 
 
-def _find_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
+def _find_unregistered_party_names(lines: Collection[UUID]) -> Iterator[tuple[UUID, str]]:
     for number, order, name in Party.objects.filter(person=None).values_list("case__thread__number", "order", "name"):
         if (line := _compute_party_uuid(number, order)) in lines:
             yield line, name
@@ -47,7 +47,7 @@ def _list_party_recipients(topics: audience.AgendaTopics) -> Iterator[audience.R
         yield from map(audience.Recipient, build_party_addressees(Party.objects.filter(case__meeting=topics.meeting)))
 
 
-def _filter_confidential_numbers(numbers: Collection[str]) -> set[str]:
+def _filter_confidential_thread_numbers(numbers: Collection[str]) -> set[str]:
     cases = Case.objects.filter(thread__number__in=numbers)
     sittings = Meeting.objects.filter(thread__number__in=numbers, procedure__startswith="mediation")
     return {*cases.values_list("thread__number", flat=True), *sittings.values_list("thread__number", flat=True)}
@@ -56,5 +56,5 @@ def _filter_confidential_numbers(numbers: Collection[str]) -> set[str]:
 def register_notification_rules() -> None:
     """Add the parties to a mediation meeting's audience, and mark cases and such meetings confidential."""
     audience.register("mediation", _list_party_recipients)
-    bare_names.register("mediation", _find_party_names)
-    confidential.register("mediation", _filter_confidential_numbers)
+    bare_names.register("mediation", _find_unregistered_party_names)
+    confidential.register("mediation", _filter_confidential_thread_numbers)

@@ -13,7 +13,7 @@ from mulin.core.gate import Viewer
 WORKER_PERMISSION = "matter.open"
 
 
-def _list_workable_cases(viewer: Viewer) -> QuerySet[Case]:
+def _list_cases_viewer_may_handle(viewer: Viewer) -> QuerySet[Case]:
     """Return the cases that the viewer may work on, excluding those with a conflict of interest.
 
     Staff logins are seldom linked to a resident, so a party's namesake is excluded too.
@@ -37,7 +37,7 @@ class CaseFilePolicy:
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""
-        seen = Q((self.lookup, _list_workable_cases(viewer)))
+        seen = Q((self.lookup, _list_cases_viewer_may_handle(viewer)))
         if viewer.person and purpose != "work":
             seen |= Q((self.lookup, Party.objects.filter(person__uuid=viewer.person).values("case"))) & self.shared
         return rows.filter(seen)

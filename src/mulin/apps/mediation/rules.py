@@ -111,7 +111,7 @@ def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
     return day
 
 
-def _apply_party_answer(state: MediationState, fact: Fact) -> MediationState:
+def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationState:
     party = {fact["party"]}
     require(party <= state.parties and fact["answer"] in ANSWERS, _("名单上没有这一位。"))
     if fact["answer"] == "no":
@@ -125,7 +125,7 @@ def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
     return replace(state, parties=state.parties | {len(state.parties) + 1}, perform_by=None)
 
 
-def _apply_session_noted(state: MediationState, fact: Fact) -> MediationState:
+def _apply_mediation_session_recorded(state: MediationState, fact: Fact) -> MediationState:
     return replace(state, session_on=max(_parse_event_date(fact, None, state.moved_on), state.session_on or date.min))
 
 
@@ -143,7 +143,7 @@ def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState
     return replace(state, signed_on=_parse_event_date(fact, state.session_on, state.moved_on))
 
 
-def _apply_copies_given(state: MediationState, fact: Fact) -> MediationState:
+def _apply_agreement_copies_delivered(state: MediationState, fact: Fact) -> MediationState:
     require(fact["parties"] and set(fact["parties"]) <= state.parties, _("名单上没有这一位。"))
     return replace(state, copies=state.copies.union(fact["parties"]))
 
@@ -158,13 +158,13 @@ def _apply_court_application(state: MediationState, fact: Fact) -> MediationStat
 
 
 _STEPS: dict[str, Callable[[MediationState, Fact], MediationState]] = {
-    "party_answered": _apply_party_answer,
+    "party_answered": _apply_party_consent_answer,
     "party_added": _apply_party_added,
     "mediator_changed": lambda state, _fact: replace(state, agreed=frozenset(), openly=frozenset(), perform_by=None),
-    "session_noted": _apply_session_noted,
+    "session_noted": _apply_mediation_session_recorded,
     "agreement_drafted": _apply_agreement_drafted,
     "agreement_signed": _apply_agreement_signed,
-    "copies_given": _apply_copies_given,
+    "copies_given": _apply_agreement_copies_delivered,
     "court_asked": _apply_court_application,
     "agreement_followed": lambda state, fact: replace(state, outcome="kept" if fact["kept"] else "broken"),
     "mediation_ended": lambda state, _fact: replace(state, outcome="ended"),

@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from mulin.apps.nearby.actions.map_thread import KIND
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.siting_proof import compute_proof_code
-from mulin.apps.nearby.queries.study import is_study_proof_valid
+from mulin.apps.nearby.queries.siting_proof import compute_proof_check_code
+from mulin.apps.nearby.queries.study import is_stored_siting_study_verified
 from mulin.apps.nearby.rules.facility_payload import build_facility_payload
 from mulin.apps.nearby.rules.siting import FOUND, ROOMS, SITING
 from mulin.core.places.models import Facility
@@ -36,7 +36,7 @@ def _verify_facilities() -> Iterator[int | Finding]:
             yield Finding(facts["name"], "设施的登记和台账不一致")
 
 
-def _verify_studies() -> Iterator[int | Finding]:
+def _verify_siting_studies() -> Iterator[int | Finding]:
     """Check that each siting study's stored proof matches the register's check code and still verifies."""
     told = {}
     for number, payload in Entry.objects.filter(verb__in=[f"{kind}_{FOUND}" for kind in (SITING, ROOMS)]).values_list(
@@ -46,9 +46,9 @@ def _verify_studies() -> Iterator[int | Finding]:
     for study in Study.objects.exclude(code="").select_related("thread").iterator(chunk_size=20):
         yield 1
         said = told.pop(study.thread.number, None)
-        if said is None or said["code"] != study.code or compute_proof_code(bytes(study.proof)) != study.code:
+        if said is None or said["code"] != study.code or compute_proof_check_code(bytes(study.proof)) != study.code:
             yield Finding(study.thread.number, "选址的证明和台账里的校验码不一致")
-        elif said["proven"] and not is_study_proof_valid(study):
+        elif said["proven"] and not is_stored_siting_study_verified(study):
             yield Finding(study.thread.number, "选址的证明再验一遍通不过")
     yield from (Finding(number, "台账里算好了的选址不见了") for number in told)
 
@@ -56,4 +56,4 @@ def _verify_studies() -> Iterator[int | Finding]:
 def register_checks() -> None:
     size = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).count
     checks.register(checks.Check("生活圈", size, _verify_facilities))
-    checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _verify_studies))
+    checks.register(checks.Check("选址", Study.objects.exclude(code="").count, _verify_siting_studies))

@@ -18,7 +18,7 @@ from mulin.core.records.writing import EntryData
 Fact = dict[str, Any]
 
 
-def _format_correction_name(kind: str, name: str) -> str:
+def _format_map_correction_name(kind: str, name: str) -> str:
     label = str(EditKind(kind).label)
     return _("%(what)s（%(name)s）") % {"what": label, "name": name} if name else label
 
@@ -47,11 +47,11 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "ways_read_in": lambda fact: (_("换了一份路网，%(ways)s 条路") % fact, fact["source"]),
     "ways_taken_back": lambda fact: (_("撤销了一份路网"), fact["source"]),
     "way_marked": lambda fact: (
-        _("路上标了：%(what)s") % {"what": _format_correction_name(fact["kind"], fact["name"])},
+        _("路上标了：%(what)s") % {"what": _format_map_correction_name(fact["kind"], fact["name"])},
         "",
     ),
     "way_unmarked": lambda fact: (
-        _("路上去掉了：%(what)s") % {"what": _format_correction_name(fact["kind"], fact["name"])},
+        _("路上去掉了：%(what)s") % {"what": _format_map_correction_name(fact["kind"], fact["name"])},
         "",
     ),
     "siting_asked": lambda fact: (_("问了一件事：%(count)s 处新的放在哪里好") % fact, ""),
@@ -70,7 +70,7 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
 }
 
 
-def describe_nearby_entry(line: EntryData) -> tuple[str, str]:
+def describe_map_or_facility_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry about the map, a facility or a study."""
     fact = line.payload
     return ENTRY_TEXTS[line.verb](
@@ -79,4 +79,4 @@ def describe_nearby_entry(line: EntryData) -> tuple[str, str]:
 
 
 def register_entry_text() -> None:
-    entry_text.register((KIND, SITING, ROOMS), describe_nearby_entry)
+    entry_text.register((KIND, SITING, ROOMS), describe_map_or_facility_entry)

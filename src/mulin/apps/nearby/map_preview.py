@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import MapFile
-from mulin.apps.nearby.queries.map_clipping import list_known_points, measure_map_extent
+from mulin.apps.nearby.queries.map_clipping import list_place_and_facility_coordinates, measure_map_extent
 from mulin.apps.nearby.rules.map_layout import LABEL_FONT_SIZE, Frame, Spot, place_street_labels
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core.places import walking_network
@@ -74,7 +74,7 @@ def build_map_preview(row: MapFile) -> MapPreview:
     towns = [(name, project_to_drawing([(lon, lat)])[0]) for name, lon, lat in json.loads(row.settlements)]
     labels = [(name, frame.to_drawing_units(at)) for name, at in towns if frame.contains_point(at, 0.9)]
     labels += [(one.text, (one.x, one.y)) for one in place_street_labels(frame, streets)]
-    placed = project_to_drawing(list_known_points())
+    placed = project_to_drawing(list_place_and_facility_coordinates())
     dots = sorted({frame.to_drawing_units(at) for at in placed if frame.contains_point(at)})
     parts = [
         format_html(map_svg.STROKE, "#7fb2c9", 3, "none", "round", "".join(lines[True])),

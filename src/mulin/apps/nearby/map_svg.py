@@ -115,7 +115,7 @@ def _draw_houses(ground: WalkingMap, shown: Frame, own: int) -> SafeString:
     return format_html('<path fill="#c9b792" d="{}"/>', drawn)
 
 
-def _draw_crosses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
+def _draw_crosses_on_unserved_houses(spots: Iterable[tuple[int, int]], half: int) -> SafeString:
     """Draw crosses on unserved houses, so that they differ by shape even when printed in grey."""
     side = 2 * half
     drawn = "".join(f"M{x - half} {y - half}l{side} {side}m0 -{side}l-{side} {side}" for x, y in spots)
@@ -251,7 +251,10 @@ def draw_service_gap(
     near = sorted(spots, key=lambda at: (at[0] - middle.x) ** 2 + (at[1] - middle.y) ** 2)[:2]
     shown = Frame.around_points([*homes, *near])
     half = max(7, round(HOUSE_M * SIZE / shown.half))
-    parts = [*draw_base_layers(ground, shown), _draw_crosses(map(shown.to_drawing_units, homes), half)]
+    parts = [
+        *draw_base_layers(ground, shown),
+        _draw_crosses_on_unserved_houses(map(shown.to_drawing_units, homes), half),
+    ]
     if through:
         ends = [
             shown.to_drawing_units(project_to_metres(ground, int(points.lon7[at]), int(points.lat7[at])))
@@ -263,7 +266,7 @@ def draw_service_gap(
     return render_svg(label, [*parts, format_html_join("", pin, discs)])
 
 
-def _compute_study_layout(
+def _compute_siting_map_layout(
     ground: WalkingMap, answer: Mapping[str, Any]
 ) -> tuple[list[Metres], dict[str, list[Metres]], Frame]:
     """Return a study's sites and alternatives, the affected houses, and the frame that shows them."""
@@ -273,22 +276,24 @@ def _compute_study_layout(
     return new, known, Frame.around_points([*new, *known["still"], *known["gained"]])
 
 
-def format_study_map_corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
+def format_siting_map_corners(ground: WalkingMap, answer: Mapping[str, Any]) -> str:
     """Return the coordinates of two opposite corners of a study's map, for converting pixels to points."""
-    shown = _compute_study_layout(ground, answer)[2]
+    shown = _compute_siting_map_layout(ground, answer)[2]
     return format_map_points(
         [unproject_from_metres(ground, shown.to_local_metres(spot)) for spot in ((0, 0), (SIZE, SIZE))]
     )
 
 
-def draw_study_map(ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str) -> SafeString:
+def draw_siting_study_map(
+    ground: WalkingMap, answer: Mapping[str, Any], there: Sequence[int], *, label: str
+) -> SafeString:
     """Draw a study's map: newly served and unserved houses, existing facilities and numbered sites."""
-    new, known, shown = _compute_study_layout(ground, answer)
+    new, known, shown = _compute_siting_map_layout(ground, answer)
     half = max(5, round(HOUSE_M * SIZE / shown.half))
     gained = map(shown.to_drawing_units, known["gained"])
     squares = "".join(f"M{x - half} {y - half}h{2 * half}v{2 * half}h-{2 * half}z" for x, y in gained)
     parts = [*draw_base_layers(ground, shown), format_html('<path fill="{}" d="{}"/>', GREEN, squares)]
-    parts.append(_draw_crosses(map(shown.to_drawing_units, known["still"]), half))
+    parts.append(_draw_crosses_on_unserved_houses(map(shown.to_drawing_units, known["still"]), half))
     old: list[Metres] = ground.net.project(ground.places.lon7, ground.places.lat7).tolist()
     discs = [shown.to_drawing_units(old[at]) for at in there if shown.contains_point(old[at])]
     pin = f'<circle cx="{{}}" cy="{{}}" r="13" fill="#fff" stroke="{INK}" stroke-width="7"/>'

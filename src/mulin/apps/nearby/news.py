@@ -26,7 +26,7 @@ from mulin.core.records.days import to_local_date
 MAX_LINES = 10
 
 
-def _build_facility_changes_piece(span: NewsPeriod) -> Iterator[Story]:
+def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
     first, last = to_local_date(span.since), to_local_date(span.until)
     here = Facility.objects.filter(place_path__below=span.path)
     entered = here.filter(key="")  # of a row from a list or a map, only the day of the import is known
@@ -60,7 +60,7 @@ def _describe_new_facility(row: Facility) -> str:
     return f"{row.name}，{format_chinese_date(row.starts_on)}登记上的。{open_}{wheels}{phone}"
 
 
-def _build_home_services_piece(span: NewsPeriod) -> Iterator[Story]:
+def _build_home_services_news_piece(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper article that lists the current home services, repeated in every issue."""
     today = to_local_date(span.until)
     rows = HomeService.objects.filter(Q(place_path__below=span.path) | Q(place_path=span.path), starts_on__lte=today)
@@ -77,11 +77,11 @@ def _build_home_services_piece(span: NewsPeriod) -> Iterator[Story]:
         )
 
 
-def list_nearby_pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_facility_news_pieces(span: NewsPeriod) -> Iterator[Story]:
     """Yield the newspaper pieces about facility changes and home services."""
-    yield from _build_facility_changes_piece(span)
-    yield from _build_home_services_piece(span)
+    yield from _build_facility_changes_news_piece(span)
+    yield from _build_home_services_news_piece(span)
 
 
 def register_news() -> None:
-    news.register("nearby", list_nearby_pieces)
+    news.register("nearby", list_facility_news_pieces)

@@ -20,7 +20,7 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 
 
-def _build_poster_row(one: NearestFacility) -> list[str]:
+def _build_walking_time_poster_row(one: NearestFacility) -> list[str]:
     if one.unplaced:
         return [one.need.title, _("还不知道"), one.unplaced.title]
     facility = one.facility
@@ -39,7 +39,7 @@ def render_stairwell_poster(
     ]
     counted = [one for one in found if one.need.counts]
     rows = sorted(counted, key=lambda one: one.seconds if one.facility else 10**6)
-    table = typeset.Table(columns, [_build_poster_row(one) for one in rows])
+    table = typeset.Table(columns, [_build_walking_time_poster_row(one) for one in rows])
     return _render_poster_pdf(request, place, table, coming, today=today, measured=True)
 
 

@@ -41,7 +41,7 @@ def build_home_service_export_rows(rows: QuerySet[HomeService]) -> Iterator[tupl
         yield row.name, row.does, where, row.phone, row.when if row.hours else "", row.fee, row.source, row.starts_on
 
 
-def build_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[object, ...]]:
+def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[object, ...]]:
     """Yield the header and one spreadsheet row per underserved compound, with its number of residents."""
     yield "社区", "在哪里", "几幢", "多少人", "60 岁以上", "最近的要走几分钟", "直线几米"
     names = dict(Place.objects.filter(path__in=[gap.part for gap in rows]).values_list("path", "name"))

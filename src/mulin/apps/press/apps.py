@@ -36,7 +36,7 @@ class PressConfig(AppConfig):
         search.register_search()
         entry_text.register_entry_text()
         checks.register_checks()
-        working_methods.register_methods()
+        working_methods.register_working_methods()
         branding.register_branding()
         news.register_news()
         tasks.register_tasks()

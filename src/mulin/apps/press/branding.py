@@ -39,7 +39,7 @@ class SignPolicy:
         )
 
 
-def _build_sign_text_params(fact: dict[str, Any]) -> dict[str, Any]:
+def _build_street_sign_text_params(fact: dict[str, Any]) -> dict[str, Any]:
     return {"name": fact["name"], "what": SignKind(fact["kind"]).label}
 
 
@@ -47,10 +47,10 @@ ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "face_chosen": lambda fact: (_("选了社区的样子"), fact["name"]),
     "home_photo_set": lambda _fact: (_("换了首页的照片"), ""),
     "redacted": lambda _fact: (_("删除了首页的照片"), ""),
-    "sign_planned": lambda fact: (_("要在%(name)s立一块%(what)s") % _build_sign_text_params(fact), ""),
-    "sign_put_up": lambda fact: (_("在%(name)s立了一块%(what)s") % _build_sign_text_params(fact), ""),
-    "sign_renewed": lambda fact: (_("%(name)s的%(what)s换了新的") % _build_sign_text_params(fact), ""),
-    "sign_taken_down": lambda fact: (_("拆了%(name)s的%(what)s") % _build_sign_text_params(fact), ""),
+    "sign_planned": lambda fact: (_("要在%(name)s立一块%(what)s") % _build_street_sign_text_params(fact), ""),
+    "sign_put_up": lambda fact: (_("在%(name)s立了一块%(what)s") % _build_street_sign_text_params(fact), ""),
+    "sign_renewed": lambda fact: (_("%(name)s的%(what)s换了新的") % _build_street_sign_text_params(fact), ""),
+    "sign_taken_down": lambda fact: (_("拆了%(name)s的%(what)s") % _build_street_sign_text_params(fact), ""),
 }
 
 

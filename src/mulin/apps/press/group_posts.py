@@ -8,7 +8,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Kind, State
-from mulin.apps.press.rules.blocks import Picture, list_text_lines
+from mulin.apps.press.rules.blocks import Picture, list_article_text_lines
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import LONGEST_TEXT, GroupPost, shorten_text
 from mulin.core.records.models import Thread
@@ -16,12 +16,12 @@ from mulin.core.records.models import Thread
 STORY_LEAD = 80
 
 
-def build_article_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
+def build_article_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield the chat post for a published article: a short notice whole, otherwise the beginning."""
     row = Article.objects.filter(thread=thread, state=State.PUBLISHED).first()
     if row is None:
         return
-    text = "\n".join(list_text_lines([block for block in row.parts if not isinstance(block, Picture)]))
+    text = "\n".join(list_article_text_lines([block for block in row.parts if not isinstance(block, Picture)]))
     expired = row.expire_at and row.expire_at <= now
     yield GroupPost(
         kind=str(row.get_kind_display()),
@@ -33,4 +33,4 @@ def build_article_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 
 
 def register_group_posts() -> None:
-    group_posts.register("article", build_article_posts)
+    group_posts.register("article", build_article_chat_posts)

@@ -39,7 +39,7 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
             pass  # a photo stands beside the text
 
 
-def _build_article_piece(article: Article) -> Story:
+def _build_news_story_from_article(article: Article) -> Story:
     number = article.thread.number
     pictures = [block.photo for block in article.parts if isinstance(block, Picture)]
     shown = article.photos.filter(number__in=pictures[:1]).select_related("file").first()
@@ -56,11 +56,11 @@ def _build_article_piece(article: Article) -> Story:
     )
 
 
-def list_article_pieces(span: NewsPeriod) -> Iterator[Story]:
+def list_news_stories_from_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
     rows = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
-    yield from (piece for piece in map(_build_article_piece, rows[:40]) if piece.text)
+    yield from (piece for piece in map(_build_news_story_from_article, rows[:40]) if piece.text)
 
 
 def register_news() -> None:
-    news.register("press", list_article_pieces)
+    news.register("press", list_news_stories_from_articles)

@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.photos import remove_person_name, remove_person_photos
+from mulin.apps.press.actions.photos import remove_person_name_from_articles, remove_person_photos
 from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.models import Photo, Praise
 from mulin.core.gate import Viewer
@@ -42,7 +42,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     remove_person_photos(person, photos, by=by, now=now)
     praise = Praise.objects.filter(person=person)
     take_down_praise_articles(praise, now=now)
-    remove_person_name(person, now=now)
+    remove_person_name_from_articles(person, now=now)
     return ErasureResult(len(photos) + praise.delete()[0])
 
 

@@ -35,7 +35,7 @@ def _list_submitted_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article
     )
 
 
-def _list_published_unreviewed(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
+def _list_published_unreviewed_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
     return _list_reviewable_articles(viewer, State.PUBLISHED).exclude(unreviewed_at=None)
 
 
@@ -58,7 +58,7 @@ def _list_proofs_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
     return gate.filter_visible(rows, viewer, "desk")
 
 
-def _list_issues_owing_sample(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
+def _list_issues_needing_deposit_copy(viewer: Viewer, _now: datetime) -> QuerySet[Issue]:
     rows = Issue.objects.filter(permit__kind=Permit.Kind.INTERNAL, state=Issue.State.PRINTED, sample_on=None)
     return gate.filter_visible(rows, viewer, "desk")
 
@@ -93,7 +93,7 @@ def register_tasks() -> None:
             name="press.unreviewed",
             title=_("补审稿件"),
             verb=PUBLISH,
-            rows=_list_published_unreviewed,
+            rows=_list_published_unreviewed_articles,
             url=_make_action_url_builder("confirm"),
             day="unreviewed_at",
         ),
@@ -129,7 +129,7 @@ def register_tasks() -> None:
         issue(
             name="press.sample",
             title=_("送交样报"),
-            rows=_list_issues_owing_sample,
+            rows=_list_issues_needing_deposit_copy,
             url=lambda key: reverse("press:issue_act", args=[UUID(key), "sample"]),
             day="printed_at",
             due=lambda day: day + SAMPLE_COPY_DEADLINE,

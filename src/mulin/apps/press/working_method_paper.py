@@ -21,7 +21,7 @@ from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
-def render_method_pdf(
+def render_working_method_pdf(
     request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""

@@ -46,12 +46,12 @@ class MethodPolicy:
         return viewer.ref == SYSTEM.ref or viewer.can(WRITE if verb == "read" else verb, row.place_path)
 
 
-def describe_method_entry(line: EntryData) -> tuple[str, str]:
+def describe_working_method_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and detail text for a register entry of a working method."""
     return ENTRY_TEXTS[line.verb](line.payload)
 
 
-def _verify_methods() -> Iterator[int | Finding]:
+def _verify_working_methods() -> Iterator[int | Finding]:
     """Compare each working method's state and content with its register entries."""
     said: dict[int, list[tuple[str, str]]] = defaultdict(list)
     rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", "payload")
@@ -61,7 +61,7 @@ def _verify_methods() -> Iterator[int | Finding]:
         state = content = ""
         try:
             for verb, digest in said[method.thread_id]:
-                state, content = rules.compute_next_method_state(state, verb), digest or content
+                state, content = rules.compute_next_working_method_state(state, verb), digest or content
         except (Refusal, KeyError):
             state = ""
         if state != method.state or (state == SHOWN and content != method.digest):
@@ -69,8 +69,8 @@ def _verify_methods() -> Iterator[int | Finding]:
         yield 1
 
 
-def register_methods() -> None:
+def register_working_methods() -> None:
     """Register the policy, entry texts and check of working methods."""
     gate.register(Method, MethodPolicy())
-    entry_text.register((KIND,), describe_method_entry)
-    checks.register(checks.Check("工作法", Method.objects.count, _verify_methods))
+    entry_text.register((KIND,), describe_working_method_entry)
+    checks.register(checks.Check("工作法", Method.objects.count, _verify_working_methods))

@@ -56,7 +56,7 @@ def create_compliance_sheet(
     approvers = queries.list_staff_with_permission({SET_RULES_PERMISSION}, to_local_date(now)).keys() - {by.ref}
     # Nobody on a sheet's staff list may approve it, so at least one approver must stay off the list.
     require(not approvers or approvers - set(staff), _("能审批的人都在名单上。请留出一位，另填一份。"))
-    facts = canon.to_canonical_json(queries.compute_sheet_facts(kind, year, staff))
+    facts = canon.to_canonical_json(queries.compute_compliance_sheet_statistics(kind, year, staff))
     with transaction.atomic():
         if (earlier := idempotency.claim_form_token(key and f"sheet:{key}", now=now)) is not None:
             return Sheet.objects.get(uuid=earlier)
@@ -74,7 +74,7 @@ def create_compliance_sheet(
     return row
 
 
-def approve_or_return_sheet(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
+def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
     """Approve or return a compliance sheet that somebody else filled in."""
     with transaction.atomic():
         row = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)

@@ -18,7 +18,7 @@ from mulin.apps.privacy import actions, paper, queries, rules
 from mulin.apps.privacy.forms import AuditFilingForm, ComplianceSheetForm, ControllerForm, SheetDecisionForm
 from mulin.apps.privacy.models import Sheet, SheetKind
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
-from mulin.apps.privacy.tasks import get_due_audit_year, match_sheets_awaiting_revision
+from mulin.apps.privacy.tasks import build_returned_compliance_filter, get_due_audit_year
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY
@@ -112,12 +112,12 @@ def list_compliance_sheets(request: Request) -> HttpResponse:
     return serve_list(request, listing, "privacy/desk.html", context)
 
 
-def _find_sheet_to_revise(request: Request, kind: str) -> Sheet | None:
+def _find_compliance_sheet_to_revise(request: Request, kind: str) -> Sheet | None:
     """Return the returned compliance sheet named by `?from=`, or else the viewer's latest unrevised one."""
     rows = gate.filter_visible(Sheet.objects.filter(kind=kind, approved=False), request.viewer, "read").order_by("pk")
     if named := request.GET.get("from"):
         return next((row for row in rows if str(row.uuid) == named), None)
-    return rows.filter(match_sheets_awaiting_revision(request.viewer)).last()
+    return rows.filter(build_returned_compliance_filter(request.viewer)).last()
 
 
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
@@ -127,7 +127,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         raise Http404
     today = timezone.localdate()
     initial: dict[str, Any] = {"year": get_due_audit_year(today) if kind == SheetKind.AUDIT else today.year}
-    if returned := _find_sheet_to_revise(request, kind):
+    if returned := _find_compliance_sheet_to_revise(request, kind):
         initial = {"subject": returned.subject, "year": returned.year, "staff": returned.staff.split()}
         initial |= json.loads(returned.answers)
 
@@ -142,7 +142,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
         url=reverse("data_protection:desk"),
         facts="privacy/new_facts.html",
         context=lambda: {
-            "facts": queries.compute_sheet_facts(kind, initial["year"]),
+            "facts": queries.compute_compliance_sheet_statistics(kind, initial["year"]),
             "returned": returned,
             "provisions": rules.SHEET_PROVISIONS,
         },
@@ -158,7 +158,7 @@ def fill_compliance_sheet(request: Request, kind: str) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _list_sheet_history(row: Sheet) -> list[TimelineItem]:
+def _list_compliance_sheet_history(row: Sheet) -> list[TimelineItem]:
     who = get_public_actor_names([row.made_by, row.decided_by])
     items = [TimelineItem(row.made_at, pgettext("history", "提交审核"), who.get(row.made_by, ""), icon="send")]
     if row.decided_at:
@@ -178,7 +178,7 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     found = {
         "decide": Action(
             _("审批"),
-            lambda form: actions.approve_or_return_sheet(**how, **form.cleaned_data),
+            lambda form: actions.approve_or_return_compliance_sheet(**how, **form.cleaned_data),
             SheetDecisionForm,
             offered=decides,
             note=_("审批后不能更改。退回的，请写明要改什么。"),
@@ -206,8 +206,8 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
             "row": row,
             "status": _build_status_cell(row),
             "decides": decides,
-            "sections": queries.build_sheet_sections(row),
-            "history": _list_sheet_history(row),
+            "sections": queries.build_compliance_sheet_sections(row),
+            "history": _list_compliance_sheet_history(row),
         },
         default_post="file" if row.unfiled and "approved" not in request.POST else "decide",
     )
@@ -224,7 +224,7 @@ def download_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "print", uuid=uuid)
     return paper.render_sections_pdf(
         row.get_kind_display(),
-        queries.build_sheet_sections(row),
+        queries.build_compliance_sheet_sections(row),
         today=timezone.localdate(),
         signing=[_("填表人"), _("审批人")],
     )

@@ -14,14 +14,14 @@ from django.utils.translation import gettext_noop
 from mulin.apps.privacy import rules
 from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.purposes import PURPOSES
-from mulin.core.access.actor_names import get_actor_names_for_subject, get_public_actor_names
+from mulin.core.access.actor_names import get_actor_names_for_data_subject, get_public_actor_names
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import personal_data
 from mulin.core.people.actions.data_requests import ANSWER_DAYS
 from mulin.core.people.consent import CONSENT_AGE
-from mulin.core.people.mark_kinds import list_mark_kinds_at
+from mulin.core.people.mark_kinds import list_mark_kinds_for_places
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
@@ -49,9 +49,9 @@ def get_data_controller() -> Controller:
     return Controller(name=office.title if office else _("街道办事处"), contact=whole.phone if whole else "")
 
 
-def _build_marks_section() -> DocumentSection:
+def _build_sensitive_data_notice_section() -> DocumentSection:
     """Build the privacy notice's section on resident tags (marks): purpose, ground, review period."""
-    kinds = list_mark_kinds_at([""])
+    kinds = list_mark_kinds_for_places([""])
     own = {kind.place_path for kind in kinds if not kind.is_shipped}
     places = {place.path: place.title for place in Place.objects.filter(path__in=own)}
     said = _("用途：%(purpose)s。依据：%(ground)s。每 %(months)s 个月核实一次。")
@@ -117,7 +117,7 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
                 for part in personal_data.list_personal_data_stores()
             ],
         ),
-        _build_marks_section(),
+        _build_sensitive_data_notice_section(),
         DocumentSection(
             "periods",
             _("留多久"),
@@ -144,7 +144,7 @@ def list_staff_with_permission(verbs: set[str], today: date) -> dict[str, str]:
     return {f"login:{uuid}": name for uuid, name in grants.values_list("login__uuid", "login__display_name")}
 
 
-def _compute_audit_facts(year: int) -> LabelledValues:
+def _compute_privacy_audit_statistics(year: int) -> LabelledValues:
     young = list_minors(year)
     looks = Look.objects.filter(subject__in=young.values("uuid"), at__year=year)
     # An access counts as approved only if a sheet naming the viewer had been approved by then.
@@ -156,7 +156,7 @@ def _compute_audit_facts(year: int) -> LabelledValues:
         staff__contains=OuterRef("viewer"),
     )
     unapproved = set(looks.filter(~Exists(approvals)).values_list("viewer", flat=True))
-    who = get_actor_names_for_subject(unapproved)
+    who = get_actor_names_for_data_subject(unapproved)
     return [
         (gettext_noop("登记的未成年人"), str(young.count())),
         (
@@ -168,10 +168,10 @@ def _compute_audit_facts(year: int) -> LabelledValues:
     ]
 
 
-def compute_sheet_facts(kind: str, year: int, staff: Sequence[str] = ()) -> LabelledValues:
+def compute_compliance_sheet_statistics(kind: str, year: int, staff: Sequence[str] = ()) -> LabelledValues:
     """Return the system's figures for a compliance sheet, labelled with untranslated message ids."""
     if kind == SheetKind.AUDIT:
-        return _compute_audit_facts(year)
+        return _compute_privacy_audit_statistics(year)
     if kind == SheetKind.ACCESS:
         who = get_public_actor_names(staff)
         return [(gettext_noop("可以查看的人"), "、".join(who.get(ref, ref) for ref in staff))] if staff else []
@@ -184,7 +184,7 @@ def compute_sheet_facts(kind: str, year: int, staff: Sequence[str] = ()) -> Labe
     ]
 
 
-def build_sheet_sections(row: Sheet) -> list[DocumentSection]:
+def build_compliance_sheet_sections(row: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
     who, answers = get_public_actor_names([row.made_by, row.decided_by]), json.loads(row.answers)
     about = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]

@@ -13,7 +13,7 @@ from mulin.core.records import retention
 THREE_YEARS = 1096
 
 
-def _list_expired_sheets(now: datetime, days: int) -> QuerySet[Sheet]:
+def _list_expired_compliance_sheets(now: datetime, days: int) -> QuerySet[Sheet]:
     return Sheet.objects.filter(decided_at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -25,7 +25,7 @@ def register_retention() -> None:
             _("评估、审批和审计表"),
             THREE_YEARS,
             law,
-            _list_expired_sheets,
+            _list_expired_compliance_sheets,
             retention.delete_rows,
             floor=THREE_YEARS,
             floor_source=law,

@@ -38,7 +38,7 @@ def _list_missing_audits(_viewer: Viewer, now: datetime) -> QuerySet[Place]:
     return rows.annotate(year=Value(str(year)), last_day=Value(f"{year}-12-31"))
 
 
-def match_sheets_awaiting_revision(viewer: Viewer) -> Q:
+def build_returned_compliance_filter(viewer: Viewer) -> Q:
     """Return the condition for the viewer's returned compliance sheets that no newer sheet has replaced.
 
     A newer sheet on the same subject replaces one, and so does a newer audit of its year. The author may
@@ -53,10 +53,10 @@ def match_sheets_awaiting_revision(viewer: Viewer) -> Q:
     return Q(~replaced, approved=False, made_by=viewer.ref)
 
 
-def _list_pending_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
+def _list_pending_compliance_sheets(viewer: Viewer, _now: datetime) -> QuerySet[Sheet]:
     # Neither its author nor anybody on its staff list may approve a sheet.
     undecided = Q(approved=None) & ~Q(made_by=viewer.ref) & ~Q(staff__contains=viewer.ref)
-    returned = match_sheets_awaiting_revision(viewer)
+    returned = build_returned_compliance_filter(viewer)
     unfiled = Q(kind=SheetKind.AUDIT, approved=True, filed_on=None)
     return gate.filter_visible(Sheet.objects.filter(undecided | returned | unfiled), viewer, "list")
 
@@ -77,7 +77,7 @@ def register_tasks() -> None:
             name="privacy.sheet",
             title=_("办理评估表单"),
             verb=SET_RULES_PERMISSION,
-            rows=_list_pending_sheets,
+            rows=_list_pending_compliance_sheets,
             day="made_at",
             text="subject",
             by="made_by",

@@ -67,7 +67,9 @@ def _close_report(row: Report, text: str, by: Viewer, now: datetime) -> None:
     row.save()
 
 
-def record_report_made(*, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer, now: datetime) -> None:
+def record_report_to_authority(
+    *, uuid: UUID, authority: str, at: datetime, text: str, by: Viewer, now: datetime
+) -> None:
     """Record which authority was told of a case and when; it must be one that the law names for this kind."""
     with transaction.atomic():
         row = _lock_open_report(uuid, "read", by)

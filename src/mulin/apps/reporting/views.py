@@ -20,7 +20,7 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
-from mulin.core.access.actor_names import get_actor_names_for_subject
+from mulin.core.access.actor_names import get_actor_names_for_data_subject
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -29,7 +29,7 @@ from mulin.core.workbench import Action, ActionSubject, Link, Record, TimelineIt
 ROWS = 25
 
 
-def _build_parent_link(viewer: Viewer) -> Link:
+def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
     return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
 
 
@@ -65,7 +65,7 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
 
 
 def _list_report_history(row: Report) -> list[TimelineItem]:
-    who = get_actor_names_for_subject([row.noted_by, row.closed_by])
+    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
     items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
     if row.closed_at and row.outcome:
         title = (
@@ -78,13 +78,13 @@ def _list_report_history(row: Report) -> list[TimelineItem]:
     return items
 
 
-def _serve_staff_page(request: Request, row: Report) -> HttpResponse:
+def _serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResponse:
     viewer = request.viewer
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
     found = {
         "report": Action(
             _("登记报告结果"),
-            lambda form: actions.record_report_made(**how, **form.cleaned_data),
+            lambda form: actions.record_report_to_authority(**how, **form.cleaned_data),
             partial(ReportMadeForm, kind=row.kind),
             offered=not row.closed_at,
             note=_("请先报告，再登记。保存后不能修改，也不会公开。"),
@@ -105,7 +105,7 @@ def _serve_staff_page(request: Request, row: Report) -> HttpResponse:
     record = Record(
         title=row.get_kind_display(),
         url=request.path,
-        parent=_build_parent_link(viewer),
+        parent=_build_breadcrumb_parent_link(viewer),
         template="reporting/record.html",
         facts="reporting/facts.html",
         dated=row,
@@ -125,9 +125,11 @@ def _serve_non_staff_author_page(request: Request, row: Report) -> HttpResponse:
     form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
     if form.is_valid():
         with refusal_as_form_error(form):
-            actions.record_report_made(uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data)
+            actions.record_report_to_authority(
+                uuid=row.uuid, by=request.viewer, now=timezone.now(), **form.cleaned_data
+            )
             return redirect("reporting:report", row.uuid)
-    who = get_actor_names_for_subject([row.noted_by, row.closed_by])
+    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
     context = {"row": row, "form": form, "noted_by": who.get(row.noted_by, ""), "closed_by": who.get(row.closed_by, "")}
     return render(request, "reporting/report.html", context, status=get_form_status_code(request))
 
@@ -141,4 +143,8 @@ def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
     viewer = request.viewer
     row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
     with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
-        return _serve_staff_page(request, row) if viewer.grants else _serve_non_staff_author_page(request, row)
+        return (
+            _serve_staff_mandatory_report_page(request, row)
+            if viewer.grants
+            else _serve_non_staff_author_page(request, row)
+        )

@@ -20,6 +20,6 @@ class ReportsConfig(AppConfig):
 
         policies.register_policies()
         checks.register_checks()
-        topics.register_topics_job()
+        topics.register_hot_topics_job()
         entry_text.register(("brief",), describe_brief_entry)
-        personal_data.register_voice_unlinker("reports.Topic", lambda voice: voice.topics.clear())
+        personal_data.register_voice_erasure_hook("reports.Topic", lambda voice: voice.topics.clear())

@@ -222,7 +222,7 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
         if section.lines:
             lines = [(DocxCell(line.named), *build_comparison_cells(line)) for line in section.lines]
             _add_table(document, [_("指标"), *summary.get_comparison_headings()], lines, (7, 2, 2, 2))
-        _add_section_details(document, report, section.code, site)
+        _add_report_section_details(document, report, section.code, site)
     if report.across:
         _add_numbered_heading(document, _("各社区"), len(report.sections) + 1)
         document.add_paragraph(
@@ -235,7 +235,7 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
     return out.getvalue()
 
 
-def _add_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
+def _add_report_section_details(document: Document, report: MonthReport, code: str, site: str) -> None:
     """Add the tables or paragraphs that follow a section's figures."""
     if code == "judged":
         _add_rates_table(document, report, site)

@@ -58,7 +58,7 @@ def describe_office_follow_up(matter: Matter) -> str:
     return " · ".join(filter(None, said))
 
 
-def _build_figure_placeholders(line: ReportLine) -> dict[str, object]:
+def _build_summary_sentence_values(line: ReportLine) -> dict[str, object]:
     """Return a figure and its comparison with earlier months for a sentence; months without data are omitted."""
     before, year_ago = line.compared
     said = [
@@ -88,7 +88,7 @@ def _describe_timely_answers(rate: Rate) -> str:
     return _("应答复%(n)s件，按时答复%(good)s件%(share)s。") % said
 
 
-def _describe_overdue_units(report: MonthReport) -> str:
+def _describe_units_with_overdue_matters(report: MonthReport) -> str:
     if not report.holders:
         return _("各承办单位均无逾期事项。")
     first = report.late[0]
@@ -111,7 +111,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
         when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
 
     def build_placeholders(what: str) -> dict[str, object]:
-        return _build_figure_placeholders(report.get_total_line(what))
+        return _build_summary_sentence_values(report.get_total_line(what))
 
     def get_totals(*names: str) -> dict[str, int]:
         return {what: report.get_total_line(what).n for what in names}
@@ -138,7 +138,7 @@ def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
         if met
         else _("会议功能没有启用，开了几次会这里不知道。"),
         late % build_placeholders("late"),
-        _describe_overdue_units(report),
+        _describe_units_with_overdue_matters(report),
         _("街道催办%(urged)s次，督办%(watched)s件。") % get_totals("urged", "watched"),
     ]
 

@@ -31,7 +31,7 @@ def format_building_name(path: str, places: dict[str, Place], *, with_community:
     return " ".join([get_community_title(path), *above] if with_community else above)
 
 
-def _locate_topic(topic: Topic, places: dict[str, Place]) -> Point | None:
+def _find_hot_topic_coordinates(topic: Topic, places: dict[str, Place]) -> Point | None:
     """Return the point of the smallest mapped place around a topic; None if that is the whole sub-district."""
     above = (places.get(prefix) for prefix in reversed(list_path_prefixes(topic.place_path)[1:]))
     return next((point for place in above if place and (point := convert_to_degrees(place.lon_e7, place.lat_e7))), None)
@@ -68,6 +68,6 @@ def build_overview_map(
     ]
     if home and not any(region.shape for region in regions):
         regions.insert(0, Region("", home.shape, rural=home.kind in RURAL))
-    hot = [point for topic in topics if (point := _locate_topic(topic, places))]
+    hot = [point for topic in topics if (point := _find_hot_topic_coordinates(topic, places))]
     drawing = lay_out_pin_map(regions, pins, houses=[point for point in houses if point], hot=hot)
     return OverviewMap(drawing, named, sum(pin.running for pin in pins))

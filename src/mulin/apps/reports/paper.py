@@ -53,7 +53,7 @@ def _describe_timeline_event(event: TimelineEvent) -> str:
     return _("%(what)s（%(number)s）") % {"what": _describe_round_result(event.text), "number": number}
 
 
-def _describe_attempt(attempt: Attempt) -> str:
+def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
     promise = attempt.promise
     if promise is None:
         return _("%(unit)s：%(result)s。") % {"unit": attempt.unit, "result": _describe_round_result(attempt.result)}
@@ -104,7 +104,9 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         ]
         yield typeset.Section(_("一步一步"), "events", rows)
     if found.tried:
-        rows = [[one.matter.title, "\n".join(map(_describe_attempt, one.attempts))] for one in found.tried]
+        rows = [
+            [one.matter.title, "\n".join(map(_describe_attempt_to_solve_matter, one.attempts))] for one in found.tried
+        ]
         yield typeset.Section(_("试过什么"), "tried", rows)
     if found.quotes:
         rows = [
@@ -123,7 +125,7 @@ def _build_brief_sections(brief: Brief, found: BriefEvidence) -> Iterator[typese
         yield typeset.Section(_("根据是这些事"), "matters", rows)
 
 
-def _format_status_line(brief: Brief) -> str:
+def _format_brief_status_line(brief: Brief) -> str:
     said = [brief.place.title]
     if brief.published_at:
         said.append(_("%(day)s公布") % {"day": _format_full_date(to_local_date(brief.published_at))})
@@ -138,7 +140,7 @@ def build_brief_document(brief: Brief, found: BriefEvidence, *, link: str, now: 
         kind=pgettext("brief", "建议"),
         number=brief.thread.number,
         title=brief.title,
-        standing=_format_status_line(brief),
+        standing=_format_brief_status_line(brief),
         asked=_("请%(asked)s办") % asked,
         ask=brief.ask,
         answered=_("%(asked)s %(day)s答复") % answered if answered else "",

@@ -121,7 +121,7 @@ def show_public_brief(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_brief_figure_rows(request: Request, number: str, what: str) -> HttpResponse:
+def show_records_behind_brief_figure(request: Request, number: str, what: str) -> HttpResponse:
     """List the rows that one figure of a brief counts now, optionally for a place, category or month."""
     one = _get_brief_or_404(request, number)
     which, _dash, part = what.partition("-")
@@ -129,10 +129,10 @@ def show_brief_figure_rows(request: Request, number: str, what: str) -> HttpResp
     place, category = clean_public_place_path(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
     month = parse_month_parameter(get.get("month", ""))
     if which in {*RateKind} and part in PARTS:
-        found = brief_queries.list_brief_rate_rounds(one, RateKind(which), part, now=timezone.now())
+        found = brief_queries.list_rounds_behind_brief_rate(one, RateKind(which), part, now=timezone.now())
         title = f"{RATES[RateKind(which)]} · {PART_NAMES[part]}"
     elif what in NAMES:
-        found = brief_queries.list_brief_figure_rows(one, what, place=place, category=category, month=month)
+        found = brief_queries.list_records_behind_brief_figure(one, what, place=place, category=category, month=month)
         title = str(NAMES[what])
     else:
         raise Http404

@@ -28,7 +28,7 @@ class SharingConfig(AppConfig):
         tasks.register_tasks()
         catalogue.register_search()
         history.register_history()
-        arrangements.register_loan_watch()
+        arrangements.register_loan_obstacle_detection()
         response_deadlines.register_deadline_notifications()
         reminders.register_loan_reminders()
         bookings.register("sharing", loans.list_room_loan_bookings)

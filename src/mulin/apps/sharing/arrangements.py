@@ -17,7 +17,11 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.sharing.actions.waiting_list import WATCH
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION
-from mulin.apps.sharing.rules.lending_terms import count_spare_copies, get_blocked_span, get_requested_span
+from mulin.apps.sharing.rules.lending_terms import (
+    count_spare_copies,
+    get_item_unavailable_period,
+    get_requested_loan_period,
+)
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
@@ -46,7 +50,7 @@ def _list_borrowers(station: Station) -> list[Person]:
     )
 
 
-def _has_keeper(group: Group, offices: Sequence[Office], on: date) -> bool:
+def _has_active_station_keeper(group: Group, offices: Sequence[Office], on: date) -> bool:
     if group.ended_on and group.ended_on <= on:
         return False
     if (
@@ -78,7 +82,7 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
             obstacle = Obstacle(
                 Cause.STATION_CLOSED, _build_obstacle_message(text, "停用了，借还请先打电话问社区", name)
             )
-        elif not _has_keeper(station.group, own, today + DAY):
+        elif not _has_active_station_keeper(station.group, own, today + DAY):
             text = f"{name}眼下没有人值守。去借、去还以前，请先打电话问社区。"
             obstacle = Obstacle(Cause.NO_KEEPER, _build_obstacle_message(text, "没有人值守，去以前请先打电话", name))
         yield Arrangement(
@@ -199,8 +203,11 @@ def _find_reservation_obstacle(
 ) -> Obstacle | None:
     """Return what prevents an approved reservation of a thing; those `ahead` asked earlier and go first."""
     title, station, today = shelf.item.title, loan.station.facility.name, to_local_date(now)
-    stock, first = sum(one.state == Copy.State.KEPT for one in shelf.copies), to_local_date(get_requested_span(loan)[0])
-    if count_spare_copies(stock, ahead, *get_blocked_span(loan), now) <= 0:
+    stock, first = (
+        sum(one.state == Copy.State.KEPT for one in shelf.copies),
+        to_local_date(get_requested_loan_period(loan)[0]),
+    )
+    if count_spare_copies(stock, ahead, *get_item_unavailable_period(loan), now) <= 0:
         text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "怕是借不成，来以前请先打电话", title))
     out = [clone(one) for one in shelf.out if one.person_id != loan.person_id]
@@ -208,7 +215,7 @@ def _find_reservation_obstacle(
         if one.due_on < today:  # nobody knows when it will come
             one.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
             one.ends_at = end_of_day(one.due_on)
-    if count_spare_copies(stock, [*ahead, *out], *get_blocked_span(loan), now) <= 0:
+    if count_spare_copies(stock, [*ahead, *out], *get_item_unavailable_period(loan), now) <= 0:
         text = f"{format_chinese_date(first)}给您留的“{title}”现在不在{station}，别人借着，到时候怕还不回来。"
         text += "先别白跑，来以前请打电话问一问。"
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "别人还借着，来以前请先打电话", title))
@@ -232,14 +239,14 @@ def _list_reservation_arrangements(
     ahead: list[Loan] = []
     requests: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in shelf.loans:
-        if loan.state == State.READY and get_requested_span(loan)[1] > now:
+        if loan.state == State.READY and get_requested_loan_period(loan)[1] > now:
             obstacle = _find_reservation_obstacle(shelf, loan, ahead, now, open_days)
             if obstacle is None or obstacle.cause != Cause.NO_COPY:
                 ahead.append(loan)
             if (
                 obstacle is None
                 and room
-                and history.is_now_outside_hours(room, *get_requested_span(loan), arranged_at=loan.asked_at)
+                and history.is_now_outside_hours(room, *get_requested_loan_period(loan), arranged_at=loan.asked_at)
             ):
                 obstacle = arrangement_checks.build_opening_hours_obstacle(title, room.name)
             if loan.series not in requests or (obstacle and not requests[loan.series][1]):
@@ -249,7 +256,12 @@ def _list_reservation_arrangements(
             f"给您留的“{title}”可以借了，照约好的日子来。", "可以借了，照约好的日子来", title
         )
         one = _build_loan_arrangement(
-            loan, title, to_local_date(get_requested_span(loan)[0]), obstacle, all_clear, today=to_local_date(now)
+            loan,
+            title,
+            to_local_date(get_requested_loan_period(loan)[0]),
+            obstacle,
+            all_clear,
+            today=to_local_date(now),
         )
         places = {(Facility, loan.station.facility_id), (Facility, shelf.item.facility_id)}
         yield replace(one, detail=_("已预约"), rests_on={*one.rests_on, *places})
@@ -267,7 +279,7 @@ def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
             yield from _list_reservation_arrangements(shelf, now, open_days, history)
 
 
-def register_loan_watch() -> None:
+def register_loan_obstacle_detection() -> None:
     """Register the check that detects what would prevent loans and reservations from going ahead."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(WATCH, _("处理受影响的借用"), LEND_PERMISSION, list_loan_arrangements)

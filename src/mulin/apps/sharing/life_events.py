@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import notices
-from mulin.apps.sharing.actions.reservations import format_borrower_vacancy_key, list_unavailable_requests
+from mulin.apps.sharing.actions.reservations import format_replacement_borrower_key, list_unavailable_reservation_dates
 from mulin.apps.sharing.actions.waiting_list import assign_free_copies, lock_item
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
@@ -61,7 +61,7 @@ def _save_reservations_for_undo(work: DepartureContext) -> None:
                 subject=str(loan.series),
             )
             work.open_vacancy(
-                format_borrower_vacancy_key(group.pk, loan.item_id),
+                format_replacement_borrower_key(group.pk, loan.item_id),
                 f"替{group.name}借{loan.item}的人",
                 place_path=group.place_path,
                 url=reverse("sharing:item", args=[loan.item.uuid]),
@@ -90,7 +90,7 @@ def _reopen_loan(loan: Loan, state: str) -> None:
 def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     if loan.due_on < to_local_date(work.now):
         return
-    if not list_unavailable_requests(loan.item, [loan], loans.list_open_loans(loan.item), work.now):
+    if not list_unavailable_reservation_dates(loan.item, [loan], loans.list_open_loans(loan.item), work.now):
         _reopen_loan(loan, State.READY)
         return
     loan.state, loan.why = State.MISSED, Loan.Why.TAKEN
@@ -178,13 +178,13 @@ def requeue_after_unmerge(work: MergeContext) -> None:
         elif (
             item.kind != ItemKind.ROOM
             and not item.is_book
-            and list_unavailable_requests(item, [loan], others, work.now)
+            and list_unavailable_reservation_dates(item, [loan], others, work.now)
         ):
             Loan.objects.filter(pk=loan.pk).update(state=State.ASKED)
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, work.now)
 
 
-def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+def _describe_departing_person_requests(person: Person, now: datetime) -> Iterator[str]:
     if n := _list_waiting_loans(now).filter(person=person).values("series").distinct().count():
         yield _("借书借物的预约：%(n)s 项") % {"n": n}
 
@@ -204,6 +204,6 @@ life_events.register(
         ),
         end=_save_reservations_for_undo,
         undo=_restore_reservations,
-        preview=_preview_departure,
+        preview=_describe_departing_person_requests,
     ),
 )

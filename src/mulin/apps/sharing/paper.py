@@ -12,7 +12,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, Loan, Station, Stocktake
 from mulin.apps.sharing.queries import catalogue, loans, stations, stocktaking
-from mulin.apps.sharing.rules.lending_terms import get_requested_span
+from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -91,7 +91,7 @@ def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
         when = _("%(day)s以前还") % {"day": format_short_date(loan.due_on)}
     else:
-        day = "" if loan.item.is_book else format_short_date(to_local_date(get_requested_span(loan)[0]))
+        day = "" if loan.item.is_book else format_short_date(to_local_date(get_requested_loan_period(loan)[0]))
         when = " ".join([day, str(loan.get_state_display()), f"×{times}" if times > 1 else ""]).strip()
     return typeset.Step(str(loan.item), when, "line")
 
@@ -99,7 +99,7 @@ def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
 def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
     """Render a large-print PDF of a person's open loans and due dates, with each station's hours."""
     by_station: dict[Station, list[typeset.Step]] = {}
-    for loan, times in loans.collapse_loan_series(one for one in rows if one.state in OPEN_STATES):
+    for loan, times in loans.group_loans_by_request(one for one in rows if one.state in OPEN_STATES):
         by_station.setdefault(loan.station, []).append(_build_receipt_line(loan, times))
     blocks: list[Any] = [typeset.Paragraph(person.name)]
     for station, steps in by_station.items():

@@ -84,7 +84,7 @@ def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:
     return gone
 
 
-def _list_expired_turns(now: datetime, days: int) -> QuerySet[Turn]:
+def _list_expired_item_usage_records(now: datetime, days: int) -> QuerySet[Turn]:
     return Turn.objects.filter(year__lt=to_local_date(compute_retention_cutoff(now, days)).year).order_by("pk")
 
 
@@ -120,4 +120,6 @@ def register_personal_data() -> None:
     )
     source = gettext_lazy("只用来排当年的先后；从年底算起，天数是本地定的")
     title = gettext_lazy("一年里借工具、车辆和场地的次数")
-    retention.register(RetentionCategory("sharing.turns", title, 1, source, _list_expired_turns, retention.delete_rows))
+    retention.register(
+        RetentionCategory("sharing.turns", title, 1, source, _list_expired_item_usage_records, retention.delete_rows)
+    )

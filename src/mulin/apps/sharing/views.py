@@ -21,7 +21,7 @@ from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKin
 from mulin.apps.sharing.queries import catalogue as catalogue_queries
 from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
 from mulin.apps.sharing.rules.call_numbers import CLASSES
-from mulin.apps.sharing.rules.lending_terms import get_requested_span
+from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
@@ -80,7 +80,7 @@ def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]
     rows = item.loans.filter(
         state__in=HOLDING_STATES, starts_at__lt=now + BOOKINGS_SHOWN_AHEAD, ends_at__gt=now
     ).order_by("starts_at")
-    return [] if item.is_book else [bookings.Booking(0, *get_requested_span(loan)) for loan in rows]
+    return [] if item.is_book else [bookings.Booking(0, *get_requested_loan_period(loan)) for loan in rows]
 
 
 def _build_request_form(
@@ -122,12 +122,12 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
         item=item, person=person, wish=form.to_requested_period(), by=request.viewer, now=now, **options
     )
     missed = [loan for loan in rows if loan.state == State.MISSED]
-    days = _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in missed)
+    days = _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in missed)
     told = " ".join([_("%(days)s已经有人用，没有约上。") % {"days": days}, *(loan.answer for loan in missed[:3])])
     if (
         missed
         and item.facility
-        and (free := bookings.list_free_rooms(*get_requested_span(missed[0]), near=item.facility))
+        and (free := bookings.list_free_rooms(*get_requested_loan_period(missed[0]), near=item.facility))
     ):
         rooms = _("、").join(room.title for room in free[: bookings.MOST_OFFERED])
         told = f"{told} {_('这个时候还空着的：%(rooms)s。') % {'rooms': rooms}}"
@@ -196,9 +196,9 @@ def list_my_loans(request: Request) -> HttpResponse:
     context = {
         "live": [
             (loan, n, places.get(loan.pk))
-            for loan, n in loans.collapse_loan_series(one for one in rows if one.state in OPEN_STATES)
+            for loan, n in loans.group_loans_by_request(one for one in rows if one.state in OPEN_STATES)
         ],
-        "ended": loans.collapse_loan_series(one for one in reversed(rows) if one.state not in OPEN_STATES)[:ROWS],
+        "ended": loans.group_loans_by_request(one for one in reversed(rows) if one.state not in OPEN_STATES)[:ROWS],
         "today": to_local_date(now),
         "days": retention.get_retention_days(forgetting, on=to_local_date(now)) if forgetting else 0,
     }

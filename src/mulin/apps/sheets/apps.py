@@ -19,4 +19,4 @@ class SheetsConfig(AppConfig):
         merging.register_merging()
         retention.register_retention()
         tasks.register_tasks()
-        profile.register_profile()
+        profile.register_resident_profile_section()

@@ -14,10 +14,10 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Link
 
 
-def _build_profile(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:  # noqa: ARG001
+def _build_resident_profile_section(person: Person, viewer: Viewer, now: datetime) -> profile.ProfileSection:  # noqa: ARG001
     link = Link(_("填申请表"), reverse("sheets:for_person", args=[person.uuid]), "file-text", _("档案"), frequent=True)
     return profile.ProfileSection(links=[link] if viewer.can(FILL_PERMISSION, person.place_path) else [])
 
 
-def register_profile() -> None:
-    profile.register("sheets", _build_profile)
+def register_resident_profile_section() -> None:
+    profile.register("sheets", _build_resident_profile_section)

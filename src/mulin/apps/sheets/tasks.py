@@ -18,7 +18,7 @@ from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 
 
-def list_unsubmitted_answers(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
+def list_unsubmitted_community_forms(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001
     """Return the requested forms that the viewer's communities have yet to submit; none for office staff."""
     rows = gate.filter_visible(Answer.objects.filter(fill=None, collection__closed_at=None), viewer, "list")
     return rows.none() if viewer.can_somewhere(COLLECT_PERMISSION) else rows
@@ -30,7 +30,7 @@ def _list_collections_ready_to_merge(viewer: Viewer, now: datetime) -> QuerySet[
     return rows.filter(~Q(waiting) | Q(due_on__lte=to_local_date(now)))
 
 
-def _build_collection_url(key: str) -> str:
+def _build_form_collection_url(key: str) -> str:
     return reverse("sheets:collection", args=[UUID(key)])
 
 
@@ -40,7 +40,7 @@ def register_tasks() -> None:
             name="sheets.answer",
             title=_("填报街道下发的表"),
             verb=FILL_PERMISSION,
-            rows=list_unsubmitted_answers,
+            rows=list_unsubmitted_community_forms,
             day="collection__due_on",
             text="collection__title",
             key="uuid",
@@ -56,7 +56,7 @@ def register_tasks() -> None:
             day="due_on",
             text="title",
             key="uuid",
-            url=_build_collection_url,
+            url=_build_form_collection_url,
             icon="file-text",
         ),
     )

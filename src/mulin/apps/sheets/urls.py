@@ -13,5 +13,5 @@ urlpatterns = [
     path("people/<uuid:uuid>/", lists.list_forms_for_resident, name="for_person"),
     path("collections/", collection.list_form_collections, name="collections"),
     path("collections/<uuid:uuid>/", collection.show_form_collection, name="collection"),
-    path("answers/<uuid:uuid>/", collection.show_collection_task, name="answer"),
+    path("answers/<uuid:uuid>/", collection.show_form_requested_from_community, name="answer"),
 ]

@@ -156,7 +156,7 @@ class AnswerForm(TokenForm):
             self.fields["adults"] = forms.CharField(
                 label=rules.format_household_size_question(survey.youngest, survey.oldest),
                 help_text=gettext("连答的人一起数。%(who)s")
-                % {"who": rules.describe_respondent_rule(survey.youngest, survey.oldest)},
+                % {"who": rules.describe_who_should_answer(survey.youngest, survey.oldest)},
                 widget=forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"}),
                 max_length=10,
             )

@@ -15,7 +15,7 @@ class SurveysConfig(AppConfig):
         from mulin.apps.surveys import distances, merging, personal_data, policies, tasks  # noqa: PLC0415
         from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire  # noqa: PLC0415
         from mulin.apps.surveys.entry_text import describe_survey_entry  # noqa: PLC0415
-        from mulin.apps.surveys.queries.results import list_survey_priorities  # noqa: PLC0415
+        from mulin.apps.surveys.queries.results import list_survey_budget_results  # noqa: PLC0415
         from mulin.apps.surveys.rules import yearly  # noqa: PLC0415
         from mulin.apps.voice.desk import paper_forms  # noqa: PLC0415
         from mulin.core.i18n import stored_titles  # noqa: PLC0415
@@ -26,8 +26,8 @@ class SurveysConfig(AppConfig):
         personal_data.register_personal_data()
         merging.register_merging()
         tasks.register_tasks()
-        distances.register_distances()
+        distances.register_survey_indicators()
         entry_text.register(("survey",), describe_survey_entry)
-        priorities.register(self.label, list_survey_priorities)
+        priorities.register(self.label, list_survey_budget_results)
         stored_titles.register(yearly.TITLE, yearly.PURPOSE)
         paper_forms.register_sheet_reader("surveys", redirect_scanned_questionnaire)

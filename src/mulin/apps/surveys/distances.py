@@ -42,7 +42,7 @@ def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
     return (survey.thread.number, min(survey.opens_on, survey.last_day), survey.last_day) if survey else None
 
 
-def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
+def _find_suspiciously_rapid_answers(came: Sequence[tuple[str, datetime]]) -> set[int]:
     """Return the indices of questionnaires that arrived in an hour with too many from one worker or place."""
     sources, found = defaultdict(list), set[int]()
     for at in sorted(range(len(came)), key=lambda at: came[at][1]):
@@ -54,13 +54,13 @@ def _find_answer_bursts(came: Sequence[tuple[str, datetime]]) -> set[int]:
     return found
 
 
-def _list_sampled_cases(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
+def _list_sampled_household_observations(survey: Survey) -> list[tuple[CountedAnswer | None, Observation]]:
     """Return each sampled household's answers, if any, with its observation for the yearly indicators."""
     rows = (
         survey_queries.list_valid_answers(survey).exclude(stratum="").order_by("uuid")
     )  # as in `weight_sample_answers`
     how = list(rows.values_list("by", "place_path", "at", "proxy"))
-    rushed = _find_answer_bursts([(by or path, at) for by, path, at, _proxy in how])
+    rushed = _find_suspiciously_rapid_answers([(by or path, at) for by, path, at, _proxy in how])
     found: list[tuple[CountedAnswer | None, Observation]] = []
     for at, one in enumerate(survey_queries.weight_sample_answers(survey)[0] if how else ()):
         groups = tuple(
@@ -80,21 +80,23 @@ def _answered_yes(given: CountedAnswer, key: str) -> bool:
     return 1 in given.values.get(key, ())
 
 
-def _list_question_cases(key: str, span: MonthRange) -> Iterator[Observation]:
+def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterator[Observation]:
     survey = _find_yearly_survey(span)
-    for given, case in span.memoize("yearly forms", lambda: _list_sampled_cases(survey) if survey else []):
+    for given, case in span.memoize(
+        "yearly forms", lambda: _list_sampled_household_observations(survey) if survey else []
+    ):
         said = given and given.values.get(key)
         yield case._replace(good=int(_answered_yes(given, key)) if given and said else None, silent=not said)
 
 
-def _list_unreached_cases(span: MonthRange) -> Iterator[Observation]:
+def _list_unreached_household_observations(span: MonthRange) -> Iterator[Observation]:
     survey, outcome = _find_yearly_survey(span), Invitation.Outcome
     drawn = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=outcome.EMPTY)
     for path, how in drawn.values_list("place_path", "outcome") if survey else ():
         yield Observation(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)
 
 
-def register_distances() -> None:
+def register_survey_indicators() -> None:
     """Register the four yearly survey indicators, and the share of sampled households never reached."""
     for heading, (title, sentence) in SENTENCES.items():
         indicator_definitions.register(
@@ -112,7 +114,7 @@ def register_distances() -> None:
                     "纸上答的和手机上答的一样算。“说不好”算没有说“是”。"
                     "每份答卷按那里有多少户、家里有几位大人算轻重，所以和直接除出来的不完全一样。"
                 ),
-                count=partial(_list_question_cases, yearly.OUTCOMES[heading].key),
+                count=partial(_list_question_indicator_observations, yearly.OUTCOMES[heading].key),
                 shape=Aggregation.ASKED,
                 chance=True,
                 about=_get_survey_period,
@@ -132,7 +134,7 @@ def register_distances() -> None:
             of=indicator_definitions.DOORS,
             nobody=_("没有抽到的人家。"),
             how=_("没有上过门的、几次都不在家的，都算没有问到；没人住的不算。只挑好说话的人家问，这个数就会变大。"),
-            count=_list_unreached_cases,
+            count=_list_unreached_household_observations,
             caveat=True,
             shape=Aggregation.ASKED,
             about=_get_survey_period,

@@ -69,7 +69,7 @@ class ExtendDeadlineForm(forms.Form):
     closes_on = DayField(label=_("新的截止日期"))
 
 
-def _show_only_for_kinds(kinds: str) -> dict[str, str]:
+def _show_field_for_question_kinds(kinds: str) -> dict[str, str]:
     """Return the widget attributes with which CSS hides a field for all other kinds of question."""
     return {"data-only": kinds}
 
@@ -81,7 +81,7 @@ class QuestionForm(forms.Form):
     label = forms.CharField(label=_("题目"), max_length=rules.LONGEST_LABEL)
     options = forms.CharField(
         label=_("选项，一行一个"),
-        widget=forms.Textarea(attrs={"rows": 5} | _show_only_for_kinds("one many rank budget agree")),
+        widget=forms.Textarea(attrs={"rows": 5} | _show_field_for_question_kinds("one many rank budget agree")),
         required=False,
         max_length=4000,
     )
@@ -89,14 +89,14 @@ class QuestionForm(forms.Form):
         label=_("预算总额"),
         required=False,
         max_length=40,
-        widget=forms.TextInput(attrs=_show_only_for_kinds("budget")),
+        widget=forms.TextInput(attrs=_show_field_for_question_kinds("budget")),
         help_text=_("像 8万 或 3500平方米。上面每一项的最后写它要多少，像“长凳两张 4600”"),
     )
     rule = forms.ChoiceField(
         label=_("排序办法"),
         required=False,
         choices=RULE_CHOICES,
-        widget=forms.Select(attrs=_show_only_for_kinds("budget")),
+        widget=forms.Select(attrs=_show_field_for_question_kinds("budget")),
         help_text=_("随问卷公布，开始调查后不能修改"),
     )
     most = WholeNumberField(
@@ -104,28 +104,28 @@ class QuestionForm(forms.Form):
         required=False,
         min_value=1,
         max_value=rules.MOST_OPTIONS,
-        widget=IntegerInput(_show_only_for_kinds("many budget")),
+        widget=IntegerInput(_show_field_for_question_kinds("many budget")),
         help_text=_("空着就不限"),
     )
     unit = forms.CharField(
         label=_("填数的单位"),
         required=False,
         max_length=10,
-        widget=forms.TextInput(attrs=_show_only_for_kinds("number")),
+        widget=forms.TextInput(attrs=_show_field_for_question_kinds("number")),
         help_text=_("像 次、元、顿 这样写"),
     )
     low = forms.CharField(
         label=_("1 分是什么意思"),
         required=False,
         max_length=rules.LONGEST_END,
-        widget=forms.TextInput(attrs=_show_only_for_kinds("scale")),
+        widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
         help_text=_("像“很不方便”。两头都空着，就是“很不好”到“很好”"),
     )
     high = forms.CharField(
         label=_("5 分是什么意思"),
         required=False,
         max_length=rules.LONGEST_END,
-        widget=forms.TextInput(attrs=_show_only_for_kinds("scale")),
+        widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
         help_text=_("像“很方便”"),
     )
     when = forms.ChoiceField(label=_("显示条件"), required=False)

@@ -34,7 +34,7 @@ def _add_circled_numbers(options: Sequence[str]) -> list[str]:
     return [f"{chr(CIRCLED + number)} {option}" for number, option in enumerate(options, 1)]
 
 
-def _build_paper_field(
+def _build_printed_question_field(
     asked: Question, number: int, earlier: dict[str, tuple[int, str]]
 ) -> typeset.Blank | typeset.Choice:
     label = f"{number}. {asked.label}"
@@ -55,12 +55,12 @@ def _build_paper_field(
     return typeset.Blank(label, lines=3)
 
 
-def _build_statement_fields(asked: Question, number: int) -> list[typeset.Blank | typeset.Choice]:
+def _build_agree_disagree_fields(asked: Question, number: int) -> list[typeset.Blank | typeset.Choice]:
     answers = _add_circled_numbers(agreement.list_agreement_labels())
     return [typeset.Choice(f"{number}.{place} {text}", answers) for place, text in enumerate(asked.options, 1)]
 
 
-def _build_paper_fields(survey: Survey) -> list[typeset.Blank | typeset.Choice]:
+def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | typeset.Choice]:
     asked = list_survey_questions(survey)
     earlier = {one.key: (number, one.kind) for number, one in enumerate(asked, 1)}
     ages = [rules.format_age_group(age) for age in rules.list_age_groups(survey.youngest, survey.oldest)]
@@ -76,9 +76,9 @@ def _build_paper_fields(survey: Survey) -> list[typeset.Blank | typeset.Choice]:
     last = [typeset.Choice(_("自己写的话，要不要答复"), [_("要，请给我编号和回执"), _("不用")])]
     for number, one in enumerate(asked, 1):
         first += (
-            _build_statement_fields(one, number)
+            _build_agree_disagree_fields(one, number)
             if one.kind == rules.AGREE
-            else [_build_paper_field(one, number, earlier)]
+            else [_build_printed_question_field(one, number, earlier)]
         )
     return [*first, *(last if any(one.kind == rules.TEXT for one in asked) else [])]
 
@@ -87,7 +87,7 @@ def _build_intro_paragraphs(survey: Survey) -> list[str]:
     private = _("要留姓名，只有办的人看得到。") if survey.named else _("不记名：收齐以后，谁答了什么再也查不到。")
     once = _("一户答一份，纸上、手机、电话、窗口都行，只算一次。不想答的题空着。")
     who = (
-        [rules.describe_respondent_rule(survey.youngest, survey.oldest)]
+        [rules.describe_who_should_answer(survey.youngest, survey.oldest)]
         if survey.counting == CountingUnit.PERSON
         else []
     )
@@ -112,7 +112,7 @@ def _build_large_print_form(
     blocks: list[typeset.Paragraph | typeset.Question] = [
         typeset.Paragraph(line) for line in _build_intro_paragraphs(survey)
     ]
-    blocks += [_to_large_print_question(one) for one in _build_paper_fields(survey)]
+    blocks += [_to_large_print_question(one) for one in _build_printed_questionnaire_fields(survey)]
     return typeset.LargePrint(
         title=survey.title,
         blocks=blocks,
@@ -159,7 +159,7 @@ def render_questionnaires_pdf(
             typeset.Form(
                 title=survey.title,
                 intro=_build_intro_paragraphs(survey),
-                fields=_build_paper_fields(survey),
+                fields=_build_printed_questionnaire_fields(survey),
                 community=name,
                 phone=phone,
                 hand_in=_("%(place)s窗口，或交给上门的社工") % {"place": name},
@@ -179,7 +179,7 @@ def render_questionnaires_pdf(
     )
 
 
-def _build_results_blocks(survey: Survey) -> list[typeset.Block]:
+def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
     """Build the results poster's content: each question with its bars, then the methodology."""
     blocks: list[typeset.Block] = [typeset.Paragraph(survey.purpose)]
     for one in results.list_question_results(survey, "questions" if survey.published_results["n"] else "others"):
@@ -192,7 +192,7 @@ def _build_results_blocks(survey: Survey) -> list[typeset.Block]:
         blocks += one.first.blocks() if one.first else []
         for heading, statements in one.verdicts:
             blocks += [typeset.Heading(heading), typeset.Points([typeset.Point(*two) for two in statements])]
-    said = results.describe_survey_method(survey.published_results)
+    said = results.describe_survey_methodology(survey.published_results)
     return [*blocks, typeset.Heading(_("怎么问的、怎么算的")), typeset.Paragraph("".join(said))]
 
 
@@ -204,7 +204,7 @@ def render_results_poster(request: HttpRequest, survey: Survey, *, today: date) 
         community=place.title,
         kind=_("问卷结果"),
         title=survey.title,
-        blocks=_build_results_blocks(survey),
+        blocks=_build_results_poster_content(survey),
         day=today,
         phone=choose_duty_phone(place, whole),
         link=request.build_absolute_uri(reverse("surveys:survey", kwargs={"number": survey.thread.number})),

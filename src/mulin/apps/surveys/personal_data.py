@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWords
-from mulin.apps.surveys.queries.surveys import match_enough_answers
+from mulin.apps.surveys.queries.surveys import build_enough_answers_filter
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
@@ -25,24 +25,24 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 A_YEAR, THREE_YEARS = 365, 1096
 
 
-def _list_named_answers(person: Person) -> QuerySet[SurveyAnswer]:
+def _list_person_survey_answers(person: Person) -> QuerySet[SurveyAnswer]:
     rows = SurveyAnswer.objects.filter(person=person).select_related("survey__thread").prefetch_related("words")
     return rows.order_by("pk")
 
 
-def _explain_invitation_kept() -> str:
+def _explain_why_invitation_not_erased() -> str:
     return _("抽到的是一户，不是一个人；收齐以后就和答卷断开了")
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    shared = _explain_invitation_kept()
+    shared = _explain_why_invitation_not_erased()
     if person.household_id:
         drawn = Invitation.objects.filter(household=person.household_id).select_related("survey__thread")
         for row in drawn.order_by("pk"):
             yield PersonalDataRow(
                 row.survey.made_at, _("抽到家里答问卷"), row.survey.title, row.survey.thread.number, shared
             )
-    for answer in _list_named_answers(person):
+    for answer in _list_person_survey_answers(person):
         texts = "　".join(words.text for words in answer.words.all())
         yield PersonalDataRow(
             answer.at, _("留了姓名的答卷"), f"{answer.survey.title}　{texts}".strip(), answer.survey.thread.number
@@ -51,7 +51,9 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     if person.household_id:
-        yield ErasureOutcome(Invitation.objects.filter(household=person.household_id), _explain_invitation_kept())
+        yield ErasureOutcome(
+            Invitation.objects.filter(household=person.household_id), _explain_why_invitation_not_erased()
+        )
     yield ErasureOutcome(SurveyAnswer.objects.filter(person=person))
 
 
@@ -59,7 +61,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     """Anonymise a person's named answers and delete their free text; the figures remain in the results."""
     kept = [row.stays for row in _list_personal_data_rows(person) if row.stays]
     with transaction.atomic():
-        hers = list(_list_named_answers(person).values_list("pk", flat=True))
+        hers = list(_list_person_survey_answers(person).values_list("pk", flat=True))
         SurveyWords.objects.filter(answer__in=hers).delete()
         SurveyAnswer.objects.filter(pk__in=hers).update(person=None, name="")
     return ErasureResult(len(hers), tuple(personal_data.count_retention_reasons(kept)))
@@ -79,7 +81,7 @@ def _list_expired_invitations(now: datetime, days: int) -> QuerySet[Invitation]:
     They stay while the results can still be published, because those count them. Afterwards their number is
     in the published results.
     """
-    done = Q(survey__state=Survey.State.PUBLISHED) | ~match_enough_answers("survey")
+    done = Q(survey__state=Survey.State.PUBLISHED) | ~build_enough_answers_filter("survey")
     return Invitation.objects.filter(done, survey__closed_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 

@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import Survey
-from mulin.apps.surveys.queries.surveys import match_enough_answers
+from mulin.apps.surveys.queries.surveys import build_enough_answers_filter
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
@@ -17,7 +17,7 @@ from mulin.core.records.days import to_local_date
 
 def _list_surveys_to_publish(viewer: Viewer, now: datetime) -> QuerySet[Survey]:
     """Return the viewer's overdue open surveys, and the closed ones with enough answers to publish."""
-    enough = match_enough_answers()
+    enough = build_enough_answers_filter()
     over = Q(state=Survey.State.OPEN, closes_on__lt=to_local_date(now)) | Q(enough, state=Survey.State.CLOSED)
     return Survey.objects.filter(viewer.build_scope_filter("survey.run"), over)
 

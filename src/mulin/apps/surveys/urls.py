@@ -23,6 +23,6 @@ urlpatterns = [
     path("desk/survey/<str:number>/", surveys.show_survey_record, name="desk"),
     path("desk/survey/<str:number>/preview/", surveys.preview_survey_results, name="preview"),
     path("desk/survey/<str:number>/do/<slug:what>/", surveys.serve_survey_action, name="do"),
-    path("desk/survey/<str:number>/stack/", paper_entry.start_paper_stack, name="new_stack"),
+    path("desk/survey/<str:number>/stack/", paper_entry.start_paper_questionnaire_batch, name="new_stack"),
     path("desk/survey/<str:number>/stack/<uuid:stack>/", paper_entry.enter_paper_questionnaires, name="stack"),
 ]

@@ -20,7 +20,7 @@ from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules.questions import BUDGET
-from mulin.apps.voice.views.receipt_session import remember_receipt
+from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
 from mulin.core.access import rate_limits
 from mulin.core.people.models import Person
@@ -82,11 +82,11 @@ def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> b
     address = rate_limits.get_client_ip(request)
     now = timezone.now()
     if coded:
-        allowed = rate_limits.consume_attempt(
+        allowed = rate_limits.consume_rate_limit_attempt(
             f"survey-code:{address}", limit=MAX_WRONG_CODES_PER_HOUR, window=timedelta(hours=1), now=now
         )
     else:
-        allowed = rate_limits.consume_attempt(
+        allowed = rate_limits.consume_rate_limit_attempt(
             f"survey-open:{address}", limit=MAX_OPEN_ANSWERS_PER_DAY, window=timedelta(days=1), now=now
         )
     if not allowed:
@@ -107,7 +107,9 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
         data = form.cleaned_data
         # A form sent again is answered without a look at its code, so it takes back only its own try.
         release = (
-            rate_limits.refund_attempt if idempotency.is_form_token_used(data["key"]) else rate_limits.reset_rate_limit
+            rate_limits.refund_rate_limit_attempt
+            if idempotency.is_form_token_used(data["key"])
+            else rate_limits.reset_rate_limit
         )
         with refusal_as_form_error(form, "code" if coded else None):
             kept = answers.record_survey_answer(
@@ -125,7 +127,7 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
             messages.success(request, _("收到了，谢谢您。"), extra_tags=f"draft-survey-{number}")
             voice = survey_queries.get_answer_voice_number(kept)
             if voice:
-                remember_receipt(request, voice, key=answers.build_receipt_token(data["key"]))
+                remember_receipt_in_session(request, voice, key=answers.build_receipt_token(data["key"]))
                 return redirect("voice:said", number=voice)
             return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}

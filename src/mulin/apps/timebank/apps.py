@@ -33,7 +33,7 @@ class TimebankConfig(AppConfig):
         from mulin.core.notifications import appointments  # noqa: PLC0415
         from mulin.core.people import availability, search  # noqa: PLC0415
 
-        ledger_store.register_ledger_guards()
+        ledger_store.register_ledger_append_only_triggers()
         policies.register_policies()
         personal_data.register_personal_data()
         merging.register_merging()
@@ -53,7 +53,7 @@ class TimebankConfig(AppConfig):
         events.subscribe(events.BringingCalledOff, on_book_delivery_cancelled)
         events.subscribe(events.VisitDenied, objections.on_visit_denied)
         events.subscribe(events.VisitMoved, corrections.on_visit_moved)
-        search.register_number_lookup(self.label, person_lookup.find_person_id_by_card)
-        availability.register("timebank", helps.list_helper_busy_spans)
-        availability.register_booking_remark("timebank", helping.describe_missing_rules)
+        search.register_card_number_lookup(self.label, person_lookup.find_person_id_by_card)
+        availability.register("timebank", helps.list_helper_busy_periods)
+        availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)
         appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Head, Help, Posting, RuleSet
-from mulin.apps.timebank.rules.packs import list_rule_gaps
+from mulin.apps.timebank.rules.packs import list_rule_set_gaps_and_overlaps
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Chain
@@ -40,9 +40,9 @@ def _verify_ledger() -> Iterator[int | Finding]:
     yield len(rows)
 
 
-def _verify_rule_coverage() -> Iterator[int | Finding]:
+def _verify_each_day_has_rules() -> Iterator[int | Finding]:
     """Report the days that have no time-bank rules, or two sets."""
-    for first, last in list_rule_gaps(ledger_store.list_ledger_policies()):
+    for first, last in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
         yield Finding(f"{first}", f"从 {first} 到 {last} 时间银行没有规则，或者有两套")
     yield RuleSet.objects.count()
 
@@ -70,5 +70,5 @@ def _count_ledger_rows() -> int:
 
 def register_checks() -> None:
     checks.register(checks.Check("时间账本", _count_ledger_rows, _verify_ledger))
-    checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _verify_rule_coverage))
+    checks.register(checks.Check("时间银行的规则", RuleSet.objects.count, _verify_each_day_has_rules))
     checks.register(checks.Check("记进卡里的时间", _select_credited_or_held_help().count, _verify_credited_help))

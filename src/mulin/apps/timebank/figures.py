@@ -14,7 +14,7 @@ from mulin.core.records import figures
 from mulin.core.records.figures import QuotableFigure
 
 
-def _sum_hours_given(place: str, since: date, until: date) -> int | None:
+def _sum_volunteer_hours(place: str, since: date, until: date) -> int | None:
     """Return the whole hours that a place's residents earned in a period, or None if too few people earned them."""
     accounts = Holder.objects.filter(place_path__below=place).values("account")
     found = (
@@ -29,4 +29,4 @@ def register_figures() -> None:
     """Register the statistic of volunteer hours, and count credited helpers as participating residents."""
     helped = Help.objects.filter(state=Help.State.CREDITED).values_list("helper", flat=True)
     participation.register("timebank", lambda span: helped.filter(**span.build_range_lookups("ended")))
-    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_hours_given))
+    figures.register(QuotableFigure("hours", _("邻里互相帮忙的小时"), _sum_volunteer_hours))

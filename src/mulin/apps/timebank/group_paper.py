@@ -13,7 +13,7 @@ from django.utils.translation import gettext_noop, pgettext
 from mulin.apps.timebank.models import Clearing
 from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
 from mulin.apps.timebank.queries import community_balances, totals
-from mulin.apps.timebank.queries.anchored_head import find_anchored_head
+from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -31,10 +31,10 @@ def _get_subdistrict_path() -> str:
     return place.path if place else ""
 
 
-def render_year_poster(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
+def render_yearly_hours_poster(request: HttpRequest, number: int, *, today: date) -> HttpResponse:
     """Render the notice-board poster of a year's hours, with the same figures as the public page."""
-    whole, places = totals.compute_year_totals(number)
-    pool = totals.compute_pool_year(number)
+    whole, places = totals.compute_yearly_help_totals(number)
+    pool = totals.compute_public_pool_yearly_totals(number)
     blocks: list[typeset.Block] = []
     if whole:
         facts = [
@@ -60,9 +60,9 @@ def render_year_poster(request: HttpRequest, number: int, *, today: date) -> Htt
     }
     kept = _("公益时间池：大家捐了 %(donated)s，超过上限转来 %(surplus)s，给了要人帮的邻居 %(granted)s。") % flowed
     if number == today.year:
-        kept += _("现在还有 %(left)s。") % {"left": format_minutes(totals.get_pool_balance())}
+        kept += _("现在还有 %(left)s。") % {"left": format_minutes(totals.get_public_pool_balance())}
     blocks.append(typeset.Paragraph(kept))
-    end = find_anchored_head()
+    end = find_last_sealed_ledger_hash()
     if end:
         said = _("到 %(day)s，账本有 %(rows)s 行，末尾是 %(head)s。改了一行就对不上，在网页上可以对。")
         blocks.append(typeset.Paragraph(said % {"day": format_print_date(end.day), "rows": end.rows, "head": end.head}))
@@ -100,7 +100,7 @@ def render_team_roster(row: Group, people: Sequence[Person], *, today: date) -> 
     return render_pdf_response("list", piece, file="team", place_path=row.place.path, discloses=discloses)
 
 
-def render_settlement(row: Clearing) -> HttpResponse:
+def render_settlement_pdf(row: Clearing) -> HttpResponse:
     """Render a settlement of who owes whom, for the communities to sign before it is posted."""
     titles = {place.path: place.title for place in list_communities()}
     lines = community_balances.list_settlement_debts(row, titles)

@@ -25,15 +25,15 @@ EXTENDED_LATE_DAYS = 3660  # ten years: in effect no limit on late approval
 _SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", FUND))
 
 
-def _build_guard_sql(vendor: str) -> list[str]:
+def _build_append_only_trigger_sql(vendor: str) -> list[str]:
     return build_create_triggers_sql(vendor, PREFIX) + (build_pg_function_sql(PREFIX) if vendor == "postgresql" else [])
 
 
-def register_ledger_guards() -> None:
+def register_ledger_append_only_triggers() -> None:
     """Register the ledger's append-only guards, which every migration restores and `mulin verify` checks."""
     appendonly.register_custom_triggers(
         appendonly.CustomTriggers(
-            f"{PREFIX}_row", _build_guard_sql, lambda vendor: build_drop_triggers_sql(vendor, PREFIX)
+            f"{PREFIX}_row", _build_append_only_trigger_sql, lambda vendor: build_drop_triggers_sql(vendor, PREFIX)
         )
     )
 
@@ -71,7 +71,7 @@ def open_ledger_store(policies: tuple[Policy, ...] = ()) -> SqliteStore | Postgr
     return store_class(connection.connection, policies, PREFIX)
 
 
-def _build_opening_commands(at: int) -> list[Command]:
+def _build_open_system_accounts_commands(at: int) -> list[Command]:
     """Build the commands that open every ledger's system accounts: issue, debt, public pool and fund."""
     settings = {
         "issue": Settings("issue", "issue", None),
@@ -101,5 +101,5 @@ def post_to_ledger(
         # An empty ledger gets its system accounts with the first posting.
         last_row_number, _hash = store.head()
         if not last_row_number:
-            ledger.post(store, _build_opening_commands(to_ledger_timestamp(now)))
+            ledger.post(store, _build_open_system_accounts_commands(to_ledger_timestamp(now)))
         return ledger.post(store, commands, linked)

@@ -43,7 +43,7 @@ def _save_appointments_for_undo(work: DepartureContext) -> None:
         work.add_undo_note([row.pk, work.person.pk, row.insurance, times])
 
 
-def _restore_appointments(work: DepartureUndoContext) -> None:
+def _restore_help_appointments(work: DepartureUndoContext) -> None:
     for key, helper, insurance, times in work.notes:
         row = Help.objects.select_for_update(of=("self",)).filter(pk=key, served__left_on=None).first()
         if row is None or row.helper_id == helper:
@@ -61,7 +61,7 @@ def _restore_appointments(work: DepartureUndoContext) -> None:
         work.add_warning(said % {"what": row.get_service_display()})
 
 
-def _preview_departure(person: Person, now: datetime) -> Iterator[str]:
+def _preview_help_lost_on_departure(person: Person, now: datetime) -> Iterator[str]:
     if n := _select_upcoming_help(now).filter(Q(helper=person) | Q(served=person)).count():
         yield _("约好的或者在等的帮忙：%(n)s 次") % {"n": n}
 
@@ -86,7 +86,7 @@ life_events.register(
             build_unchanged_link("timebank.Application.to", "it cannot be granted while she is gone"),
         ),
         end=_save_appointments_for_undo,
-        undo=_restore_appointments,
-        preview=_preview_departure,
+        undo=_restore_help_appointments,
+        preview=_preview_help_lost_on_departure,
     ),
 )

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import post_ledger_commands
 from mulin.apps.timebank.models import Account, Application, Help, Holder, Posting
-from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
@@ -25,23 +25,23 @@ from mulin.engines.ledger import Command
 JOIN = "join"
 
 
-def _merge_cards(work: MergeContext) -> None:
+def _merge_timebank_cards(work: MergeContext) -> None:
     both = (work.kept, work.other)
     helped = Help.objects.filter(helper__in=both, served__in=both).exclude(state=Help.State.DROPPED)
     require(not helped.exists(), _("其中一份登记帮过另一份。自己帮自己不能记时间，这是两个人，或者帮忙记错了。"))
     given = Application.objects.filter(person__in=both, to__in=both, state=Application.State.ASKED)
     require(not given.exists(), _("其中一份登记申请把时间转给另一份，还没有定。请先定下来，再并。"))
-    cards = _find_both_accounts(work)
+    cards = _find_accounts_of_merged_people(work)
     if cards is None:
         return
     own, second = cards
     require(not second.held_in and not second.held_out, _("其中一张爱心储蓄卡上还有一笔要再看一看。看完才能并。"))
     require(not second.owed, _("其中一张爱心储蓄卡还欠着时间。请先还上或者免掉，再并。"))
     if second.posted:
-        _post_merge_transfer(work, second, own, second.posted)
+        _transfer_minutes_between_merged_cards(work, second, own, second.posted)
 
 
-def _find_both_accounts(work: MergeContext) -> tuple[Account, Account] | None:
+def _find_accounts_of_merged_people(work: MergeContext) -> tuple[Account, Account] | None:
     """Return the time-bank accounts of two merged person records, or None unless both have one."""
     numbers = dict(Holder.objects.filter(person__in=(work.kept, work.other)).values_list("person", "account"))
     if len(numbers) != 2:
@@ -50,8 +50,8 @@ def _find_both_accounts(work: MergeContext) -> tuple[Account, Account] | None:
     return rows[numbers[work.kept.pk]], rows[numbers[work.other.pk]]
 
 
-def _post_merge_transfer(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
-    at, who = ledger_store.to_ledger_timestamp(work.now), get_ledger_identity(work.by) or ledger_store.SYSTEM
+def _transfer_minutes_between_merged_cards(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
+    at, who = ledger_store.to_ledger_timestamp(work.now), get_actor_ledger_id(work.by) or ledger_store.SYSTEM
     # A closed card must be reopened before minutes can move to or from it.
     commands = [
         Command(str(uuid.uuid4()), "thaw", card.id, at=at, made_by=who)
@@ -62,9 +62,9 @@ def _post_merge_transfer(work: MergeContext, source: Account, target: Account, m
     post_ledger_commands([*commands, move], now=work.now)
 
 
-def _split_merged_cards(work: MergeContext) -> None:
+def _undo_timebank_card_merge(work: MergeContext) -> None:
     """Transfer back the minutes that a merge moved between two time-bank cards, as far as they are unspent."""
-    cards = _find_both_accounts(work)
+    cards = _find_accounts_of_merged_people(work)
     if cards is None:
         return
     own, second = cards
@@ -73,7 +73,7 @@ def _split_merged_cards(work: MergeContext) -> None:
     went = joined.filter(src=own.id, dst=second.id).aggregate(n=Sum("minutes"))["n"] or 0
     minutes = min(came - went, own.posted - own.held_out)
     if minutes > 0:
-        _post_merge_transfer(work, own, second, minutes)
+        _transfer_minutes_between_merged_cards(work, own, second, minutes)
 
 
 def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
@@ -97,6 +97,10 @@ def register_merging() -> None:
     merging.register(
         "timebank",
         MergeRules(
-            moves=moves, names=names, settle=_merge_cards, apart=_split_merged_cards, figures=_list_merge_preview_counts
+            moves=moves,
+            names=names,
+            settle=_merge_timebank_cards,
+            apart=_undo_timebank_card_merge,
+            figures=_list_merge_preview_counts,
         ),
     )

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from django.db.models import Count, Sum
 
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.queries.anchored_head import find_anchored_head
+from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.publications import news
@@ -62,9 +62,9 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
             f"爱心储蓄卡上，这一期多了{total}。那是{format_chinese_count(sums['helpers'])}位邻居出的力，一共{sums['times']}次，数到{today}。",
         ),
         f"做得最多的是这几样：{most}。一小时就是一小时，谁的时间都一样长。存下的，哪天自己要人帮忙，就能用。",
-        *_describe_shortfalls(span),
-        *_describe_thanks(span),
-        *_describe_ledger_head(),
+        *_describe_rejected_and_unmet_help(span),
+        *_write_thanks_to_helpers(span),
+        *_describe_latest_ledger_hash(),
     ]
     yield Story(
         key=news.THANKS,
@@ -75,7 +75,7 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     )
 
 
-def _describe_shortfalls(span: NewsPeriod) -> Iterator[str]:
+def _describe_rejected_and_unmet_help(span: NewsPeriod) -> Iterator[str]:
     """Yield sentences on rejected help and on requests that nobody has taken up."""
     rows = Help.objects.filter(place_path__below=span.path)
     if refused := rows.filter(state=Help.State.REFUSED, decided_at__gt=span.since, decided_at__lte=span.until).count():
@@ -84,7 +84,7 @@ def _describe_shortfalls(span: NewsPeriod) -> Iterator[str]:
         yield f"还有{waiting}件请人帮忙的事，没有人接。"
 
 
-def _describe_thanks(span: NewsPeriod) -> Iterator[str]:
+def _write_thanks_to_helpers(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence thanking the helpers who agreed to be named, without amounts or ranking."""
     helps = Help.objects.filter(state=Help.State.CREDITED, place_path__below=span.path)
     helps = helps.filter(decided_at__gt=span.since, decided_at__lte=span.until)
@@ -101,9 +101,9 @@ def _describe_thanks(span: NewsPeriod) -> Iterator[str]:
         yield f"谢谢{names}。还有许多人不愿意留名字，也一样谢谢。"
 
 
-def _describe_ledger_head() -> Iterator[str]:
+def _describe_latest_ledger_hash() -> Iterator[str]:
     """Yield a sentence with the ledger's latest hash, by which a newspaper reader can later detect a rewrite."""
-    end = find_anchored_head()
+    end = find_last_sealed_ledger_hash()
     if end:
         day = format_chinese_date(end.day)
         yield f"时间都记在一本账里，到{day}有{end.rows}行，末尾是{end.head}。改了一行，末尾就不一样。"

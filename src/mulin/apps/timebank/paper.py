@@ -45,7 +45,7 @@ def format_print_date(day: date) -> str:
     return f"{day.day}/{day.month}/{day.year}" if is_english_active() else f"{day.year}年{day.month}月{day.day}日"
 
 
-def render_savings_card(request: HttpRequest, holder: Holder) -> HttpResponse:
+def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
     """Render a time-bank card with its number and QR code; it needs no phone and tells a finder only the name."""
     home, whole = find_community_of_path(holder.place_path), find_subdistrict()
     place = home or whole
@@ -91,7 +91,7 @@ def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     )
 
 
-def render_help_slip(request: HttpRequest, row: Help) -> HttpResponse:
+def render_help_time_slip(request: HttpRequest, row: Help) -> HttpResponse:
     """Render the slip that a helper takes along, with blanks for the actual times and the recipient's signature."""
     first, last = (
         timezone.localtime(at) for at in (row.planned_from or row.asked_at, row.planned_until or row.asked_at)

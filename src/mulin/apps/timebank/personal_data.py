@@ -24,7 +24,7 @@ LEDGER_KEPT_REASON = gettext_lazy("账本只有账号、没有姓名；改了一
 WAITING = (State.ASKED, State.OFFERED, State.PLANNED, State.GIVEN, State.CONFIRMED)
 
 
-def _select_help_of_person(person: Person) -> QuerySet[Help]:
+def _select_help_involving_person(person: Person) -> QuerySet[Help]:
     return Help.objects.filter(Q(helper=person) | Q(served=person))
 
 
@@ -56,7 +56,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
         yield PersonalDataRow(asked.asked_at, _("卡上的申请"), text, asked.place_path)
     for skill in Skill.objects.filter(person=person).order_by("pk"):
         yield PersonalDataRow(skill.agreed_at, _("邻居的本事"), f"{skill.called} {skill.words}", person.place_path)
-    for row in _select_help_of_person(person).order_by("pk"):
+    for row in _select_help_involving_person(person).order_by("pk"):
         side = _("帮别人") if row.helper_id == person.pk else _("请人帮忙")
         hers = row.insurance if row.helper_id == person.pk else row.objection_words
         text = " ".join(filter(None, (row.get_service_display(), row.status_label, row.words, hers, row.answer)))
@@ -67,7 +67,7 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     accounts = Holder.objects.filter(person=person)
     yield ErasureOutcome(accounts)
     yield ErasureOutcome(accounts, str(LEDGER_KEPT_REASON))
-    yield ErasureOutcome(_select_help_of_person(person))
+    yield ErasureOutcome(_select_help_involving_person(person))
     yield ErasureOutcome(Skill.objects.filter(person=person))
     yield ErasureOutcome(Application.objects.filter(person=person))
     yield ErasureOutcome(Proof.objects.filter(person=person, thread=None))
@@ -77,7 +77,7 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     """Unlink a person from the ledger account, cancel help in progress, and remove the person from past help."""
     holder = Holder.objects.filter(person=person).first()
     kept = len(build_card_statement(holder.account).lines) if holder else 0
-    helps = _select_help_of_person(person)
+    helps = _select_help_involving_person(person)
     gone = helps.count() + (1 if holder else 0) + Proof.objects.filter(person=person, thread=None).delete()[0]
     gone += Application.objects.filter(person=person).delete()[0]
     gone += Skill.objects.filter(person=person).delete()[0]

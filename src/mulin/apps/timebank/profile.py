@@ -13,10 +13,10 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import Link
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+def _build_timebank_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     link = Link(_("爱心储蓄卡"), reverse("timebank:account", args=[person.uuid]), "piggy-bank", _("服务"))
     return profile.ProfileSection(links=[link] if viewer.can("hours.keep", person.place_path) else [])
 
 
 def register_profile() -> None:
-    profile.register("timebank", _build_profile)
+    profile.register("timebank", _build_timebank_profile_section)

@@ -23,7 +23,7 @@ def _select_help_with_expired_text(now: datetime, days: int) -> QuerySet[Help]:
     )
 
 
-def _clear_help_text(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
+def _erase_help_record_texts(rows: Sequence[Help], now: datetime) -> int:  # noqa: ARG001 - as every class is called
     return Help.objects.filter(pk__in=[row.pk for row in rows]).update(words="", objection_words="")
 
 
@@ -31,7 +31,7 @@ def _select_expired_applications(now: datetime, days: int) -> QuerySet[Applicati
     return Application.objects.filter(decided_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
+def _delete_card_applications(rows: Sequence[Application], now: datetime) -> int:  # noqa: ARG001
     return Application.objects.filter(pk__in=[row.pk for row in rows]).delete()[0]
 
 
@@ -44,12 +44,12 @@ def register_retention() -> None:
             HALF_A_YEAR,
             source,
             _select_help_with_expired_text,
-            _clear_help_text,
+            _erase_help_record_texts,
         )
     )
     title = _("卡上的申请（请公益时间池帮忙、转给亲属等）")
     retention.register(
         RetentionCategory(
-            "timebank.applications", title, HALF_A_YEAR, source, _select_expired_applications, _delete_applications
+            "timebank.applications", title, HALF_A_YEAR, source, _select_expired_applications, _delete_card_applications
         )
     )

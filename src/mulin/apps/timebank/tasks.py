@@ -12,12 +12,12 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.actions.settlements import list_signing_paths
+from mulin.apps.timebank.actions.settlements import list_places_viewer_signs_for
 from mulin.apps.timebank.models import Application, Clearing, Help, RuleSet, Signature
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
-from mulin.apps.timebank.rules.laws import compute_recording_deadline
-from mulin.apps.timebank.rules.participants import get_ledger_identity, strip_ref_prefix
+from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_ref_prefix
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
@@ -46,14 +46,14 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"timebank:{name}")
 
 
-def _list_viewer_refs(viewer: Viewer) -> set[str]:
-    return {get_ledger_identity(viewer), strip_ref_prefix(viewer.ref)}
+def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
+    return {get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
 
 
-def _select_help_to_record(viewer: Viewer, now: datetime) -> QuerySet[Help]:
+def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     rows = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
     return rows.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
-        recorder__in=_list_viewer_refs(viewer)
+        recorder__in=_list_viewer_actor_ids(viewer)
     )
 
 
@@ -61,20 +61,22 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     rows = gate.filter_visible(
         Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk"
     )
-    refs = _list_viewer_refs(viewer)
+    refs = _list_viewer_actor_ids(viewer)
     # Whoever took part in an earlier step may not approve, so it is no task of theirs.
     return rows.exclude(Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs))
 
 
 def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
-    rows = Application.objects.filter(state=Application.State.ASKED).exclude(entered_by__in=_list_viewer_refs(viewer))
+    rows = Application.objects.filter(state=Application.State.ASKED).exclude(
+        entered_by__in=_list_viewer_actor_ids(viewer)
+    )
     return gate.filter_visible(rows, viewer, "desk")
 
 
 def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
     """Return the settlements that await a community's answer or, for the sub-district, are not yet posted."""
     unsigned = Signature.objects.filter(
-        clearing=OuterRef("pk"), place__path__in=list_signing_paths(viewer), signed_by=""
+        clearing=OuterRef("pk"), place__path__in=list_places_viewer_signs_for(viewer), signed_by=""
     )
     street = Place.objects.filter(
         viewer.build_scope_filter(MANAGE_HOURS_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
@@ -100,7 +102,7 @@ def register_tasks() -> None:
             "hours.objection",
             _("处理服务异议"),
             MANAGE_HOURS_PERMISSION,
-            lambda viewer, _now: helps.select_help_in_state(viewer, helps.DISPUTED),
+            lambda viewer, _now: helps.select_help_records_in_state(viewer, helps.DISPUTED),
             day="objected_at",
             text="helper__name",
             key="uuid",
@@ -112,7 +114,7 @@ def register_tasks() -> None:
             "hours.asked",
             _("安排志愿者"),
             MANAGE_HOURS_PERMISSION,
-            lambda viewer, _now: helps.select_help_in_state(viewer, State.ASKED),
+            lambda viewer, _now: helps.select_help_records_in_state(viewer, State.ASKED),
             day="asked_at",
             due=_add_one_week,
             text="served__name",
@@ -125,9 +127,9 @@ def register_tasks() -> None:
             "hours.record",
             _("登记服务时长"),
             MANAGE_HOURS_PERMISSION,
-            _select_help_to_record,
+            _select_help_awaiting_staff_entry,
             day=Coalesce("ended", "planned_until"),
-            due=compute_recording_deadline,
+            due=compute_deadline_to_record_help,
             text="helper__name",
             key="uuid",
             url=_make_detail_url_builder("help", "?do=next"),
@@ -140,7 +142,7 @@ def register_tasks() -> None:
             MANAGE_HOURS_PERMISSION,
             _select_help_to_approve,
             day="ended",
-            due=compute_recording_deadline,
+            due=compute_deadline_to_record_help,
             text="helper__name",
             key="uuid",
             url=_make_detail_url_builder("help", "?do=next"),
@@ -190,7 +192,7 @@ def register_tasks() -> None:
             MANAGE_HOURS_PERMISSION,
             _select_oldest_unreported_help,
             day="ended",
-            due=compute_recording_deadline,
+            due=compute_deadline_to_record_help,
             text=Value(""),
             key="uuid",
             url=_make_list_url_builder("report"),

@@ -55,7 +55,7 @@ class VoiceConfig(AppConfig):
         kinds.register(notifying.ASSESSMENT)
         kinds.register(notifying.KEPT_SAY)
         classifier_training.register_training_job()
-        recordings.register_conversion_job()
+        recordings.register_audio_conversion_job()
         personal_data.register_personal_data()
         merging.register_merging()
         history.register_history()

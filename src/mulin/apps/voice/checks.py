@@ -17,13 +17,13 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 def _find_matter_mismatches(matter: Matter, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.fold_matter_entries(lines)
+    state = rules.compute_matter_state_from_entries(lines)
     if state is None:
         yield "事项在台账里没有立项的条目"
     else:
         for what in (
             *find_projection_mismatches(matter, state),
-            *speaker_marks.find_speaker_mark_mismatches(matter, state),
+            *speaker_marks.find_evaluator_flag_mismatches(matter, state),
         ):
             yield f"事项和台账不一致：{what}"
 

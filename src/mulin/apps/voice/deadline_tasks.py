@@ -22,7 +22,7 @@ from mulin.core.records.days import ZONE, to_local_date
 OPEN, STEER = "matter.open", "matter.steer"
 
 
-def _list_voices_to_accept(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     return voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
 
 
@@ -81,7 +81,7 @@ def register_deadline_tasks() -> None:
             name="voice.waiting",
             title=_("受理新诉求"),
             verb=OPEN,
-            rows=_list_voices_to_accept,
+            rows=_list_voices_awaiting_triage,
             day=tasks.build_last_second_expression("due_at"),
             hourly=True,
             text="words__text",

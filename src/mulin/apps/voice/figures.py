@@ -29,12 +29,12 @@ def _build_row_counter(rows: QuerySet[Any], column: str, at: str) -> Callable[[s
     ).count()
 
 
-def _list_opened_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
+def _list_threads_of_opened_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
     rows = Matter.objects.exclude(phase=Phase.MERGED).filter(_build_date_range_filter("opened_at", since, until))
     return Thread.objects.filter(matter__in=rows.filter(place_path__below=place))
 
 
-def _list_solved_threads(place: str, since: date, until: date) -> QuerySet[Thread]:
+def _list_threads_of_solved_matters(place: str, since: date, until: date) -> QuerySet[Thread]:
     """Return the threads of matters that speakers confirmed as solved in a period and that have not recurred."""
     rows = Matter.objects.exclude(phase=Phase.MERGED).filter(
         _build_date_range_filter("rounds__ended_at", since, until),
@@ -54,7 +54,10 @@ def register_figures() -> None:
     for figure in (
         QuotableFigure("heard", _("听到的民声"), _build_row_counter(heard, "heard_at", "place_path")),
         QuotableFigure(
-            "opened", _("新立的事项"), lambda *asked: _list_opened_threads(*asked).count(), _list_opened_threads
+            "opened",
+            _("新立的事项"),
+            lambda *asked: _list_threads_of_opened_matters(*asked).count(),
+            _list_threads_of_opened_matters,
         ),
         QuotableFigure(
             "delivered",
@@ -65,8 +68,8 @@ def register_figures() -> None:
         QuotableFigure(
             "solved",
             _("反映人说解决了的事"),
-            lambda *asked: _list_solved_threads(*asked).count(),
-            _list_solved_threads,
+            lambda *asked: _list_threads_of_solved_matters(*asked).count(),
+            _list_threads_of_solved_matters,
             against=reopened,
         ),
     ):

@@ -17,11 +17,11 @@ from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
 
 
-def build_group_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
+def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     """Yield the group-chat post for a matter or, for a report, a receipt without its text, name or secret."""
     matter = find_matter_by_number(thread.number)
     if matter is None:
-        yield from map(_build_receipt_post, Voice.objects.select_related("thread").filter(thread=thread))
+        yield from map(_build_receipt_group_chat_post, Voice.objects.select_related("thread").filter(thread=thread))
         return
     facts = [(_("到哪一步了"), str(get_public_status(matter.phase, matter.outcome)[1]))]
     if matter.phase == Phase.MERGED:
@@ -39,7 +39,7 @@ def build_group_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
     )
 
 
-def _build_receipt_post(voice: Voice) -> GroupPost:
+def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     facts = [(_("编号"), voice.thread.number)]
     if voice.state == Voice.State.WAITING:
         facts.append((_("最迟什么时候有人来办"), format_deadline(voice.due_at)))
@@ -52,5 +52,5 @@ def _build_receipt_post(voice: Voice) -> GroupPost:
 
 def register_group_posts() -> None:
     """Register the group-chat post builder for reports and for matters, since a report can become a matter."""
-    group_posts.register("voice", build_group_posts)
-    group_posts.register("matter", build_group_posts)
+    group_posts.register("voice", build_group_chat_posts)
+    group_posts.register("matter", build_group_chat_posts)

@@ -6,7 +6,7 @@ from mulin.core.gate import Viewer
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
 
 
-def is_unit_only_member(viewer: Viewer) -> bool:
+def is_unit_member_without_staff_role(viewer: Viewer) -> bool:
     """Return whether the viewer belongs to a unit and holds no role in the sub-district."""
     return bool(viewer.groups) and not viewer.grants
 
@@ -39,7 +39,7 @@ register(
         pgettext_lazy("menu", "本单位事项"),
         MenuGroup.REQUESTS,
         30,
-        when=is_unit_only_member,
+        when=is_unit_member_without_staff_role,
         tasks=(
             "voice.urged_unit",
             "meetings.invitation",
@@ -53,7 +53,7 @@ register(
         pgettext_lazy("bar", "事项"),
         MenuGroup.BOTTOM_BAR,
         10,
-        when=is_unit_only_member,
+        when=is_unit_member_without_staff_role,
         icon="list-checks",
     ),
     MenuEntry(

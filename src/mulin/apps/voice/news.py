@@ -88,7 +88,7 @@ def _build_matter_story(
     )
 
 
-def _list_commitments_in_span(span: NewsPeriod) -> QuerySet[Commitment]:
+def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
     first, last = to_local_date(span.since), to_local_date(span.until)
     fresh = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
@@ -106,19 +106,19 @@ def _format_commitment_dates(row: Commitment, today: date) -> str:
     return f"{format_chinese_date(row.first_on, today)}，后来改到{due}" if row.first_on else due
 
 
-def _find_delivery_day(row: Commitment, until: datetime) -> date | None:
+def _find_commitment_delivery_day(row: Commitment, until: datetime) -> date | None:
     return to_local_date(row.delivered_at) if row.delivered_at and row.delivered_at <= until else None
 
 
 def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -> Iterator[news_text.CommitmentStatus]:
     """Yield each commitment's status; one whose matter was reopened afterwards does not count as kept."""
     turns = Entry.objects.filter(
-        thread__in=_list_commitments_in_span(span).values("matter__thread"), verb="reopened", at__lte=span.until
+        thread__in=_list_commitments_in_period(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
     reopened = Counter(turns.values_list("thread", flat=True))
     for row in rows:
         state = news_text.compute_commitment_status(
-            row.due_on, _find_delivery_day(row, span.until), to_local_date(span.until)
+            row.due_on, _find_commitment_delivery_day(row, span.until), to_local_date(span.until)
         )
         if row.round <= reopened[row.matter.thread_id]:
             yield news_text.UNSOLVED
@@ -128,9 +128,9 @@ def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -
             yield state
 
 
-def _build_commitments_piece(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
+def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
-    today, rows = to_local_date(span.until), list(_list_commitments_in_span(span))
+    today, rows = to_local_date(span.until), list(_list_commitments_in_period(span))
     if not rows:
         return
     states = list(_compute_commitment_statuses(rows, span))
@@ -167,7 +167,7 @@ def _to_deadline_day(end: datetime | None) -> date | None:
     return to_local_date(end - timedelta(seconds=1)) if end else None
 
 
-def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
+def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
     running = Matter.objects.filter(place_path__below=span.path, phase__in=[*LIVE]).select_related("holder", "thread")
@@ -209,10 +209,10 @@ def _build_overdue_and_new_pieces(span: NewsPeriod) -> Iterator[Story]:
 def build_voice_news(span: NewsPeriod) -> Iterator[Story]:
     """Yield all the voice app's newspaper pieces for a period."""
     stories = list(_build_matter_stories(span))
-    yield from _build_commitments_piece(span, {story.number: story.state for story in stories})
+    yield from _build_commitments_news_table(span, {story.number: story.state for story in stories})
     yield from stories
     if not span.past:
-        yield from _build_overdue_and_new_pieces(span)
+        yield from _build_overdue_and_new_matter_articles(span)
 
 
 def register_news() -> None:

@@ -18,7 +18,7 @@ from mulin.apps.voice.forms.fields import UNIT_READS
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.matters import MatterPage
-from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subjects
+from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subject_lines
 from mulin.apps.voice.queries.speaker_input import SpeakerInput
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.core.exports.disclosure import NOBODY, Disclosure
@@ -47,7 +47,7 @@ ONLINE_FORM_ROUTES = {
 }
 
 
-def build_form_frame(place: Place | None = None) -> dict[str, Any]:
+def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
     """Return the header and footer values of a paper form: community, phone, language and where to hand it in."""
     whole = find_subdistrict()
     place = place or whole
@@ -73,7 +73,7 @@ def _build_voice_form_content() -> dict[str, Any]:
     }
 
 
-def _build_number_blank(number: str) -> list[typeset.Blank | typeset.Choice | typeset.Space]:
+def _build_receipt_number_fill_in(number: str) -> list[typeset.Blank | typeset.Choice | typeset.Space]:
     return [] if number else [typeset.Blank(_("回执上的编号"), 1)]
 
 
@@ -83,7 +83,7 @@ def _build_evaluation_form_content(number: str) -> dict[str, Any]:
         "title": _("请您评一评"),
         "intro": [_("您反映的事，他们说办完了。是不是真的解决了，您说了算。")],
         "fields": [
-            *_build_number_blank(number),
+            *_build_receipt_number_fill_in(number),
             typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没有解决")]),
             typeset.Choice(_("有人认真听您说吗？"), [_("有"), _("没有")]),
             typeset.Choice(_("您满意吗？"), satisfied),
@@ -97,7 +97,7 @@ def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
         "title": _("您说过的话"),
         "intro": [_("话是您的：可以补充，可以确认，也可以收回。选一样，交给社区就行。")],
         "fields": [
-            *_build_number_blank(number),
+            *_build_receipt_number_fill_in(number),
             typeset.Choice(_("您要什么"), [str(label) for label in SpeakerAction.labels]),
             typeset.Space(
                 " / ".join(str(SpeakerAction(one).label) for one in SpeakerAction if one in WITH_WORDS),
@@ -109,7 +109,7 @@ def _build_speaker_action_form_content(number: str) -> dict[str, Any]:
     }
 
 
-def _build_form_content(form: str, number: str) -> dict[str, Any]:
+def _build_paper_form_content(form: str, number: str) -> dict[str, Any]:
     if form == Sheet.Form.SAY:
         return _build_voice_form_content()
     return (
@@ -123,17 +123,19 @@ def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:
     """Build a paper form that anybody may print, bearing only the code of its type."""
     kind = Sheet.Form(form)
     link = request.build_absolute_uri(reverse(ONLINE_FORM_ROUTES[kind]))
-    return typeset.Form(**_build_form_content(kind, ""), **build_form_frame(), link=link, code=BLANK_FORM_CODES[kind])
+    return typeset.Form(
+        **_build_paper_form_content(kind, ""), **build_form_header_and_footer(), link=link, code=BLANK_FORM_CODES[kind]
+    )
 
 
 def build_coded_paper_form(request: HttpRequest, sheet: Sheet) -> typeset.Form:
     """Build a paper form with its unique code and, if printed for one voice, that voice's number."""
     number = sheet.voice.thread.number if sheet.voice else ""
-    made = _build_form_content(sheet.form, number)
+    made = _build_paper_form_content(sheet.form, number)
     if number:
         made["intro"] = [*made["intro"], _("编号：%(number)s") % {"number": number}]
     link = request.build_absolute_uri(reverse("voice:scanned", args=[sheet.code]))
-    return typeset.Form(**made, **build_form_frame(sheet.place), link=link, code=sheet.code)
+    return typeset.Form(**made, **build_form_header_and_footer(sheet.place), link=link, code=sheet.code)
 
 
 def build_receipt_disclosure(slips: Sequence[Receipt]) -> Disclosure:
@@ -150,7 +152,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
     named = {place.path: place for place in list_communities()}
     whole = find_subdistrict()
-    pieces, about = [], get_receipt_subjects([slip.voice for slip in slips])
+    pieces, about = [], get_receipt_subject_lines([slip.voice for slip in slips])
     for slip in slips:
         voice = slip.voice
         place = named.get(get_community_path(voice.place_path)) or whole
@@ -177,7 +179,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
     return render_pdf_response("slip", pieces, file="slips", place_path=path, discloses=build_receipt_disclosure(slips))
 
 
-def render_sheets_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
+def render_paper_forms_pdf(request: HttpRequest, sheets: Sequence[Sheet]) -> HttpResponse:
     """Render paper forms as a PDF, each with its own code."""
     pieces = [build_coded_paper_form(request, sheet) for sheet in sheets]
     return render_pdf_response("form", pieces, file="forms", place_path=sheets[0].place.path, discloses=NOBODY)

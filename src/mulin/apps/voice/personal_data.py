@@ -113,7 +113,7 @@ def _list_calls_with_sole_speaker_flag(voices: Sequence[Voice]) -> list[tuple[Ca
     mine = [voice.pk for voice in voices]
     rows = (
         _list_call_requests(mine)
-        .annotate(shared=_build_other_voices_condition(mine))
+        .annotate(shared=_match_matter_with_other_voices(mine))
         .select_related("matter__thread", "unit")
     )
     return [(row, not row.shared) for row in rows.order_by("pk")]
@@ -124,7 +124,7 @@ def _list_call_requests(voices: Sequence[int] | QuerySet[Voice, Any]) -> QuerySe
     return CallRequest.objects.filter(matter__in=linked.values("matter"))
 
 
-def _build_other_voices_condition(voices: Sequence[int] | QuerySet[Voice, Any]) -> Exists:
+def _match_matter_with_other_voices(voices: Sequence[int] | QuerySet[Voice, Any]) -> Exists:
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), undone_at=None)
     return Exists(links.exclude(voice__in=voices))
 
@@ -141,11 +141,11 @@ def _get_text_type_labels() -> dict[str, str]:
     }
 
 
-def _explain_evaluation_kept() -> str:
+def _explain_why_evaluation_not_erased() -> str:
     return _("评议算在这件事的结果里，只留次数和分数，不留是谁")
 
 
-def _explain_shared_call_kept() -> str:
+def _explain_why_call_not_erased() -> str:
     return _("这个电话也问了别的邻居，分不开")
 
 
@@ -157,9 +157,9 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(person.spoke_for.all())
     yield ErasureOutcome(voices)
     yield ErasureOutcome(list_person_wechat_links(person))
-    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _explain_evaluation_kept())
+    yield ErasureOutcome(Evaluation.objects.filter(voice__in=mine), _explain_why_evaluation_not_erased())
     yield ErasureOutcome(
-        _list_call_requests(mine).filter(said, _build_other_voices_condition(mine)), _explain_shared_call_kept()
+        _list_call_requests(mine).filter(said, _match_matter_with_other_voices(mine)), _explain_why_call_not_erased()
     )
 
 
@@ -190,7 +190,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
                 _("满意 %(n)s 分") % {"n": row.satisfied},
             ]
         )
-        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _explain_evaluation_kept())
+        yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _explain_why_evaluation_not_erased())
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
         yield PersonalDataRow(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)
     yield from list_wechat_data_rows(person)
@@ -202,7 +202,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
                 _("替单位打电话"),
                 said,
                 call.matter.thread.number,
-                "" if alone else _explain_shared_call_kept(),
+                "" if alone else _explain_why_call_not_erased(),
             )
 
 
@@ -238,7 +238,7 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
     )
 
 
-def register_voice_unlinker(model: str, untie: Callable[[Voice], None]) -> None:
+def register_voice_erasure_hook(model: str, untie: Callable[[Voice], None]) -> None:
     """Register how another app's model unlinks itself from an erased report, so that erasure covers that model."""
     _unties.add(model, untie)
     register_personal_data()
@@ -268,10 +268,10 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.save()
         Posted.erase_for_voice(voice)
         delete_resident_attachments(voice, by=by, now=now)
-        speakers.refresh_matter_speakers([voice], writer)
+        speakers.refresh_matter_evaluators([voice], writer)
 
 
-def _list_speakers_with_kept_words() -> QuerySet[Any, Any]:
+def _list_speakers_with_retained_texts() -> QuerySet[Any, Any]:
     """Return the people whose words are still kept, as archives or because their matter is unfinished."""
     return Voice.objects.filter(words__shredded_at=None, speaker__isnull=False).values("speaker")
 
@@ -296,5 +296,5 @@ def register_personal_data() -> None:
             *_unties,
         ],
         rank=20,
-        busy=_list_speakers_with_kept_words,
+        busy=_list_speakers_with_retained_texts,
     )

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Petition, Voice
-from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION, list_handled_petitions
+from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION, list_petitions_viewer_handles
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -39,18 +39,18 @@ class PetitionPolicy:
         return viewer.can(HANDLE_PERMISSION, row.voice.place_path) and not hers and viewer.ref not in row.aside.split()
 
 
-def _match_recused_calls(viewer: Viewer) -> Q:
+def _match_calls_hidden_by_recusal(viewer: Viewer) -> Q:
     """Return the condition for calls about petitions from which the viewer is recused; they name the speaker."""
     hers = Petition.objects.filter(aside__contains=viewer.ref).values("voice")  # in a join SQLite walks every voice
     return Q(about__in=Voice.objects.filter(pk__in=hers).values("thread__number"))
 
 
 def _list_open_petitions(viewer: Viewer, _now: datetime) -> QuerySet[Petition]:
-    return list_handled_petitions(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
+    return list_petitions_viewer_handles(viewer).filter(due_on__isnull=False, voice__state=Voice.State.REFERRED)
 
 
 def _find_petition_mismatches(row: Petition, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.fold_petition_entries(lines)
+    state = rules.compute_petition_state_from_entries(lines)
     if (row.stage, row.due_on) != (state.stage, state.due_on):
         yield "信访事项和台账不一致"
 
@@ -68,7 +68,7 @@ def _verify_petitions() -> Iterator[int | Finding]:
 def register_petitions() -> None:
     """Register the petition policy, the hiding of calls from recused staff, the check and the task."""
     gate.register(Petition, PetitionPolicy())
-    register_withheld_notifications("voice", _match_recused_calls)
+    register_withheld_notifications("voice", _match_calls_hidden_by_recusal)
     checks.register(checks.Check("信访", Petition.objects.count, _verify_petitions))
     tasks.register(
         tasks.TaskType(

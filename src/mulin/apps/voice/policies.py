@@ -82,7 +82,7 @@ def _may_answer_matter(viewer: Viewer, row: Matter) -> bool:
     return str(row.holder.uuid) in viewer.groups or viewer.can("matter.open", row.place_path)
 
 
-def _may_deliver_on_matter(viewer: Viewer, row: Matter) -> bool:
+def _may_deliver_matter_commitment(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer may answer for a matter or belongs to a unit with an open commitment on it."""
     return _may_answer_matter(viewer, row) or bool(viewer.groups and list_viewer_commitments(viewer, row).exists())
 
@@ -111,7 +111,7 @@ def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
 
 _MATTER_PERMISSIONS: dict[str, Callable[[Viewer, Matter], bool]] = {
     "answer": _may_answer_matter,
-    "owe": _may_deliver_on_matter,
+    "owe": _may_deliver_matter_commitment,
     "take": _may_answer_handover,
     "reply": _may_reply_on_matter,
     "work": _may_work_on_matter,

@@ -49,7 +49,7 @@ def _erase_voices(rows: Sequence[Voice], now: datetime) -> int:
     return len(rows)
 
 
-def _list_expired_withdrawn_files(now: datetime, days: int) -> QuerySet[Attachment]:
+def _list_expired_withdrawn_voice_files(now: datetime, days: int) -> QuerySet[Attachment]:
     """Return the files of voices withdrawn more than `days` ago under whose number no matter was opened."""
     opened = Matter.objects.filter(thread=OuterRef("thread"))
     rows = Attachment.objects.filter(
@@ -107,7 +107,7 @@ def register_retention() -> None:
             _("收回了的反映带的照片"),
             30,
             _("收回了就不该再留（个人信息保护法第四十七条）"),
-            _list_expired_withdrawn_files,
+            _list_expired_withdrawn_voice_files,
             _delete_attachments,
         )
     )

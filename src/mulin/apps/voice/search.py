@@ -26,12 +26,12 @@ def join_search_text(*parts: str) -> str:
     return "\n".join(part for part in parts if part)
 
 
-def build_community_tags(path: str) -> list[str]:
+def build_community_search_tags(path: str) -> list[str]:
     """Return the search tag of the community in which a place lies."""
     return [get_community_path(path)]
 
 
-def list_viewer_community_tags(viewer: Viewer, verb: str) -> list[str]:
+def list_viewer_community_search_tags(viewer: Viewer, verb: str) -> list[str]:
     """Return the tags of the communities where the viewer holds a permission; none if held above community level."""
     paths = [grant.path for grant in viewer.grants if grant.verb == verb]
     return (
@@ -52,7 +52,7 @@ def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]
     shown = rows.values_list("pk", "words__text", "where", "place_path")
     for pk, text, where, path in shown.iterator(chunk_size=2000):
         if whole := join_search_text(text, where, *later.get(pk, ())):
-            yield SearchText(pk, whole, build_community_tags(path))
+            yield SearchText(pk, whole, build_community_search_tags(path))
 
 
 def build_matter_search_text(matter: Matter) -> SearchText:
@@ -60,7 +60,7 @@ def build_matter_search_text(matter: Matter) -> SearchText:
     return SearchText(
         matter.pk,
         join_search_text(matter.title, matter.description, matter.where),
-        build_community_tags(matter.place_path),
+        build_community_search_tags(matter.place_path),
     )
 
 

@@ -57,7 +57,7 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     return rows.exclude(viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP))
 
 
-def _list_reminders_at_place(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return unanswered reminders at the viewer's places; for the office, only on matters that it holds."""
     hers = ~viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP) | Q(thread__matter__holder__kind=GroupKind.OFFICE)
     return (
@@ -74,7 +74,7 @@ def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
     )
 
 
-def _list_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
+def _list_active_supervision_entries(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     return reminders.list_active_supervisions().filter(RUNNING, viewer.build_scope_filter(STEER, ENTRY_PLACE_LOOKUP))
 
 
@@ -154,7 +154,7 @@ def register_tasks() -> None:
             place=MATTER_PLACE_LOOKUP,
         ),
         _build_reminder_task_type("urged_unit", _("回复催办"), "", _list_reminders_to_unit),
-        _build_reminder_task_type("urged", _("回复催办"), "matter.open", _list_reminders_at_place),
+        _build_reminder_task_type("urged", _("回复催办"), "matter.open", _list_reminders_at_viewer_places),
         _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER, _list_overdue_reminders),
-        _build_reminder_task_type("watched", _("检查督办事项"), STEER, _list_supervision_entries),
+        _build_reminder_task_type("watched", _("检查督办事项"), STEER, _list_active_supervision_entries),
     )

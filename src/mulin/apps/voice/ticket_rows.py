@@ -20,50 +20,54 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 
-def _build_source_column(
+def _build_ticket_export_column(
     key: str, title: object, headings: str, *, optional: bool = False, private: bool = False
 ) -> SourceColumn:
     return SourceColumn(key, title, tuple(headings.split()), optional, private)  # type: ignore[arg-type]
 
 
 COLUMNS = (
-    _build_source_column(
+    _build_ticket_export_column(
         "ticket", _("工单号"), "工单编号 工单号 工单流水号 受理编号 受理单号 热线编号 诉求编号 办件编号 流水号 单号"
     ),
-    _build_source_column("heard", _("来电时间"), "受理时间 受理日期 来电时间 来电日期 反映时间 诉求时间 登记时间"),
-    _build_source_column("handed", _("交办时间"), "交办时间 交办日期 派单时间 派发时间 转办时间 接收时间"),
-    _build_source_column(
+    _build_ticket_export_column(
+        "heard", _("来电时间"), "受理时间 受理日期 来电时间 来电日期 反映时间 诉求时间 登记时间"
+    ),
+    _build_ticket_export_column("handed", _("交办时间"), "交办时间 交办日期 派单时间 派发时间 转办时间 接收时间"),
+    _build_ticket_export_column(
         "due", _("热线时限"), "办理期限 办理时限 办结期限 办结时限 回复期限 反馈期限 截止时间 截止日期 要求完成时间"
     ),
-    _build_source_column(
+    _build_ticket_export_column(
         "words", _("诉求内容"), "诉求内容 反映内容 来电内容 工单内容 问题描述 反映问题 主要内容 诉求事项 投诉内容"
     ),
-    _build_source_column(
+    _build_ticket_export_column(
         "caller", _("来电人"), "来电人 诉求人 反映人 市民姓名 来电人姓名 诉求人姓名", optional=True, private=True
     ),
-    _build_source_column("confidential", _("是否保密"), "是否保密 保密"),
-    _build_source_column("community", _("社区"), "社区 所属社区 所在社区 责任社区"),
-    _build_source_column("where", _("位置"), "事发地址 事发地点 诉求地址 问题地址", optional=True),
-    _build_source_column("category", _("类别"), "问题类别 诉求类别 问题分类 类别", optional=True),
-    _build_source_column("unit", _("承办单位"), "承办单位 承办部门 办理单位 责任单位 处置单位", optional=True),
-    _build_source_column("handler", _("经办人"), "经办人 承办人 办理人 处理人"),
-    _build_source_column("state", _("状态"), "办理状态 工单状态 办理进度 状态"),
-    _build_source_column("is_finished", _("是否办结"), "是否办结"),
-    _build_source_column("finished", _("办结日期"), "办结时间 办结日期 完成时间 完成日期"),
-    _build_source_column(
+    _build_ticket_export_column("confidential", _("是否保密"), "是否保密 保密"),
+    _build_ticket_export_column("community", _("社区"), "社区 所属社区 所在社区 责任社区"),
+    _build_ticket_export_column("where", _("位置"), "事发地址 事发地点 诉求地址 问题地址", optional=True),
+    _build_ticket_export_column("category", _("类别"), "问题类别 诉求类别 问题分类 类别", optional=True),
+    _build_ticket_export_column("unit", _("承办单位"), "承办单位 承办部门 办理单位 责任单位 处置单位", optional=True),
+    _build_ticket_export_column("handler", _("经办人"), "经办人 承办人 办理人 处理人"),
+    _build_ticket_export_column("state", _("状态"), "办理状态 工单状态 办理进度 状态"),
+    _build_ticket_export_column("is_finished", _("是否办结"), "是否办结"),
+    _build_ticket_export_column("finished", _("办结日期"), "办结时间 办结日期 完成时间 完成日期"),
+    _build_ticket_export_column(
         "reply",
         _("回复内容"),
         "办理情况 办理结果 处理情况 处理结果 回复内容 答复内容 答复意见 回复意见 反馈内容 处置情况",
     ),
-    _build_source_column("asked", _("回访日期"), "回访时间 回访日期", optional=True),
-    _build_source_column("solved", _("是否解决（来电人说的）"), "是否解决 问题是否解决 诉求是否解决", optional=True),
-    _build_source_column(
+    _build_ticket_export_column("asked", _("回访日期"), "回访时间 回访日期", optional=True),
+    _build_ticket_export_column(
+        "solved", _("是否解决（来电人说的）"), "是否解决 问题是否解决 诉求是否解决", optional=True
+    ),
+    _build_ticket_export_column(
         "satisfaction", _("是否满意（来电人说的）"), "是否满意 满意度 群众满意度 市民满意度 满意情况 评价结果"
     ),
 )
 
 
-def _to_day(moment: datetime | None) -> date | None:
+def _to_local_date_or_none(moment: datetime | None) -> date | None:
     return to_local_date(moment) if moment else None
 
 
@@ -73,7 +77,7 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
         "heard": to_local_date(voice.heard_at),
-        "handed": _to_day(voice.handed_at),
+        "handed": _to_local_date_or_none(voice.handed_at),
         "due": to_deadline_day(voice.ticket_due_at) if voice.ticket_due_at else None,
         "words": voice.mask_confidential_caller(voice.words.text) or None,
         "caller": voice.speaker_label,

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.intake import clean_heard_time
+from mulin.apps.voice.actions.intake import clean_voice_received_time
 from mulin.apps.voice.models import Petition, Voice
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
 from mulin.apps.voice.rules import petition
@@ -28,31 +28,31 @@ from mulin.core.records.writing import RegisterWriter, load_thread_entries
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}
 
 
-def _list_correctable_heard_date(voice: Voice) -> list[CorrectableDate]:
+def _list_correctable_received_date(voice: Voice) -> list[CorrectableDate]:
     """Return the day a report was received as a correctable date, unless the resident submitted it directly."""
     typed = voice.by_another_hand and voice.state not in Voice.GONE
     return list(list_entry_dates(load_thread_entries(voice.thread), HEARD)) if typed else []
 
 
-def _sync_heard_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
+def _sync_voice_received_date(voice: Voice, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     heard = next(line for line in writer.list_thread_entries(voice.thread) if line.verb == "heard")
-    voice.heard_at = clean_heard_time(datetime.fromisoformat(heard.payload["heard_at"]), writer.now)
+    voice.heard_at = clean_voice_received_time(datetime.fromisoformat(heard.payload["heard_at"]), writer.now)
     voice.save(update_fields=["heard_at"])
 
 
-def _list_petition_days(row: Petition) -> list[CorrectableDate]:
+def _list_correctable_petition_dates(row: Petition) -> list[CorrectableDate]:
     served = list_entry_dates(load_thread_entries(row.voice.thread), {petition.SERVED: ("on", _("送达日期"))})
-    return [*_list_correctable_heard_date(row.voice), *served]
+    return [*_list_correctable_received_date(row.voice), *served]
 
 
 def _sync_petition_dates(row: Petition, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Recompute a petition's dates after a correction; its deadlines count from the day it was received."""
     voice = row.voice
-    _sync_heard_date(voice, was, writer)
+    _sync_voice_received_date(voice, was, writer)
     for day in list_entry_dates(load_thread_entries(voice.thread), {petition.RECEIVED: ("on", _("收到日期"))}):
         if day.value != to_local_date(voice.heard_at):
             write_date_correction_entry(writer, voice.thread, day, to_local_date(voice.heard_at))
-    row.due_on = petition.fold_petition_entries(writer.list_thread_entries(voice.thread)).due_on
+    row.due_on = petition.compute_petition_state_from_entries(writer.list_thread_entries(voice.thread)).due_on
     row.save(update_fields=["due_on"])
 
 
@@ -61,8 +61,8 @@ register(
     CorrectableDateSource(
         # A complaint may be about the community, so its day is the office's to correct.
         may_correct=lambda voice, by: gate.has_permission(by, "voice.record", voice) and not hasattr(voice, "petition"),
-        list_days=_list_correctable_heard_date,
-        follow=_sync_heard_date,
+        list_days=_list_correctable_received_date,
+        follow=_sync_voice_received_date,
         note=_("统计按更正后的日期算；办理时限从登记时算起，不变。"),
         thread=attrgetter("thread"),
     ),
@@ -71,7 +71,7 @@ register(
     Petition,
     CorrectableDateSource(
         may_correct=lambda row, by: gate.has_permission(by, HANDLE_PERMISSION, row),
-        list_days=_list_petition_days,
+        list_days=_list_correctable_petition_dates,
         follow=_sync_petition_dates,
         note=_("告知期限和复查期限随之重新计算。"),
         thread=attrgetter("voice.thread"),

@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
 from mulin.core.access.models import Look
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -30,7 +30,7 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
     rows = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
-    named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
+    named, told = get_actor_names_for_data_subject(row.viewer for row in rows), get_access_log_field_labels()
     blocks: list[typeset.Heading | typeset.Paragraph] = []
     given = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
     if given:

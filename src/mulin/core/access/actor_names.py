@@ -48,7 +48,7 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
     return told
 
 
-def get_actor_names_for_subject(refs: Iterable[str]) -> dict[str, str]:
+def get_actor_names_for_data_subject(refs: Iterable[str]) -> dict[str, str]:
     """Return actor names for the person whose data was read; helping neighbours are named too."""
     wanted = set(refs)
     told = get_public_actor_names(wanted)

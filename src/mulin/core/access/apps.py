@@ -46,6 +46,6 @@ class AccessConfig(AppConfig):
         checks.register_checks()
         records_entry_text.register(("access",), entry_text.describe_access_entry)
         access_log.register(write_access_log_rows)
-        search.register_number_lookup(self.label, queries.find_card_holder_id)
+        search.register_card_number_lookup(self.label, queries.find_card_holder_id)
         people_entry_text.register_name_lookup(self.label, actor_names.get_public_actor_names)
         user_logged_in.connect(sessions.on_user_logged_in)

@@ -19,7 +19,7 @@ def _verify_access_log() -> Iterator[int | Finding]:
     """Verify the access log's hourly hashes against their rows, their chain, and the hashes stored each day."""
     head, seq, last_id = canon.GENESIS, 0, 0
     heads = {0: canon.GENESIS}
-    removed = _load_seal_deletion_times()
+    removed = _load_access_log_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
         where = f"查看记录 {seal.hour:%Y-%m-%d %H}"
         seq += 1
@@ -61,7 +61,7 @@ def _verify_access_log_tombstone(
         yield Finding(where, "这一小时的查看记录没有留够六个月就删了")
 
 
-def _load_seal_deletion_times() -> dict[int, datetime]:
+def _load_access_log_deletion_times() -> dict[int, datetime]:
     """Return when each seal's access log rows were deleted, according to the register."""
     told: dict[int, datetime] = {}
     acts = Entry.objects.filter(thread__kind=KIND, verb="looks.expired").order_by("seq")

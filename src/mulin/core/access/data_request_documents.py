@@ -62,7 +62,9 @@ def build_data_copy_document(person: Person, parts: Sequence[DataCopySection], *
     )
 
 
-def build_answer_letter(row: DataRequest, result: Sequence[ErasureSummary], *, today: date) -> typeset.Letter:
+def build_data_request_answer_letter(
+    row: DataRequest, result: Sequence[ErasureSummary], *, today: date
+) -> typeset.Letter:
     """Build the letter that answers a data request: what was done and kept, or why refused and how to appeal."""
     community, phone = get_letterhead(row.place_path)
     person = row.person
@@ -75,7 +77,7 @@ def build_answer_letter(row: DataRequest, result: Sequence[ErasureSummary], *, t
         greeting=_("%(name)s：") % {"name": name},
         subject=_("您的资料申请 %(number)s") % {"number": row.thread.number},
         paragraphs=list(
-            _list_refusal_paragraphs(row, phone) if row.reason else _list_completion_paragraphs(row, result)
+            _list_refusal_paragraphs(row, phone) if row.reason else _list_completed_request_paragraphs(row, result)
         ),
         signature=[community],
         large=needs_large_print(row.person_id),
@@ -94,7 +96,7 @@ def _list_refusal_paragraphs(row: DataRequest, phone: str) -> Iterator[str]:
     }
 
 
-def _list_completion_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
+def _list_completed_request_paragraphs(row: DataRequest, result: Sequence[ErasureSummary]) -> Iterator[str]:
     yield _("您在 %(asked)s 申请“%(kind)s”，%(answered)s 办好了。") % {
         "asked": _format_date(row.asked_at),
         "kind": row.get_kind_display(),

@@ -19,12 +19,12 @@ def _disable_duplicate_resident_login(work: MergeContext) -> None:
         work.update_rows(second, is_active=False)
 
 
-def _list_card_figures(person: Person) -> Iterator[RecordFigure]:
+def _list_active_card_counts(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("邻里卡"), person.cards.filter(revoked_at=None).count())
 
 
 def register_merging() -> None:
     moves = ("access.Card.person", "access.Login.person", "access.Login.resident")
     merging.register(
-        "access", MergeRules(moves=moves, settle=_disable_duplicate_resident_login, figures=_list_card_figures)
+        "access", MergeRules(moves=moves, settle=_disable_duplicate_resident_login, figures=_list_active_card_counts)
     )

@@ -14,9 +14,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.actions.logins import end_sessions
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
 from mulin.core.access.models import Card, Login, Look
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import personal_data
@@ -44,11 +44,11 @@ def _is_staff(login: Login) -> bool:
     return login.kind != Login.Kind.RESIDENT
 
 
-def _describe_login_retention() -> str:
+def _explain_why_login_is_retained() -> str:
     return _("工作用的登录归单位管，删的只是它和居民登记的关系")
 
 
-def _describe_grant_retention() -> str:
+def _explain_why_role_grant_retained() -> str:
     return _("给过什么职权，台账里有，不能没有下落")
 
 
@@ -56,12 +56,16 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
     where = _("登录")
     login = _find_person_login(person)
     if login is not None:
-        stays = _describe_login_retention() if _is_staff(login) else ""
+        stays = _explain_why_login_is_retained() if _is_staff(login) else ""
         text = f"{login.display_name} · {login.username} · {login.get_kind_display()}"
         yield PersonalDataRow(login.created_at, _("账号"), text, where, stays)
         for grant in login.role_grants.select_related("place").order_by("pk"):
             yield PersonalDataRow(
-                grant.starts_on, _("职权"), f"{grant.role} · {grant.place.title}", where, _describe_grant_retention()
+                grant.starts_on,
+                _("职权"),
+                f"{grant.role} · {grant.place.title}",
+                where,
+                _explain_why_role_grant_retained(),
             )
         if not _is_staff(login):
             for session in list_login_sessions(login):
@@ -72,7 +76,11 @@ def _list_sign_in_data(person: Person) -> Iterator[PersonalDataRow]:
                 yield PersonalDataRow(None, _("第二道验证"), device.name, where)
     for work in person.work_logins.order_by("pk"):
         yield PersonalDataRow(
-            work.created_at, _("账号"), f"{work.display_name} · {work.username}", where, _describe_login_retention()
+            work.created_at,
+            _("账号"),
+            f"{work.display_name} · {work.username}",
+            where,
+            _explain_why_login_is_retained(),
         )
     for card in person.cards.order_by("pk"):
         state = _("停用了") if card.revoked_at else _("在用")
@@ -83,9 +91,9 @@ def _preview_sign_in_erasure(person: Person) -> Iterator[ErasureOutcome]:
     """Preview the erasure of logins, roles and cards; sessions and TOTP devices follow their login."""
     login = _find_person_login(person)
     if login is not None:
-        yield ErasureOutcome(rows=True, stays=_describe_login_retention() if _is_staff(login) else "")
-        yield ErasureOutcome(login.role_grants.all(), _describe_grant_retention())
-    yield ErasureOutcome(person.work_logins.all(), _describe_login_retention())
+        yield ErasureOutcome(rows=True, stays=_explain_why_login_is_retained() if _is_staff(login) else "")
+        yield ErasureOutcome(login.role_grants.all(), _explain_why_role_grant_retained())
+    yield ErasureOutcome(person.work_logins.all(), _explain_why_login_is_retained())
     yield ErasureOutcome(person.cards.all())
 
 
@@ -105,7 +113,7 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
             raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
         login.person, login.display_name, login.sentences = None, ERASED_NAME, ""
         login.save(update_fields=["person", "display_name", "sentences"])
-        return ErasureResult(gone, ((1, _describe_login_retention()),))
+        return ErasureResult(gone, ((1, _explain_why_login_is_retained()),))
     for session in list_login_sessions(login):
         session.delete()
         gone += 1
@@ -116,7 +124,7 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
         login.person, login.display_name, login.username = None, ERASED_NAME, f"gone-{login.uuid}"
         login.is_active, login.password = False, make_password(None)
         login.save()
-        stays = [_describe_grant_retention()] * login.role_grants.count()
+        stays = [_explain_why_role_grant_retained()] * login.role_grants.count()
     else:
         login.delete()
     return ErasureResult(gone + 1, tuple(personal_data.count_retention_reasons(stays)))
@@ -125,20 +133,20 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
 def _erase_cards(person: Person, *, now: datetime) -> int:
     live = list(person.cards.filter(revoked_at=None))
     if live:
-        with write_access_entries(person.place_path, by=SYSTEM, now=now) as acts:
+        with open_access_register_transaction(person.place_path, by=SYSTEM, now=now) as acts:
             for card in live:
                 acts.add_entry("card.revoked", card=str(card.uuid))
     return Card.objects.filter(person=person).delete()[0]
 
 
-def _describe_access_log_retention() -> str:
+def _explain_why_access_log_retained() -> str:
     return _("谁看过、什么时候看的，一小时一封，法律要求至少留六个月；里面只有编号，没有名字")
 
 
 def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
-    stays = _describe_access_log_retention()
+    stays = _explain_why_access_log_retained()
     rows = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
-    named, told = get_actor_names_for_subject(row.viewer for row in rows), get_access_log_field_labels()
+    named, told = get_actor_names_for_data_subject(row.viewer for row in rows), get_access_log_field_labels()
     for row in rows:
         who = named.get(row.viewer, _("已经删掉的登录"))
         text = _("%(who)s看了%(field)s，为了%(purpose)s") % {
@@ -150,7 +158,7 @@ def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _preview_access_log_erasure(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(Look.objects.filter(subject=person.uuid), _describe_access_log_retention())
+    yield ErasureOutcome(Look.objects.filter(subject=person.uuid), _explain_why_access_log_retained())
 
 
 def _count_retained_access_log(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
@@ -180,12 +188,12 @@ def _list_submitted_files(person: Person) -> list[Attachment]:
     return list(Attachment.objects.filter(thread__in=threads, sha256__in=given).select_related("thread").order_by("pk"))
 
 
-def _describe_entry_retention() -> str:
+def _explain_why_entries_are_retained() -> str:
     return _("公开台账一环扣一环，删不得；里面只有编号，没有名字和原话，登记删掉以后没人能认出来")
 
 
-def _list_register_data(person: Person) -> Iterator[PersonalDataRow]:
-    stays = _describe_entry_retention()
+def _list_personal_data_in_register(person: Person) -> Iterator[PersonalDataRow]:
+    stays = _explain_why_entries_are_retained()
     for entry, line in zip(rows := list(_list_entries_about_person(person)), parse_entry_rows(rows), strict=True):
         yield PersonalDataRow(
             entry.at, _("台账里的一条"), describe_entry(entry.thread.kind, line)[0], entry.thread.number, stays
@@ -197,7 +205,7 @@ def _list_register_data(person: Person) -> Iterator[PersonalDataRow]:
 def _preview_entry_erasure(person: Person) -> Iterator[ErasureOutcome]:
     entries = _list_entries_about_person(person)
     naming = entries.filter(thread=OuterRef("thread"), payload__contains=OuterRef("sha256"))
-    yield ErasureOutcome(entries, _describe_entry_retention())
+    yield ErasureOutcome(entries, _explain_why_entries_are_retained())
     yield ErasureOutcome(Attachment.objects.filter(Exists(naming), thread__in=entries.values("thread")))
 
 
@@ -207,7 +215,7 @@ def _erase_submitted_files(person: Person, by: Viewer, now: datetime) -> Erasure
         attachments.delete_attachment(file, by=by, now=now)
         gone += 1
     return ErasureResult(
-        gone, tuple(personal_data.count_retention_reasons(row.stays for row in _list_register_data(person)))
+        gone, tuple(personal_data.count_retention_reasons(row.stays for row in _list_personal_data_in_register(person)))
     )
 
 
@@ -221,7 +229,7 @@ def register_personal_data() -> None:
     personal_data.register(
         "register",
         gettext_lazy("台账里指向本人的"),
-        lines=_list_register_data,
+        lines=_list_personal_data_in_register,
         fates=_preview_entry_erasure,
         erase=_erase_submitted_files,
         covers=["records.Entry", "records.Attachment"],

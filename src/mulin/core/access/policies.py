@@ -33,7 +33,7 @@ class LoginPolicy:
         return viewer.can("access.manage", row.home) or (verb == "read" and viewer.ref == f"login:{row.uuid}")
 
 
-def list_own_subject_uuids(viewer: Viewer) -> list[UUID]:
+def list_viewer_person_and_login_uuids(viewer: Viewer) -> list[UUID]:
     """Return the uuids under which the access log knows the viewer: as a resident and as a login."""
     return [*filter(None, [parse_uuid(viewer.person)]), *parse_ref_uuids([viewer.ref], "login:")]
 
@@ -42,27 +42,29 @@ class AccessLogPolicy:
     """Access to the access log: the person concerned, and administrators of the whole sub-district."""
 
     def visible(self, rows: QuerySet[Look], viewer: Viewer, purpose: str) -> QuerySet[Look]:  # noqa: ARG002
-        if _is_street_administrator(viewer):
+        if _is_subdistrict_administrator(viewer):
             return rows
-        return rows.filter(subject__in=list_own_subject_uuids(viewer))
+        return rows.filter(subject__in=list_viewer_person_and_login_uuids(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Look) -> bool:
         """Allow only reading: the access log is never changed."""
-        return verb == "read" and (row.subject in list_own_subject_uuids(viewer) or _is_street_administrator(viewer))
+        return verb == "read" and (
+            row.subject in list_viewer_person_and_login_uuids(viewer) or _is_subdistrict_administrator(viewer)
+        )
 
 
 class ApiKeyPolicy:
     """Access to API keys: administrators of the whole sub-district."""
 
     def visible(self, rows: QuerySet[ApiKey], viewer: Viewer, purpose: str) -> QuerySet[ApiKey]:  # noqa: ARG002
-        return rows if _is_street_administrator(viewer) else rows.none()
+        return rows if _is_subdistrict_administrator(viewer) else rows.none()
 
     def may(self, viewer: Viewer, verb: str, row: ApiKey) -> bool:  # noqa: ARG002
         """Allow an administrator of the whole sub-district to read, create and revoke API keys."""
-        return _is_street_administrator(viewer)
+        return _is_subdistrict_administrator(viewer)
 
 
-def _is_street_administrator(viewer: Viewer) -> bool:
+def _is_subdistrict_administrator(viewer: Viewer) -> bool:
     """Return whether the viewer manages access for the whole sub-district; access log rows have no place."""
     return any(grant.verb == "access.manage" and grant.path.count("/") <= 1 for grant in viewer.grants)
 

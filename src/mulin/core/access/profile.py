@@ -24,7 +24,7 @@ def get_data_request_labels() -> dict[str, Text]:
     return {kind.COPY: _("申请资料副本"), kind.CORRECTION: _("申请更正资料"), kind.ERASURE: _("申请删除资料")}
 
 
-def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
+def _build_access_profile_section(person: Person, viewer: Viewer, _now: datetime) -> profile.ProfileSection:
     part, rights = profile.ProfileSection(), _("授权和权利")
     if gate.has_permission(viewer, "card.issue", person):
         part.context["cards"] = [
@@ -46,4 +46,4 @@ def _build_profile(person: Person, viewer: Viewer, _now: datetime) -> profile.Pr
 
 
 def register_profile_section() -> None:
-    profile.register("access", _build_profile)
+    profile.register("access", _build_access_profile_section)

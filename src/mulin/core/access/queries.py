@@ -11,7 +11,7 @@ from mulin import canon
 from mulin.core import gate
 from mulin.core.access import tokens
 from mulin.core.access.models import ApiKey, Card, Login, Look, OneTimeLink, RoleGrant
-from mulin.core.access.policies import list_own_subject_uuids
+from mulin.core.access.policies import list_viewer_person_and_login_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind, Membership, Office
 from mulin.core.people.models import Person
@@ -30,10 +30,10 @@ _IN_OFFICE = Office.objects.filter(group__answers=True).values_list("group__uuid
 
 def find_card_by_token(token: str) -> Card | None:
     """Return the card with this QR code token, or None."""
-    return find_card_by_macs(tokens.compute_macs_for_all_keys("card", token))
+    return find_card_by_token_hmacs(tokens.compute_macs_for_all_keys("card", token))
 
 
-def find_card_by_macs(macs: Iterable[str]) -> Card | None:
+def find_card_by_token_hmacs(macs: Iterable[str]) -> Card | None:
     """Return the card whose token has one of these MACs, as a session keeps between QR code and PIN."""
     return Card.objects.select_related("person").filter(token_mac__in=list(macs)).first()
 
@@ -64,12 +64,12 @@ def find_api_key_by_token(token: str) -> ApiKey | None:
     return ApiKey.objects.filter(token_mac__in=macs, revoked_at=None).first()
 
 
-def find_link_by_token(token: str) -> OneTimeLink | None:
+def find_sign_in_link_by_token(token: str) -> OneTimeLink | None:
     """Return the one-time link with this token, or None."""
-    return find_link_by_macs(tokens.compute_macs_for_all_keys("link", token))
+    return find_sign_in_link_by_hmacs(tokens.compute_macs_for_all_keys("link", token))
 
 
-def find_link_by_macs(macs: Iterable[str]) -> OneTimeLink | None:
+def find_sign_in_link_by_hmacs(macs: Iterable[str]) -> OneTimeLink | None:
     """Return the one-time link whose token has one of these MACs, or None."""
     return OneTimeLink.objects.select_related("group").filter(token_mac__in=list(macs)).first()
 
@@ -85,7 +85,7 @@ def list_employing_units(people: Iterable[Person], *, since: date) -> set[str]:
     return {str(unit) for (unit,) in rows}
 
 
-def list_login_refs(people: list[Person]) -> set[str]:
+def list_login_actor_references(people: list[Person]) -> set[str]:
     """Return the actor references of these people's logins, including disabled ones."""
     rows = Login.objects.filter(Q(person__in=people) | Q(person__merged_into__in=people) | Q(resident__in=people))
     return {f"login:{name}" for name in rows.values_list("uuid", flat=True)}
@@ -112,4 +112,4 @@ def list_person_cards(person: Person) -> QuerySet[Card]:
 def list_own_access_log(viewer: Viewer) -> QuerySet[Look]:
     """Return the access log rows about the viewer, newest first."""
     rows = gate.filter_visible(Look.objects.all(), viewer, "list")
-    return rows.filter(subject__in=list_own_subject_uuids(viewer)).order_by("-pk")
+    return rows.filter(subject__in=list_viewer_person_and_login_uuids(viewer)).order_by("-pk")

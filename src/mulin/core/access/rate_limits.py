@@ -18,7 +18,7 @@ def _build_bucket_key(bucket: str) -> str:
     return f"{kind[:40]}:{tokens.compute_mac('bucket', whom)}"
 
 
-def consume_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
+def consume_rate_limit_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime) -> bool:
     """Count one attempt against a rate limit, and return whether it is allowed.
 
     Exactly `limit` attempts pass in a window, however many processes ask. `bucket` is "kind:subject", such as
@@ -44,7 +44,7 @@ def consume_attempt(bucket: str, *, limit: int, window: timedelta, now: datetime
     return bool(rows.update(**changes))
 
 
-def refund_attempt(bucket: str) -> None:
+def refund_rate_limit_attempt(bucket: str) -> None:
     """Take a successful attempt off a rate limit's count: many neighbours may share one IP address."""
     Attempt.objects.filter(bucket=_build_bucket_key(bucket), count__gt=0).update(count=F("count") - 1)
 

@@ -9,7 +9,7 @@ from django.contrib.sessions.models import Session
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_seals
+from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_access_log_seals
 from mulin.core.access.models import Attempt, Card, LookSeal, OneTimeLink, TakenTask
 from mulin.core.records import retention
 from mulin.core.records.models import Once
@@ -20,18 +20,18 @@ _LEAST_NEEDED = _("用完就没有用处了（个人信息保护法第十九条�
 
 
 def _list_expired_access_log_seals(now: datetime, days: int) -> QuerySet[LookSeal]:
-    return list_expired_seals(now=now, days=days)
+    return list_expired_access_log_seals(now=now, days=days)
 
 
 def _delete_sealed_access_log(seals: Sequence[LookSeal], now: datetime) -> int:
     return delete_expired_access_log(seals, now=now)
 
 
-def _list_expired_attempts(now: datetime, days: int) -> QuerySet[Attempt]:
+def _list_expired_rate_limit_counters(now: datetime, days: int) -> QuerySet[Attempt]:
     return Attempt.objects.filter(window_ends_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _list_expired_links(now: datetime, days: int) -> QuerySet[OneTimeLink]:
+def _list_expired_sign_in_links(now: datetime, days: int) -> QuerySet[OneTimeLink]:
     return OneTimeLink.objects.filter(expires_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -39,7 +39,7 @@ def _list_expired_sessions(now: datetime, days: int) -> QuerySet[Session]:
     return Session.objects.filter(expire_date__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _list_long_revoked_cards(now: datetime, days: int) -> QuerySet[Card]:
+def _list_cards_revoked_long_ago(now: datetime, days: int) -> QuerySet[Card]:
     return Card.objects.filter(revoked_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
@@ -71,17 +71,17 @@ def register_retention() -> None:
     plain = retention.delete_rows
     retention.register(
         RetentionCategory(
-            "access.attempts", _("输错密码的计数"), 1, _LEAST_NEEDED, _list_expired_attempts, plain, most=1
+            "access.attempts", _("输错密码的计数"), 1, _LEAST_NEEDED, _list_expired_rate_limit_counters, plain, most=1
         )
     )
     retention.register(
-        RetentionCategory("access.links", _("过期的一次性链接"), 30, _LEAST_NEEDED, _list_expired_links, plain)
+        RetentionCategory("access.links", _("过期的一次性链接"), 30, _LEAST_NEEDED, _list_expired_sign_in_links, plain)
     )
     retention.register(
         RetentionCategory("access.sessions", _("过期的登录状态"), 1, _LEAST_NEEDED, _list_expired_sessions, plain)
     )
     retention.register(
-        RetentionCategory("access.cards", _("停用了的邻里卡"), 366, _LEAST_NEEDED, _list_long_revoked_cards, plain)
+        RetentionCategory("access.cards", _("停用了的邻里卡"), 366, _LEAST_NEEDED, _list_cards_revoked_long_ago, plain)
     )
     retention.register(
         RetentionCategory("access.tasks", _("谁接手了哪件事"), 90, _LEAST_NEEDED, _list_expired_task_claims, plain)

@@ -89,7 +89,7 @@ def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> 
     moment = now.timestamp()
     if moment - since >= whole.total_seconds():
         return True
-    return idle is not None and moment - max(since, _read_last_seen(request)) >= idle.total_seconds()
+    return idle is not None and moment - max(since, _read_last_request_time(request)) >= idle.total_seconds()
 
 
 def find_imminent_session_end(request: HttpRequest, *, now: datetime) -> datetime | None:
@@ -123,12 +123,12 @@ def _get_last_seen_cookie_name() -> str:
     return "__Host-seen" if settings.SESSION_COOKIE_SECURE else "seen"
 
 
-def _build_last_seen_values(request: HttpRequest, moment: int) -> list[str]:
+def _build_last_seen_cookie_values(request: HttpRequest, moment: int) -> list[str]:
     """Return the session's last-request cookie value, signed with the current and then each former key."""
     return [f"{moment}.{mac}" for mac in tokens.compute_macs_for_all_keys("seen", request.session.session_key or "")]
 
 
-def _read_last_seen(request: HttpRequest) -> int:
+def _read_last_request_time(request: HttpRequest) -> int:
     """Return the time of the session's last request from its cookie; 0 without a valid cookie."""
     try:
         value = Signer(salt="mulin.access.seen").unsign(request.COOKIES.get(_get_last_seen_cookie_name(), ""))
@@ -136,7 +136,9 @@ def _read_last_seen(request: HttpRequest) -> int:
         return 0
     moment = int(value.partition(".")[0])
     return (
-        moment if any(constant_time_compare(value, bound) for bound in _build_last_seen_values(request, moment)) else 0
+        moment
+        if any(constant_time_compare(value, bound) for bound in _build_last_seen_cookie_values(request, moment))
+        else 0
     )
 
 
@@ -148,11 +150,11 @@ def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     if not isinstance(user, Login) or get_session_time_limits(user.kind)[1] is None:
         return
     moment = int(timezone.now().timestamp())
-    if moment - max(_read_last_seen(request), 0) < LAST_SEEN_REFRESH_SECONDS:
+    if moment - max(_read_last_request_time(request), 0) < LAST_SEEN_REFRESH_SECONDS:
         return
     response.set_cookie(
         _get_last_seen_cookie_name(),
-        Signer(salt="mulin.access.seen").sign(_build_last_seen_values(request, moment)[0]),
+        Signer(salt="mulin.access.seen").sign(_build_last_seen_cookie_values(request, moment)[0]),
         secure=bool(settings.SESSION_COOKIE_SECURE),
         httponly=True,
         samesite="Lax",

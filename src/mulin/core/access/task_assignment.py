@@ -50,11 +50,11 @@ def compute_task_hash(task: Task) -> str:
     return hashlib.sha256(f"{task.kind.name} {task.key}".encode()).hexdigest()
 
 
-def _get_thread_number(task: Task) -> str:
+def _get_task_thread_number(task: Task) -> str:
     return task.key.partition("/")[0]
 
 
-def _normalize_login_ref(ref: str) -> str:
+def _normalize_login_uuid(ref: str) -> str:
     """Return a login's UUID as plain hex; references and the two databases each format it differently."""
     return ref.rpartition(":")[2].replace("-", "")
 
@@ -68,15 +68,15 @@ def _find_task_claimants(tasks: Sequence[Task]) -> dict[str, str]:
 def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
     """Return the staff member who last wrote in each task's thread, by thread number."""
     entries = Entry.objects.filter(
-        thread__number__in={_get_thread_number(task) for task in tasks}, actor__startswith="login:"
+        thread__number__in={_get_task_thread_number(task) for task in tasks}, actor__startswith="login:"
     )
     rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
     return {
-        number: _normalize_login_ref(actor) for number, actor, _last in rows if _normalize_login_ref(actor) in staff
+        number: _normalize_login_uuid(actor) for number, actor, _last in rows if _normalize_login_uuid(actor) in staff
     }
 
 
-def _list_held_roles(staff: Container[str], today: date) -> list[_HeldRole]:
+def _list_current_staff_roles(staff: Container[str], today: date) -> list[_HeldRole]:
     grants = RoleGrant.objects.current(today).filter(role__in=ROLES)
     rows = grants.values_list("login__uuid", "place__path", "role", "stands_for", "pk")
     return [
@@ -97,10 +97,10 @@ def _find_default_assignee(verb: str, place: str, posts: Sequence[_HeldRole], vi
 def _find_grid_worker(verb: str, place: str, worker: str, posts: Sequence[_HeldRole]) -> str:
     """Return a neighbourhood grid's worker, or preferably their stand-in, if permitted today; otherwise ""."""
     able = [post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs)]
-    worker_posts = {post.since for post in able if post.login == _normalize_login_ref(worker)}
+    worker_posts = {post.since for post in able if post.login == _normalize_login_uuid(worker)}
     return next(
         (post.login for post in able if post.stands_for in worker_posts),
-        _normalize_login_ref(worker) if worker_posts else "",
+        _normalize_login_uuid(worker) if worker_posts else "",
     )
 
 
@@ -114,7 +114,7 @@ def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> d
     took, wrote, posts = (
         _find_task_claimants(tasks),
         _find_last_staff_authors(tasks, names),
-        _list_held_roles(names, today),
+        _list_current_staff_roles(names, today),
     )
     find_head = cache(partial(_find_default_assignee, posts=posts, viewer=viewer))
     find_worker, grids = cache(partial(_find_grid_worker, posts=posts)), GridMap()
@@ -122,20 +122,20 @@ def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> d
     def choose_assignee(task: Task) -> Assignee:
         if task.kind.whose == "viewer":
             return Assignee(viewer.name, taken=True, mine=True)
-        login = _normalize_login_ref(task.by) if task.kind.whose == "named" else took.get(compute_task_hash(task), "")
+        login = _normalize_login_uuid(task.by) if task.kind.whose == "named" else took.get(compute_task_hash(task), "")
         if login in names:
-            return Assignee(names[login], taken=True, mine=login == _normalize_login_ref(viewer.ref))
+            return Assignee(names[login], taken=True, mine=login == _normalize_login_uuid(viewer.ref))
         last = (
-            _normalize_login_ref(task.by)
-            if _normalize_login_ref(task.by) in names
-            else wrote.get(_get_thread_number(task), "")
+            _normalize_login_uuid(task.by)
+            if _normalize_login_uuid(task.by) in names
+            else wrote.get(_get_task_thread_number(task), "")
         )
         grid = grids.find_grid(task.place)
         worker = find_worker(task.kind.verb, grid.place_path, grid.worker) if grid and grid.worker else ""
         if worker and (task.kind.grid_first or not last):
-            return Assignee(names[worker], mine=worker == _normalize_login_ref(viewer.ref), head=True, grid=True)
+            return Assignee(names[worker], mine=worker == _normalize_login_uuid(viewer.ref), head=True, grid=True)
         if last:
-            return Assignee(names[last], worked=last == _normalize_login_ref(viewer.ref))
+            return Assignee(names[last], worked=last == _normalize_login_uuid(viewer.ref))
         return Assignee(names.get(find_head(task.kind.verb, task.place), ""), head=True)
 
     return {compute_task_hash(task): choose_assignee(task) for task in tasks}

@@ -60,14 +60,14 @@ def _build_request_viewer(request: HttpRequest) -> Viewer:
         if not sessions.is_session_expired(request, user, now=now):
             powers = sessions.is_privileged_session(request, user)
             return build_login_viewer(
-                user, today=to_local_date(now), slips=_get_session_receipts(request), powers=powers
+                user, today=to_local_date(now), slips=_get_report_receipts_in_session(request), powers=powers
             )
         auth.logout(request)
-    slips = _get_session_receipts(request)
+    slips = _get_report_receipts_in_session(request)
     return Viewer(slips=slips) if slips else ANONYMOUS
 
 
-def _get_session_receipts(request: HttpRequest) -> frozenset[str]:
+def _get_report_receipts_in_session(request: HttpRequest) -> frozenset[str]:
     return frozenset(request.session.get(RECEIPTS_SESSION_KEY, ()))
 
 

@@ -49,7 +49,7 @@ def hold_cross_server_lock(lock: int) -> Iterator[None]:
             release_advisory_lock(lock)
 
 
-def hold_server_token(token: int) -> None:
+def hold_server_running_lock(token: int) -> None:
     """Mark this server as running by holding a shared advisory lock on its token while the connection lives."""
     with connection.cursor() as cursor:
         cursor.execute(
@@ -67,7 +67,7 @@ def release_advisory_lock(lock: int, *, shared: bool = False) -> None:
         )
 
 
-def list_server_tokens() -> set[int]:
+def list_running_server_tokens() -> set[int]:
     """Return the tokens of the running servers, read from the advisory locks that they hold."""
     with connection.cursor() as cursor:
         cursor.execute(

@@ -29,11 +29,11 @@ def drop_cached_value(key: str) -> None:
 def listen_for_cache_invalidations() -> None:
     """Make this process receive cache invalidations from its next database connection on."""
     if supports_multiple_servers():
-        connection_created.connect(_listen_on_connection)
-        request_started.connect(apply_pending_invalidations)
+        connection_created.connect(_start_cache_invalidation_listener)
+        request_started.connect(apply_pending_cache_invalidations)
 
 
-def _listen_on_connection(connection: Any, **_signal: Any) -> None:
+def _start_cache_invalidation_listener(connection: Any, **_signal: Any) -> None:
     if connection is connections["default"]:
         with suppress(connection.Database.Error):  # a standby refuses
             connection.connection.execute("LISTEN mulin_cache")
@@ -46,7 +46,7 @@ def _on_cache_notification(notification: Any) -> None:
         cache.delete(notification.payload)
 
 
-def apply_pending_invalidations(**_signal: Any) -> None:
+def apply_pending_cache_invalidations(**_signal: Any) -> None:
     """Delete the cached values that other processes have invalidated since the last call."""
     opened: Any = connections["default"]
     if supports_multiple_servers() and opened.connection is not None:

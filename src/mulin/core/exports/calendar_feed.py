@@ -53,7 +53,7 @@ class Revision(NamedTuple):
     changed_at: datetime
 
 
-def _load_revisions(numbers: Collection[str]) -> dict[str, Revision]:
+def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revision]:
     found, wanted = {}, sorted(numbers)
     for start in range(0, len(wanted), CHUNK):
         rows = Thread.objects.filter(number__in=wanted[start : start + CHUNK])
@@ -64,7 +64,7 @@ def _load_revisions(numbers: Collection[str]) -> dict[str, Revision]:
     return found
 
 
-def _load_room_changes() -> dict[str, list[datetime]]:
+def _load_room_change_times() -> dict[str, list[datetime]]:
     found = defaultdict(list)
     for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
         found[json.loads(payload).get("place", "-")].append(at)
@@ -100,8 +100,8 @@ def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, ti
     for name, value in (head | {"name": title, "x-wr-calname": title}).items():
         calendar.add(name, value)
     calendar.add("refresh-interval", REFRESH, parameters={"VALUE": "DURATION"})
-    revisions = _load_revisions({one.number for one in listed})
-    rooms = _load_room_changes() if any(one.room for one in listed) else {}
+    revisions = _load_calendar_event_revisions({one.number for one in listed})
+    rooms = _load_room_change_times() if any(one.room for one in listed) else {}
     for one in listed:
         calendar.add_component(_build_ical_event(request, one, revisions[one.number], rooms.get(one.room, [])))
     response = HttpResponse(calendar.to_ical(), content_type="text/calendar; charset=utf-8")

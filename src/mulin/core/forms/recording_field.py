@@ -60,7 +60,7 @@ class RecordingField(forms.FileField):
         if data is None:
             return None
         try:
-            checked = audio.validate_recording(data)
+            checked = audio.validate_audio_upload(data)
         except audio.BadSound as bad:
             raise forms.ValidationError(str(bad), code="sound") from bad
         self.widget.kept = checked.data
@@ -75,7 +75,7 @@ class TextareaBesideRecording(forms.Textarea):
         return False
 
 
-def make_text_optional_if_recorded(form: forms.BaseForm, field: str) -> None:
+def make_text_optional_with_audio(form: forms.BaseForm, field: str) -> None:
     """Make a required text field optional if the form was submitted with a recording."""
     if form.is_bound and form["recording"].data is not None:
         form.fields[field].required = False

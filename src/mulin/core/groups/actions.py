@@ -208,7 +208,7 @@ def appoint_to_office(
     )
 
 
-def end_office(*, office: Office, by: Viewer, now: datetime, on: date | None = None) -> Office:
+def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | None = None) -> Office:
     """End a person's term of office early, or end one that had no fixed end; by default today."""
     require_permission_at(by, "places.edit", office.group.place_path)
     day = on or to_local_date(now)
@@ -224,7 +224,7 @@ def end_office(*, office: Office, by: Viewer, now: datetime, on: date | None = N
     return row
 
 
-def appoint_without_overlap(
+def appoint_unless_terms_overlap(
     *,
     group: Group,
     title: str,

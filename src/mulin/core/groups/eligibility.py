@@ -17,7 +17,7 @@ ADULT = 18
 ELECTED = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.SUPERVISORS})
 
 
-def describe_ineligibility(person: Person | None, day: date) -> str:
+def describe_ineligibility_for_office(person: Person | None, day: date) -> str:
     """Return why a person cannot hold an elected office from a day (departed or under 18), or ""."""
     if person and person.left_on and person.left_on <= day:
         return _("按登记，%(name)s 已经迁出或者去世。") % {"name": person.name}
@@ -41,7 +41,7 @@ def require_eligible_for_office(group: Group, person: Person | None, day: date, 
     """Refuse for office a minor, a departed person, a committee member's near kin, or a branch's non-member."""
     if person is None or group.kind not in ELECTED:
         return
-    why = describe_ineligibility(person, day)
+    why = describe_ineligibility_for_office(person, day)
     require(not why, why)
     during = Q(starts_on__lte=until or date.max) & (Q(ends_on=None) | Q(ends_on__gte=day))
     if group.kind == GroupKind.COMMITTEE:

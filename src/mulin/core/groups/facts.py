@@ -21,7 +21,7 @@ def _load_party_members(reading: facts.FactContext) -> list[int]:
     return list(_list_party_memberships(reading).filter(reading.build_people_filter()).values_list("person", flat=True))
 
 
-def _build_party_member_match(reading: facts.FactContext) -> facts.ConditionMatch:
+def _build_party_member_filter(reading: facts.FactContext) -> facts.ConditionMatch:
     return facts.ConditionMatch(Q(pk__in=_list_party_memberships(reading).values("person")))
 
 
@@ -34,7 +34,7 @@ def register_facts() -> None:
             facts.FactType.YES_NO,
             ("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
             lambda reading: dict.fromkeys(reading.load_once(_load_party_members), True),
-            facts.build_flag_criterion(_build_party_member_match),
+            facts.build_flag_criterion(_build_party_member_filter),
         ),
         facts.Fact(
             "politics",

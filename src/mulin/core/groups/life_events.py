@@ -58,14 +58,14 @@ def _list_active_memberships(now: datetime) -> QuerySet[Membership]:
     return rows.filter(~Q(group__kind__in=OUTLAST_A_MOVE) | Q(person__in=dead))
 
 
-def _list_people_to_notify(group: Group, today: date) -> QuerySet[Person]:
+def _list_people_to_notify_of_vacancy(group: Group, today: date) -> QuerySet[Person]:
     found = Q(pk__in=list_office_holders(group, today).values("person"))
     if group.kind in LEADER_DEPENDENT_KINDS:
         found |= Q(pk__in=group.memberships.filter(ends_on=None).values("person"))
     return Person.objects.filter(found, left_on=None).order_by("pk")
 
 
-def _open_office_vacancy(work: DepartureContext, group: Group, title: str) -> None:
+def _open_find_successor_task(work: DepartureContext, group: Group, title: str) -> None:
     own = (page for find in _successor_pages.values() if (page := find(group)))
     url, verb = next(own, (reverse("offices", args=[group.uuid]), "places.edit"))
     subject = build_office_vacancy_key(group, title)
@@ -80,9 +80,9 @@ def _end_offices_and_memberships(work: DepartureContext) -> None:
         if group.ended_on is None and (office.ends_on is None or office.ends_on > today):
             # The newest office's primary key lets an undo recognise successors appointed afterwards.
             work.add_undo_note([office.pk, Office.objects.latest("pk").pk])
-            _open_office_vacancy(work, group, office.title)
+            _open_find_successor_task(work, group, office.title)
             work.notify_affected(
-                _list_people_to_notify(group, today),
+                _list_people_to_notify_of_vacancy(group, today),
                 f"“{group.name}”的{office.title}不能再担任了，社区正在找人接替。",
                 undone=f"先前通知错了：“{group.name}”的{office.title}没有变。",
                 subject=build_office_vacancy_key(group, office.title),
@@ -90,7 +90,7 @@ def _end_offices_and_memberships(work: DepartureContext) -> None:
     for row in _list_active_memberships(work.now).filter(person=work.person).select_related("group").order_by("pk"):
         work.update_rows(Membership.objects.filter(pk=row.pk), ends_on=max(last, row.starts_on))
         if row.group.kind == GroupKind.DELEGATES:
-            _open_office_vacancy(work, row.group, "")
+            _open_find_successor_task(work, row.group, "")
 
 
 def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
@@ -113,7 +113,7 @@ def _restore_offices_and_memberships(work: DepartureUndoContext) -> None:
     work.restore_updated_rows()
 
 
-def _preview_ending_offices(person: Person, now: datetime) -> Iterator[str]:
+def _preview_offices_ended_by_departure(person: Person, now: datetime) -> Iterator[str]:
     for office in _list_active_offices(now).filter(person=person).select_related("group").order_by("pk"):
         yield _("职务：%(group)s %(title)s") % {"group": office.group.title, "title": _(office.title)}
 
@@ -136,6 +136,6 @@ life_events.register(
         end=_end_offices_and_memberships,
         undo=_restore_offices_and_memberships,
         dated=True,
-        preview=_preview_ending_offices,
+        preview=_preview_offices_ended_by_departure,
     ),
 )

@@ -28,10 +28,10 @@ def _resolve_duplicate_memberships(work: MergeContext) -> None:
                 Membership.objects.filter(pk=row.pk), ends_on=max(row.starts_on, today - timedelta(days=1))
             )
         groups.add(row.group_id)
-    _keep_one_office(work)
+    _end_duplicate_term_of_office(work)
 
 
-def _keep_one_office(work: MergeContext) -> None:
+def _end_duplicate_term_of_office(work: MergeContext) -> None:
     """End the shorter of two terms in one office, and leave it with the record that is merged away."""
     today = to_local_date(work.now)
     held: dict[tuple[int, str], Office] = {}
@@ -43,7 +43,7 @@ def _keep_one_office(work: MergeContext) -> None:
             work.update_rows(Office.objects.filter(pk=row.pk), ends_on=last, person=work.other)
 
 
-def _list_group_figures(person: Person) -> Iterator[RecordFigure]:
+def _count_memberships_and_offices(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("参加的组织"), person.memberships.count())
     yield RecordFigure(_("职务"), person.offices.count())
 
@@ -51,5 +51,5 @@ def _list_group_figures(person: Person) -> Iterator[RecordFigure]:
 def register_merging() -> None:
     moves = ("groups.Membership.person", "groups.Office.person")
     merging.register(
-        "groups", MergeRules(moves=moves, settle=_resolve_duplicate_memberships, figures=_list_group_figures)
+        "groups", MergeRules(moves=moves, settle=_resolve_duplicate_memberships, figures=_count_memberships_and_offices)
     )

@@ -26,7 +26,7 @@ def _format_date_range(starts_on: date, ends_on: date | None) -> str:
     return f"{starts_on.isoformat()} — {until}"
 
 
-def _list_membership_data(person: Person) -> Iterator[PersonalDataRow]:
+def _list_membership_personal_data(person: Person) -> Iterator[PersonalDataRow]:
     for row in person.memberships.select_related("group").order_by("pk"):
         yield PersonalDataRow(
             row.starts_on,
@@ -45,29 +45,31 @@ def _erase_memberships(person: Person, by: Viewer, now: datetime) -> ErasureResu
     return ErasureResult(person.memberships.all().delete()[0])
 
 
-def _describe_office_retention() -> str:
+def _describe_why_officer_name_is_kept() -> str:
     return _("正在担任的职务要公示；卸任以后名字可以删")
 
 
 def _get_office_retention_reason(row: Office, today: date) -> str:
     in_office = row.ends_on is None or row.ends_on > today
-    return _describe_office_retention() if in_office else ""
+    return _describe_why_officer_name_is_kept() if in_office else ""
 
 
-def _list_office_data(person: Person, today: date) -> Iterator[PersonalDataRow]:
+def _list_office_term_personal_data(person: Person, today: date) -> Iterator[PersonalDataRow]:
     for row in person.offices.select_related("group").order_by("pk"):
         what = f"{row.group.title} {_(row.title)} {row.holder_name}"
         text = _("%(what)s（%(days)s）") % {"what": what, "days": _format_date_range(row.starts_on, row.ends_on)}
         yield PersonalDataRow(row.starts_on, _("职务"), text, _("组织"), _get_office_retention_reason(row, today))
 
 
-def _list_office_data_today(person: Person) -> Iterator[PersonalDataRow]:
-    return _list_office_data(person, to_local_date(timezone.now()))
+def _list_office_personal_data_today(person: Person) -> Iterator[PersonalDataRow]:
+    return _list_office_term_personal_data(person, to_local_date(timezone.now()))
 
 
 def _preview_office_erasure(person: Person) -> Iterator[ErasureOutcome]:
     today = to_local_date(timezone.now())
-    yield ErasureOutcome(person.offices.filter(Q(ends_on=None) | Q(ends_on__gt=today)), _describe_office_retention())
+    yield ErasureOutcome(
+        person.offices.filter(Q(ends_on=None) | Q(ends_on__gt=today)), _describe_why_officer_name_is_kept()
+    )
     yield ErasureOutcome(person.offices.filter(ends_on__lte=today))
 
 
@@ -93,7 +95,7 @@ def register_personal_data() -> None:
     personal_data.register(
         "memberships",
         gettext_lazy("参加的组织"),
-        lines=_list_membership_data,
+        lines=_list_membership_personal_data,
         fates=_preview_membership_erasure,
         erase=_erase_memberships,
         covers=["groups.Membership"],
@@ -102,7 +104,7 @@ def register_personal_data() -> None:
     personal_data.register(
         "offices",
         gettext_lazy("职务"),
-        lines=_list_office_data_today,
+        lines=_list_office_personal_data_today,
         fates=_preview_office_erasure,
         erase=_anonymize_past_offices,
         covers=["groups.Office"],

@@ -24,12 +24,12 @@ from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 
 
-def _list_term_dates(row: Office) -> list[CorrectableDate]:
+def _list_office_term_dates(row: Office) -> list[CorrectableDate]:
     days = list_column_dates(row, starts_on=_("任期第一天"), ends_on=_("任期最后一天"))
     return [replace(day, planned=True) for day in days]
 
 
-def _save_corrected_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     """Validate and save an office's corrected dates; days added to the term are checked like a new term."""
     first, last, day = row.starts_on, row.ends_on, timedelta(days=1)
     for one in filter(None, (first, last)):
@@ -47,8 +47,8 @@ register(
     Office,
     CorrectableDateSource(
         may_correct=lambda row, by: by.can("places.edit", row.group.place_path),
-        list_days=_list_term_dates,
-        follow=_save_corrected_term,
+        list_days=_list_office_term_dates,
+        follow=_save_corrected_office_term,
         note=_("任期是公开的。更正记录在这个组织的页面上。"),
         shown_on=attrgetter("group"),
     ),

@@ -23,7 +23,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.people import participation
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.place_entries import write_place_entries
+from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.places.queries import find_subdistrict, get_community_path
 from mulin.core.records import checks, entry_text, indicator_definitions
 from mulin.core.records.checks import Finding
@@ -48,7 +48,7 @@ MOST_MONTHS = 12  # that are made up for after the machine was off
 Cases = list[tuple[Observation, int]]  # each with how often it occurs
 
 
-def _aggregate_observations(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
+def _aggregate_indicator_observations(cases: Cases, shape: Aggregation) -> dict[str, int | None]:
     counted = [(case, times) for case, times in cases if case.good is not None]
     noted = [(case, times) for case, times in counted if case.noted]
     found: dict[str, int | None] = {
@@ -109,7 +109,7 @@ def compute_monthly_indicators(
                     version=one.version,
                     place=place,
                     **same,
-                    **_aggregate_observations(cases, one.shape),
+                    **_aggregate_indicator_observations(cases, one.shape),
                 )
                 for place, cases in places.items()
             ]
@@ -117,31 +117,31 @@ def compute_monthly_indicators(
     return rows
 
 
-def _compute_digest(rows: Iterable[Measured]) -> str:
+def _hash_indicator_rows(rows: Iterable[Measured]) -> str:
     lines = sorted([str(getattr(row, name)) for name in COLUMNS] for row in rows)
     return hashlib.sha256(canon.encode_json_unchecked(lines).encode()).hexdigest()
 
 
 def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: datetime) -> None:
     month = rows[0].month
-    with write_place_entries(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
+    with write_place_register_entries(top, kind=KIND, title="四个距离，每月的数", by=SYSTEM, now=now) as acts:
         if Measured.objects.filter(month=month, turn=turn).exists():  # another worker was faster
             return
         for row in rows:
             row.turn, row.counted_at = turn, now
         Measured.objects.bulk_create(rows)
         acts.add_entry(
-            "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_compute_digest(rows)
+            "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_hash_indicator_rows(rows)
         )
 
 
-def find_latest_stored_month(today: date) -> date | None:
+def find_latest_indicator_month(today: date) -> date | None:
     """Return the latest past month with stored indicators, or None."""
     found: date | None = Measured.objects.filter(month__lt=shift_month(today, 0)).aggregate(last=Max("month"))["last"]
     return found
 
 
-def _index_visible_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
+def _index_displayed_indicator_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple[int, int, int | None]]]:
     """Return the displayed indicator values by indicator and place, taking the latest recount of each."""
     found = {}
     for (key, _turn), some in groupby(
@@ -155,7 +155,7 @@ def _index_visible_values(rows: Iterable[Measured]) -> dict[str, dict[str, tuple
     return {key: cells for key, cells in found.items() if key not in unlike}
 
 
-def _has_erasure_since(at: datetime) -> bool:
+def _was_personal_data_erased_since(at: datetime) -> bool:
     return Entry.objects.filter(verb="rights.erased", at__gt=at).exists()
 
 
@@ -164,7 +164,7 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
     top, wanted, last = (
         find_subdistrict(),
         shift_month(to_local_date(now), -1),
-        find_latest_stored_month(to_local_date(now)),
+        find_latest_indicator_month(to_local_date(now)),
     )
     if top is None or not Entry.objects.filter(at__lt=MonthRange(wanted, last_day_of_month(wanted)).end).exists():
         return
@@ -174,11 +174,13 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
                 _store_indicator_rows(compute_monthly_indicators(month, top.path, between), top.path, 0, now)
         return
     kept = list(Measured.objects.filter(month=wanted).order_by("turn"))
-    before, counted = _index_visible_values(kept), compute_monthly_indicators(wanted, top.path, between)
+    before, counted = _index_displayed_indicator_values(kept), compute_monthly_indicators(wanted, top.path, between)
     versions = {(row.key, row.version) for row in kept}
-    changed = {key for key, cells in _index_visible_values(counted).items() if before.get(key, cells) != cells}
+    changed = {
+        key for key, cells in _index_displayed_indicator_values(counted).items() if before.get(key, cells) != cells
+    }
     if rows := [row for row in counted if row.key in changed and (row.key, row.version) in versions]:
-        erased = _has_erasure_since(kept[0].counted_at)
+        erased = _was_personal_data_erased_since(kept[0].counted_at)
         for row in rows:
             row.erased = erased
         _store_indicator_rows(rows, top.path, kept[-1].turn + 1, now)
@@ -195,32 +197,36 @@ def _run_indicator_job(work: JobRun) -> None:
     store_monthly_indicators(now=work.now(), between=save_progress)
 
 
-def _verify_stored_digests() -> Iterator[int | Finding]:
+def _verify_indicator_digests() -> Iterator[int | Finding]:
     """Verify that the stored indicator rows match their digests in the register."""
     said = map(json.loads, Entry.objects.filter(verb__in=ENTRY_TEXTS).values_list("payload", flat=True))
     digests = {(one["month"], one["turn"]): one["digest"] for one in said}
     rows = Measured.objects.order_by("month", "turn").iterator()
     for (month, turn), some in groupby(rows, lambda row: (str(row.month), row.turn)):
         listed = list(some)
-        if digests.pop((month, turn), "") != _compute_digest(listed):
+        if digests.pop((month, turn), "") != _hash_indicator_rows(listed):
             yield Finding(month[:7], f"{month[:7]} 记下的四个距离和台账对不上")
         yield len(listed)
     for month, _turn in digests:
         yield Finding(month[:7], f"{month[:7]} 记下的四个距离不见了")
 
 
-def list_recount_differences(now: datetime) -> Iterator[Finding]:
+def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
     """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
-    top, month = find_subdistrict(), find_latest_stored_month(to_local_date(now))
+    top, month = find_subdistrict(), find_latest_indicator_month(to_local_date(now))
     if top is None or month is None:
         return
     kept = list(Measured.objects.filter(month=month, turn=0))
     titles: dict[str, IndicatorDefinition] = {
         one.key: one for one in indicator_definitions.list_indicators_in_force(month)
     }
-    why = "那以后有人依法删除了自己的信息，或者记录改过" if _has_erasure_since(kept[0].counted_at) else "那以后记录改过"
-    counted = _index_visible_values(compute_monthly_indicators(month, top.path))
-    for key, was in _index_visible_values(kept).items():
+    why = (
+        "那以后有人依法删除了自己的信息，或者记录改过"
+        if _was_personal_data_erased_since(kept[0].counted_at)
+        else "那以后记录改过"
+    )
+    counted = _index_displayed_indicator_values(compute_monthly_indicators(month, top.path))
+    for key, was in _index_displayed_indicator_values(kept).items():
         for place in sorted({*was, *counted[key]} if key in counted else ()):
             pair = [cells.get(place, (0, 0, None)) for cells in (was, counted[key])]
             if pair[0] != pair[1]:
@@ -231,5 +237,5 @@ def list_recount_differences(now: datetime) -> Iterator[Finding]:
 def register_indicator_job() -> None:
     """Register the nightly indicator job, its integrity check and its register entry texts."""
     jobs.register(JOB, _run_indicator_job, title=_("每夜数四个距离"))
-    checks.register(checks.Check("四个距离", Measured.objects.count, _verify_stored_digests))
+    checks.register(checks.Check("四个距离", Measured.objects.count, _verify_indicator_digests))
     entry_text.register((KIND,), lambda line: (str(ENTRY_TEXTS[line.verb]), ""))

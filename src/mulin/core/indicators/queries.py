@@ -90,7 +90,7 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
     return IndicatorCount(last.month, last.version, counts[0].first, last.last, "", latest.at, latest.erased, cells)
 
 
-def _find_complementary_suppressions(sizes: dict[str, int], hidden: set[str]) -> set[str]:
+def _find_extra_places_to_hide(sizes: dict[str, int], hidden: set[str]) -> set[str]:
     """Return further places to hide, so that subtracting from a total cannot reveal a suppressed small count."""
     if sizes.get("", 0) >= MIN_SAMPLE_SIZE:  # what is left of the whole is never told, and covers them
         return set()
@@ -214,18 +214,18 @@ class IndicatorHistory:
             return set(count.cells)
         if VILLAGE in count.cells:
             villages = [place for place, kinds in self._estates.items() if VILLAGE in kinds]
-            found |= _find_complementary_suppressions({place: count[place].n for place in villages}, found)
-            found |= _find_complementary_suppressions(
+            found |= _find_extra_places_to_hide({place: count[place].n for place in villages}, found)
+            found |= _find_extra_places_to_hide(
                 count_smallest_group_per_place((it for it in self._estates if it not in villages), villages), found
             )
-        found |= _find_complementary_suppressions(count_smallest_group_per_place(self._estates), found - {""})
+        found |= _find_extra_places_to_hide(count_smallest_group_per_place(self._estates), found - {""})
         for estate in Estate.values:
             inside = [place for place, kinds in self._estates.items() if kinds == {estate} and place not in found]
             touching = [place for place, kinds in self._estates.items() if estate in kinds]
             rests = [abs(count[estate].n - sum(count[place].n for place in some)) for some in (inside, touching)]
             found |= {estate} if any(0 < rest < MIN_SAMPLE_SIZE for rest in rests) else set()
         for places in (ESTATES, [NEWCOMERS], [LANDLESS]):
-            found |= _find_complementary_suppressions(count_smallest_group_per_place(places), found - {""})
+            found |= _find_extra_places_to_hide(count_smallest_group_per_place(places), found - {""})
         return found - {""}
 
     def list_monthly_counts(self, one: IndicatorDefinition, place: str) -> list[tuple[IndicatorCount, bool]]:
@@ -241,5 +241,5 @@ class IndicatorHistory:
         }
         if one.shape is Aggregation.SUMMED:
             for year in (counts[:YEAR], counts[YEAR:]):
-                found |= _find_complementary_suppressions({str(it.month): it[place].n for it in year}, found)
+                found |= _find_extra_places_to_hide({str(it.month): it[place].n for it in year}, found)
         return [(it, str(it.month) not in found) for it in counts]

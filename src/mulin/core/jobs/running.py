@@ -28,7 +28,7 @@ KILLED = "killed"
 UNKNOWN = "unknown kind"
 
 
-def _never_stop() -> bool:
+def _never_request_worker_stop() -> bool:
     return False
 
 
@@ -73,7 +73,9 @@ def claim_next_job(now: datetime) -> Job | None:
     return None
 
 
-def run_next_job(clock: Callable[[], datetime], stopping: Callable[[], bool] = _never_stop) -> Job | None:
+def run_next_job(
+    clock: Callable[[], datetime], stopping: Callable[[], bool] = _never_request_worker_stop
+) -> Job | None:
     """Claim one job and run it as far as it goes; return None if there was none.
 
     An exception of the job is recorded in its row and not raised here. A database error about the row
@@ -90,14 +92,14 @@ def run_next_job(clock: Callable[[], datetime], stopping: Callable[[], bool] = _
             _mark_job_failed(work, UNKNOWN)
         else:
             with translation.override(job.language or settings.LANGUAGE_CODE):
-                _run_and_record_outcome(kind, work, about)
+                _run_job_and_record_outcome(kind, work, about)
     except LostLease:
         log.warning("lease lost", extra={"event": "job.lost", **about})
     job.refresh_from_db()
     return job
 
 
-def _run_and_record_outcome(kind: JobType, work: JobRun, about: dict[str, str]) -> None:
+def _run_job_and_record_outcome(kind: JobType, work: JobRun, about: dict[str, str]) -> None:
     try:
         kind.run(work)
     except Stopped:

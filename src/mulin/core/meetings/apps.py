@@ -28,7 +28,7 @@ class MeetingsConfig(AppConfig):
             tasks,
         )
         from mulin.core.meetings.actions.notifying import STRUCK_OFF  # noqa: PLC0415
-        from mulin.core.meetings.actions.scheduling import on_meeting_wanted  # noqa: PLC0415
+        from mulin.core.meetings.actions.scheduling import request_meeting_on_escalation  # noqa: PLC0415
         from mulin.core.meetings.models import Attendance  # noqa: PLC0415
         from mulin.core.meetings.rooms import list_meeting_bookings  # noqa: PLC0415
         from mulin.core.notifications import appointments, bare_names, kinds  # noqa: PLC0415
@@ -43,12 +43,12 @@ class MeetingsConfig(AppConfig):
         post_migrate.connect(procedure_upgrade.install_shipped_procedures, sender=self)
         records_entry_text.register(("meeting",), entry_text.describe_meeting_entry)
         checks.register_checks()
-        arrangements.register_room_watch()
+        arrangements.register_room_availability_check()
         tasks.register_tasks()
         came = Attendance.objects.values_list("person", flat=True)
         participation.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
         bookings.register("meetings", list_meeting_bookings)
-        events.subscribe(events.MeetingWanted, on_meeting_wanted)
+        events.subscribe(events.MeetingWanted, request_meeting_on_escalation)
         appointments.register(notification_texts.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
         bare_names.register("meetings", audience.find_roll_line_names)

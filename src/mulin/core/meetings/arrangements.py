@@ -24,11 +24,11 @@ from mulin.core.records.writing import load_thread_entries
 
 
 def _list_room_change_recipients(meeting: Meeting) -> list[audience.Recipient]:
-    state = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
+    state = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
     return audience.list_meeting_date_recipients(meeting, state) if state else []
 
 
-def _list_concerned_people(meeting: Meeting) -> list[Person]:
+def _list_people_affected_by_room_change(meeting: Meeting) -> list[Person]:
     return [one.draft.person for one in _list_room_change_recipients(meeting) if one.draft.person]
 
 
@@ -63,7 +63,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
             url=reverse("meetings:keep", args=[meeting.thread.number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
-            people=partial(_list_concerned_people, meeting),
+            people=partial(_list_people_affected_by_room_change, meeting),
             others=partial(_list_non_resident_addressees, meeting),
             all_clear=MessageWording(
                 f"{room.name}又能用了，“{title}”照常在那里开。",
@@ -73,7 +73,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         )
 
 
-def register_room_watch() -> None:
+def register_room_availability_check() -> None:
     """Register the check that finds upcoming meetings whose room has become unavailable."""
     arrangement_checks.register(
         arrangement_checks.ArrangementWatch(

@@ -66,7 +66,7 @@ def _list_roll_and_invitee_addressees(meeting: Meeting, state: rules.MeetingStat
         if line.person:
             yield direct_recipients.build_person_addressee(line.person)
         elif line.name != ERASED_NAME:
-            yield bare_names.build_bare_name_addressee(line.uuid, meeting.place_path)
+            yield bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     joins = ["office__group", "office__person"] if any(one.office for one in state.invited.values()) else []
     for row in meeting.invitations.select_related("unit", *joins).order_by("pk") if state.invited else ():
         if row.office and row.office.person:
@@ -108,7 +108,7 @@ def _list_agenda_recipients(
     found = [one for source in _sources.values() for one in source(topics)]
     followers = [
         Recipient(direct_recipients.build_person_addressee(row.person), follows_matter=row.thread.kind == "matter")
-        for row in following.list_thread_follows([meeting.thread.number, *topics.numbers], gone_too=True)
+        for row in following.list_thread_subscriptions([meeting.thread.number, *topics.numbers], gone_too=True)
     ]
     return deduplicate_recipients(
         [*found, *map(Recipient, _list_roll_and_invitee_addressees(meeting, state)), *followers]

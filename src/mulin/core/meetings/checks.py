@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.projection import list_meeting_differences
+from mulin.core.meetings.projection import list_meeting_register_mismatches
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry, Thread
@@ -14,11 +14,11 @@ from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
 def _describe_meeting_mismatches(meeting: Meeting | None, lines: list[EntryData]) -> Iterator[str]:
-    state = rules.fold_meeting_entries(lines)
+    state = rules.replay_meeting_entries(lines)
     if meeting is None or state is None:
         yield "台账里有这个会，会议里却没有"
     else:
-        yield from (f"会议和台账不一致：{what}" for what in list_meeting_differences(meeting, state))
+        yield from (f"会议和台账不一致：{what}" for what in list_meeting_register_mismatches(meeting, state))
 
 
 def _verify_meetings() -> Iterator[int | Finding]:

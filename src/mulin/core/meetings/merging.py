@@ -14,7 +14,7 @@ from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 
 
-def _refuse_duplicate_seats(work: MergeContext) -> None:
+def _refuse_merge_of_two_attendees(work: MergeContext) -> None:
     """Refuse to merge two person records if one person would attend a running or upcoming meeting twice."""
     coming = Listed.objects.exclude(meeting__state__in=[*HELD_STATES, Meeting.State.CANCELLED])
     both = coming.filter(person=work.other, meeting__in=coming.filter(person=work.kept).values("meeting"))
@@ -28,10 +28,12 @@ def _refuse_duplicate_seats(work: MergeContext) -> None:
         raise Refusal(said % {"title": seat.meeting.title})
 
 
-def _list_merge_figures(person: Person) -> Iterator[RecordFigure]:
+def _count_meetings_attended(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("参加的会"), Attendance.objects.filter(person=person).count())
 
 
 def register_merging() -> None:
     moves = ("meetings.Attendance.person", "meetings.Listed.person")
-    merging.register("meetings", MergeRules(moves=moves, settle=_refuse_duplicate_seats, figures=_list_merge_figures))
+    merging.register(
+        "meetings", MergeRules(moves=moves, settle=_refuse_merge_of_two_attendees, figures=_count_meetings_attended)
+    )

@@ -36,12 +36,12 @@ def _is_still_in_office(row: Attendance, today: date) -> bool:
     return office is not None and (office.ends_on is None or office.ends_on > today)
 
 
-def _describe_office_exemption() -> str:
+def _describe_why_officer_name_is_kept() -> str:
     return _("以现任职务参加的会，纪要上要有名字；卸任以后可以删")
 
 
-def _get_reason_to_keep_name(row: Attendance, today: date) -> str:
-    return _describe_office_exemption() if _is_still_in_office(row, today) else ""
+def _get_reason_not_to_erase_name(row: Attendance, today: date) -> str:
+    return _describe_why_officer_name_is_kept() if _is_still_in_office(row, today) else ""
 
 
 def _list_person_roll_lines(person: Person) -> QuerySet[Listed]:
@@ -64,7 +64,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for row in _list_person_attendance(person):
         text = f"{row.meeting.title} · {row.get_capacity_display()} · {row.name}"
         yield PersonalDataRow(
-            row.came_at, _("参加的会"), text, row.meeting.thread.number, _get_reason_to_keep_name(row, today)
+            row.came_at, _("参加的会"), text, row.meeting.thread.number, _get_reason_not_to_erase_name(row, today)
         )
     for line in _list_person_roll_lines(person):
         text = f"{line.meeting.title} · {line.get_capacity_display()} · {line.name}"
@@ -79,7 +79,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
     today, seats = to_local_date(timezone.now()), Attendance.objects.filter(person=person)
     held = Q(office__ends_on=None) | Q(office__ends_on__gt=today)
-    yield ErasureOutcome(seats.filter(held, office__isnull=False), _describe_office_exemption())
+    yield ErasureOutcome(seats.filter(held, office__isnull=False), _describe_why_officer_name_is_kept())
     yield ErasureOutcome(seats.filter(Q(office=None) | Q(office__ends_on__lte=today)))
     for rows in (
         _list_person_roll_lines(person),
@@ -95,7 +95,7 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
     gone, stays = redact_sealed_texts(words, by=by, now=now), []
     gone += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
     for row in _list_person_attendance(person):
-        reason = _get_reason_to_keep_name(row, to_local_date(now))
+        reason = _get_reason_not_to_erase_name(row, to_local_date(now))
         if reason:
             stays.append(reason)
             continue

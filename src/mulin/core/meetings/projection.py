@@ -30,7 +30,7 @@ def _build_meeting_columns(state: rules.MeetingState) -> dict[str, object]:
     }
 
 
-def _build_item_columns(item: rules.AgendaItemState) -> dict[str, object]:
+def _build_agenda_item_columns(item: rules.AgendaItemState) -> dict[str, object]:
     return {
         "title": item.title,
         "about": item.about,
@@ -49,9 +49,11 @@ def update_meeting_child_rows(meeting: Meeting, before: rules.MeetingState, afte
     """Write one step's changes to the agenda item, attendance and roll rows of a meeting."""
     for order, item in after.items.items():
         if order not in before.items:
-            AgendaItem.objects.create(meeting=meeting, order=order, **_build_item_columns(item))
-        elif item is not before.items[order] and _build_item_columns(item) != _build_item_columns(before.items[order]):
-            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_build_item_columns(item))
+            AgendaItem.objects.create(meeting=meeting, order=order, **_build_agenda_item_columns(item))
+        elif item is not before.items[order] and _build_agenda_item_columns(item) != _build_agenda_item_columns(
+            before.items[order]
+        ):
+            AgendaItem.objects.filter(meeting=meeting, order=order).update(**_build_agenda_item_columns(item))
     for name, seat in after.seats.items():
         if name in before.seats and seat.left_at != before.seats[name].left_at:
             Attendance.objects.filter(meeting=meeting, uuid=name).update(left_at=seat.left_at)
@@ -115,7 +117,7 @@ def _format_uuid_or_empty(row: Any) -> str:
     return str(row.uuid) if row else ""
 
 
-def list_meeting_differences(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
+def list_meeting_register_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     """Yield the Chinese name of each part of a meeting's rows that differs from its entries."""
     words = {
         "kind": "种类",
@@ -134,8 +136,8 @@ def list_meeting_differences(meeting: Meeting, state: rules.MeetingState) -> Ite
         yield "召集人"
     if meeting.place_path != state.place:
         yield "地方"
-    if {row.order: _build_item_columns(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
-        order: _build_item_columns(item) for order, item in state.items.items()
+    if {row.order: _build_agenda_item_columns(row) for row in meeting.agenda.all()} != {  # type: ignore[arg-type]
+        order: _build_agenda_item_columns(item) for order, item in state.items.items()
     }:
         yield "议题或结果"
     seats = {
@@ -152,10 +154,10 @@ def list_meeting_differences(meeting: Meeting, state: rules.MeetingState) -> Ite
         name: (seat.capacity, seat.office, seat.unit, seat.came_at, seat.left_at) for name, seat in state.seats.items()
     }:
         yield "签到"
-    yield from _compare_roll_invitations_and_minutes(meeting, state)
+    yield from _list_roll_invite_minutes_mismatches(meeting, state)
 
 
-def _compare_roll_invitations_and_minutes(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
+def _list_roll_invite_minutes_mismatches(meeting: Meeting, state: rules.MeetingState) -> Iterator[str]:
     if {str(row.uuid): rules.RollLineState(row.capacity, row.affected) for row in meeting.roll.all()} != dict(
         state.roll
     ):

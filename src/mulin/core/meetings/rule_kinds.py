@@ -39,7 +39,7 @@ class RuleKind:
 MEETING_RULE_KIND = RuleKind(
     SHIPPED,
     deserialize_procedure,
-    procedure_text.list_procedure_figures,
+    procedure_text.list_procedure_rules_for_display,
     procedure_text.summarize_procedure,
     is_laxer_than_subdistrict,
     "meeting.call",

@@ -18,7 +18,7 @@ UPCOMING_STATES = (Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.IN
 CAPACITIES_KEPT_AFTER_MOVE = (Capacity.OWNER, Capacity.STAKEHOLDER, Capacity.PARTY)
 
 
-def _list_outdated_rolls(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
+def _list_meetings_with_departed_voters(viewer: Viewer, _now: datetime) -> QuerySet[Meeting]:
     roll = Listed.objects.filter(meeting=OuterRef(OuterRef("pk")))
     died = Q(died=True, person__in=roll.values("person"))
     # Owners, members of a collective and party members stay entitled after moving away.
@@ -34,7 +34,7 @@ def register_tasks() -> None:
             name="meetings.gone",
             title=_("应到名单上有人迁出或去世，请核对"),
             verb=PERMISSION,
-            rows=_list_outdated_rolls,
+            rows=_list_meetings_with_departed_voters,
             day="gone_at",
             due=lambda day: day + timedelta(days=1),
             text="title",

@@ -29,7 +29,7 @@ def _list_correctable_dates(row: Meeting) -> list[CorrectableDate]:
 
 
 def _refresh_after_date_correction(row: Meeting, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    before = rules.fold_meeting_entries(load_thread_entries(row.thread))
+    before = rules.replay_meeting_entries(load_thread_entries(row.thread))
     assert before is not None  # noqa: S101  the row exists only behind its first entry
     with meeting_transaction(row.thread.number, by=writer.by, now=writer.now) as held:
         update_meeting_child_rows(held.meeting, before, held.state)

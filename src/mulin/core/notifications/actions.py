@@ -126,7 +126,7 @@ def queue_notifications(
 ) -> int:
     """Queue one text for each addressee, in the caller's transaction; return how many were queued."""
     return len(
-        save_routed_notifications(
+        save_deliverable_notifications(
             [(draft, build_notification(app, draft, about, text, details)) for draft in drafts], now
         )
     )
@@ -135,7 +135,7 @@ def queue_notifications(
 def queue_individual_notifications(*, app: str, said: Sequence[tuple[Addressee, str, str]], now: datetime) -> int:
     """Queue a separate notification, with its own topic and text, for each addressee; return how many."""
     return len(
-        save_routed_notifications(
+        save_deliverable_notifications(
             [(draft, build_notification(app, draft, about, text)) for draft, about, text in said], now
         )
     )
@@ -144,7 +144,7 @@ def queue_individual_notifications(*, app: str, said: Sequence[tuple[Addressee, 
 def build_notification(
     app: str, draft: Addressee, about: str, text: str, details: MessageDetails = NO_DETAILS
 ) -> Notification:
-    """Return an unsaved notification for `save_routed_notifications`."""
+    """Return an unsaved notification for `save_deliverable_notifications`."""
     return Notification(
         app=app,
         number=draft.number,
@@ -159,7 +159,7 @@ def build_notification(
     )
 
 
-def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
+def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> None:
     """Set each notification's channel and send time, without saving; none waits for a digest past its expiry."""
     known = _load_contact_preferences(draft for draft, _row in messages)
     for draft, row in messages:
@@ -169,9 +169,11 @@ def route_notifications(messages: Sequence[tuple[Addressee, Notification]], now:
         row.ready_at = now if row.way in MANUAL_CHANNELS else rules.compute_send_time(now, pace, row.needed_by)
 
 
-def save_routed_notifications(messages: Sequence[tuple[Addressee, Notification]], now: datetime) -> list[Notification]:
+def save_deliverable_notifications(
+    messages: Sequence[tuple[Addressee, Notification]], now: datetime
+) -> list[Notification]:
     """Set notifications' channels and times, save those whose recipients can and may be reached, return them."""
-    route_notifications(messages, now)
+    set_notification_channels_and_times(messages, now)
     rows = [row for _draft, row in messages if row.way != Channel.NONE]
     for row in rows:
         row.at = now
@@ -220,7 +222,9 @@ def set_notification_preference(
         hers = Notification.objects.filter(person=person, done_at=None)
         # what this gateway could not carry stays with the workers
         waiting = list(hers.exclude(way__in=MANUAL_CHANNELS, announced_at__isnull=False) if unchanged else hers)
-        route_notifications([(Addressee(one.number, person, one.place_path), one) for one in waiting], now)
+        set_notification_channels_and_times(
+            [(Addressee(one.number, person, one.place_path), one) for one in waiting], now
+        )
         for one in waiting:
             if one.way == Channel.NONE:
                 one.done_at, one.outcome = now, Notification.Outcome.LAPSED

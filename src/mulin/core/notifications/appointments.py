@@ -84,7 +84,9 @@ def register(*styles: DateWordingStyle) -> None:
         _styles.add(DATE_KIND_PREFIX + style.name, style)
         kinds.register(
             kinds.NotificationKind(
-                DATE_KIND_PREFIX + style.name, reword=_reword_date_messages, on_told_late=_correct_superseded_message
+                DATE_KIND_PREFIX + style.name,
+                reword=_refresh_date_change_texts,
+                on_told_late=_correct_superseded_message,
             )
         )
 
@@ -100,7 +102,7 @@ def _deserialize_time_slot(stored: list[str] | None) -> Slot | None:
     return Slot(datetime.fromisoformat(starts), datetime.fromisoformat(ends) if ends else None, place)
 
 
-def _serialize_date_belief(key: str, date: DateBelief) -> list[Any]:
+def _serialize_date_known_to_recipient(key: str, date: DateBelief) -> list[Any]:
     return [
         key,
         [_serialize_time_slot(slot) for slot in date.known],
@@ -110,31 +112,33 @@ def _serialize_date_belief(key: str, date: DateBelief) -> list[Any]:
     ]
 
 
-def _load_date_beliefs(row: Notification) -> dict[str, DateBelief]:
+def _load_dates_known_to_recipient(row: Notification) -> dict[str, DateBelief]:
     return {
         key: DateBelief(tuple(map(_deserialize_time_slot, known)), _deserialize_time_slot(holds), why, back)
         for key, known, holds, why, back in row.dates["dates"]
     }
 
 
-def _load_appointment_subject(row: Notification) -> AppointmentSubject:
+def _load_notified_appointment(row: Notification) -> AppointmentSubject:
     return AppointmentSubject(row.about, _styles[row.kind], row.dates["title"], row.link, row.dates["nothing_left"])
 
 
-def _compose_subject_date_message(
+def _compose_appointment_date_message(
     subject: AppointmentSubject, dates: dict[str, DateBelief], now: datetime
 ) -> MessageWording | None:
     return compose_date_message(subject.style, subject.title, dates, now, nothing_left=subject.nothing_left)
 
 
-def _reword_date_messages(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+def _refresh_date_change_texts(rows: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     return {
-        row.pk: _compose_subject_date_message(_load_appointment_subject(row), _load_date_beliefs(row), now)
+        row.pk: _compose_appointment_date_message(
+            _load_notified_appointment(row), _load_dates_known_to_recipient(row), now
+        )
         for row in rows
     }
 
 
-def _list_date_messages_about(references: Collection[str]) -> QuerySet[Notification]:
+def _list_date_change_messages(references: Collection[str]) -> QuerySet[Notification]:
     return Notification.objects.filter(about__in=references, kind__in=list(_styles))
 
 
@@ -155,12 +159,12 @@ class _RecipientDates:
     def absorb_message(self, row: Notification) -> None:
         """Add the dates in one stored message to what the recipient knows; call it for the oldest message first."""
         if row.outcome in DELIVERED_OUTCOMES:
-            self.heard |= {key: date.holds for key, date in _load_date_beliefs(row).items()}
+            self.heard |= {key: date.holds for key, date in _load_dates_known_to_recipient(row).items()}
         elif row.done_at is None:
             self.waiting.append(row)
             # A gateway that gave no answer may have sent it, and a link may have been opened.
             may_have_arrived = row.announced_at is not None
-            for key, stored in _load_date_beliefs(row).items():
+            for key, stored in _load_dates_known_to_recipient(row).items():
                 date = _add_slots_known_to_recipient(
                     stored, self.dates[key].known if key in self.dates else ()
                 )  # two merged records
@@ -181,7 +185,7 @@ class _RecipientDates:
 
     def build_message(self, now: datetime) -> Notification:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
-        wording, subject = _compose_subject_date_message(self.subject, self.dates, now), self.subject
+        wording, subject = _compose_appointment_date_message(self.subject, self.dates, now), self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
@@ -194,7 +198,7 @@ class _RecipientDates:
             "title": subject.title,
             "nothing_left": subject.nothing_left,
             "first": min((slot.starts for slot in ahead), default=now).isoformat(),
-            "dates": [_serialize_date_belief(key, date) for key, date in self.dates.items()],
+            "dates": [_serialize_date_known_to_recipient(key, date) for key, date in self.dates.items()],
         }
         if wording is None:
             row.done_at, row.outcome = now, LAPSED
@@ -211,11 +215,11 @@ def _load_recipient_dates(
     accounts: dict[tuple[str, object], _RecipientDates] = {}
     for one in notices:
         accounts.setdefault(one.account, _RecipientDates(one.draft, one.app, one.subject))
-    rows = _list_date_messages_about(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
+    rows = _list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
     for row in rows.select_for_update(of=("self",)):
         key = (row.about, row.person_id or row.number)
         accounts.setdefault(
-            key, _RecipientDates(_get_message_addressee(row), row.app, _load_appointment_subject(row))
+            key, _RecipientDates(_get_message_addressee(row), row.app, _load_notified_appointment(row))
         ).absorb_message(row)
     return accounts
 
@@ -225,7 +229,7 @@ def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime
     if replaced := [row.pk for one in changed for row in one.waiting]:
         Notification.objects.filter(pk__in=replaced).update(done_at=now, outcome=LAPSED)
     messages = [(one, one.build_message(now)) for one in changed]
-    return actions.save_routed_notifications(
+    return actions.save_deliverable_notifications(
         [(one.draft, row) for one, row in messages if row.text or one.waiting], now
     )
 
@@ -266,14 +270,14 @@ def announce_date_changes(
 
 def _correct_superseded_message(row: Notification, now: datetime) -> None:
     """Queue a correction for a person who was told a message that a newer one had already replaced."""
-    hers = _list_date_messages_about([row.about]).filter(Q(person=row.person) if row.person else Q(number=row.number))
+    hers = _list_date_change_messages([row.about]).filter(Q(person=row.person) if row.person else Q(number=row.number))
     later = list(hers.filter(pk__gt=row.pk).select_related("person").order_by("pk"))
     if not later or later[-1].outcome in DELIVERED_OUTCOMES:
         return
-    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_appointment_subject(later[-1]))
+    account = _RecipientDates(_get_message_addressee(later[-1]), later[-1].app, _load_notified_appointment(later[-1]))
     for one in later:
-        account.dates |= _load_date_beliefs(one)
-    for key, told in _load_date_beliefs(row).items():
+        account.dates |= _load_dates_known_to_recipient(one)
+    for key, told in _load_dates_known_to_recipient(row).items():
         if key in account.dates:
             account.dates[key] = replace(account.dates[key], known=(told.holds,), back=True)
     account.waiting, account.changed = [one for one in later if one.done_at is None], True
@@ -282,7 +286,7 @@ def _correct_superseded_message(row: Notification, now: datetime) -> None:
 
 def list_pending_date_messages(about: Collection[str]) -> QuerySet[Notification]:
     """Return the undelivered date-change notifications about the given meetings, activities or visits."""
-    return _list_date_messages_about(about).filter(done_at=None)
+    return _list_date_change_messages(about).filter(done_at=None)
 
 
 def cancel_pending_date_messages(

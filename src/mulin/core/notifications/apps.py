@@ -35,5 +35,5 @@ class NotificationsConfig(AppConfig):
         delivery.register_delivery_job()
         tasks.register_tasks()
         profile.register_profile_sections()
-        contacts.register(direct_recipients.APP, direct_recipients.resolve_direct_contacts)
+        contacts.register(direct_recipients.APP, direct_recipients.resolve_person_and_unit_contacts)
         events.subscribe(events.ConsentWithdrawn, actions.on_consent_withdrawn)

@@ -97,7 +97,7 @@ def register(watch: ArrangementWatch) -> None:
             ),
             day="due_on",
             text=Concat("cause", Value(" "), "title", output_field=TextField()),
-            refine=_add_cause_label,
+            refine=_add_obstacle_cause_to_task,
             key="uuid",
             url=lambda key: reverse("notifications:setback", args=[UUID(key)]),
             covers=("notifications.Setback.due_on",),
@@ -106,7 +106,7 @@ def register(watch: ArrangementWatch) -> None:
     )
 
 
-def _add_cause_label(task: tasks.Task, _today: date) -> tasks.Task:
+def _add_obstacle_cause_to_task(task: tasks.Task, _today: date) -> tasks.Task:
     cause, _space, title = task.text.partition(" ")
     return replace(task, text=f"{title} · {Cause(cause).label}")
 
@@ -184,7 +184,9 @@ def check_arrangements(*, now: datetime, only: str = "", on: Model | None = None
                 raised += [row] if is_new and row else []
         if known and on is None:  # over, cancelled or moved: its own app has said so
             with transaction.atomic():
-                private_notices.withdraw_pending_notes([format_setback_reference(key) for key in known], now=now)
+                private_notices.cancel_pending_private_notices(
+                    [format_setback_reference(key) for key in known], now=now
+                )
                 Setback.objects.filter(pk__in=[row.pk for row in known.values()]).delete()
     return raised
 
@@ -225,7 +227,7 @@ def _get_recipient_key(message: Notification) -> int | str:
     return message.person_id or message.number
 
 
-def _list_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
+def _list_people_invited_after_warning(warnings: list[Notification], link: str) -> set[int | str]:
     """Return the people who were sent an event's date after a warning about it, and may think it is lifted."""
     warned_at = {_get_recipient_key(message): message.done_at for message in warnings if message.done_at}
     theirs = Q(person__in={one.person_id for one in warnings}) | Q(number__in={one.number for one in warnings})
@@ -252,7 +254,7 @@ def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], l
     ]
     knows = {_get_recipient_key(message): message.text for message in heard}
     if warning and knows and one.link:
-        knows |= dict.fromkeys(_list_invited_after_warning(heard, one.link), "")
+        knows |= dict.fromkeys(_list_people_invited_after_warning(heard, one.link), "")
     people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
     details, missing = (
         MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link),
@@ -281,7 +283,7 @@ def _sync_setback_messages(row: Setback, one: Arrangement, now: datetime) -> Non
     outdated, missing = _diff_setback_messages(row, one)
     delivery_records.expire_pending_notifications(Notification.objects.filter(pk__in=outdated), now)
     if missing:
-        actions.save_routed_notifications(missing, now)
+        actions.save_deliverable_notifications(missing, now)
 
 
 def mark_setback_handled(*, setback: Setback, by: Viewer, now: datetime) -> None:

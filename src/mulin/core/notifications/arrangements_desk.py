@@ -37,7 +37,7 @@ class DependentArrangementRow:
     href: str
 
 
-def build_dependent_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
+def build_dependent_appointment_rows(viewer: Viewer, rows: Iterable[Model]) -> list[DependentArrangementRow]:
     """Return a display row for each promised appointment that depends on these records, soonest first."""
     return [
         DependentArrangementRow(
@@ -60,7 +60,7 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
         messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
 
 
-def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
+def add_affected_appointments_check(request: Request, action: Action, *rows: Model) -> Action:
     """Wrap an action so that its page lists the appointments that depend on its rows, rechecked afterwards."""
 
     def run_and_recheck_appointments(form: Any) -> object:
@@ -69,7 +69,9 @@ def add_dependency_check(request: Request, action: Action, *rows: Model) -> Acti
         return result
 
     return replace(
-        action, run=run_and_recheck_appointments, dependents=cache(lambda: build_dependent_rows(request.viewer, rows))
+        action,
+        run=run_and_recheck_appointments,
+        dependents=cache(lambda: build_dependent_appointment_rows(request.viewer, rows)),
     )
 
 

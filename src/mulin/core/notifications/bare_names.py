@@ -26,17 +26,17 @@ def register(app: str, find_names: FindNames) -> None:
     _sources.add(app, find_names)
 
 
-def encode_line_number(line: UUID) -> str:
+def encode_name_only_recipient_number(line: UUID) -> str:
     """Return the recipient number of a name-only person: their list line's uuid in base64, as hex is too long."""
     return BY_NAME + urlsafe_b64encode(line.bytes).decode().rstrip("=")
 
 
-def build_bare_name_addressee(line: UUID, place_path: str) -> Addressee:
+def build_name_only_addressee(line: UUID, place_path: str) -> Addressee:
     """Return an addressee for a person known only by a name on a list, reached by the given place's workers."""
-    return Addressee(encode_line_number(line), None, place_path)
+    return Addressee(encode_name_only_recipient_number(line), None, place_path)
 
 
-def find_bare_name_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+def find_name_only_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return a contact for each recipient known only by a name on a list, even if that line was deleted."""
     lines = {UUID(bytes=urlsafe_b64decode(f"{one[1:]}==")): one for one in numbers if one.startswith(BY_NAME)}
     names = {line: name for find in _sources.values() for line, name in find(lines)} if lines else {}

@@ -105,10 +105,10 @@ def _name_part_of_day(at: datetime) -> str:
     return "上午" if at.hour < NOON else "下午" if at.hour < EVENING else "晚上"
 
 
-def format_spoken_slot(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
+def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
     """Format a time slot in Chinese, as one would say it on the telephone.
 
-    >>> format_spoken_slot(Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE)))
+    >>> format_time_slot_as_spoken(Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE)))
     '10月9日（星期五）上午9点到下午2点半'
     """
     starts = slot.starts.astimezone(ZONE)
@@ -126,7 +126,7 @@ def format_spoken_slot(slot: Slot, *, end: bool = True, digits: bool = False) ->
     return f"{format_chinese_datetime(starts)}到{until}"
 
 
-def _format_slot_briefly(slot: Slot, *, end: bool = True) -> str:
+def _format_time_slot_briefly(slot: Slot, *, end: bool = True) -> str:
     if slot.days:
         return "-".join(map(format_brief_time, slot.days))
     if not (end and slot.ends):
@@ -135,18 +135,18 @@ def _format_slot_briefly(slot: Slot, *, end: bool = True) -> str:
     return f"{format_brief_time(slot.starts)}-{format_brief_time(slot.ends).removeprefix(same_day)}"
 
 
-def _join_unique(separator: str, texts: Iterable[str]) -> str:
+def _join_unique_texts(separator: str, texts: Iterable[str]) -> str:
     return separator.join(dict.fromkeys(texts))
 
 
-def _format_slot_list(slots: Sequence[Slot], separator: str, say: Callable[[Slot], str]) -> str:
+def _format_time_slot_list(slots: Sequence[Slot], separator: str, say: Callable[[Slot], str]) -> str:
     weekly = all((b.starts - a.starts, b.over_at - a.over_at) == (WEEK, WEEK) for a, b in pairwise(slots))
     if weekly and len(slots) > LISTED_AT_MOST and separator == "、":
         return f"{say(slots[0])}起每星期，到{format_chinese_date(slots[-1].starts.astimezone(ZONE).date())}为止"
-    return _join_unique(separator, map(say, slots))
+    return _join_unique_texts(separator, map(say, slots))
 
 
-def _choose_sentence(style: DateWordingStyle, one: DateBelief, now: datetime) -> _Sentence | None:
+def _choose_date_change_sentence(style: DateWordingStyle, one: DateBelief, now: datetime) -> _Sentence | None:
     believed = [slot for slot in one.known if slot]
     holds = one.holds if one.holds and one.holds.over_at > now else None
     if holds is None:
@@ -161,7 +161,7 @@ def _choose_sentence(style: DateWordingStyle, one: DateBelief, now: datetime) ->
     return _Sentence(style.kept if style.kept and one.back else style.new, TemplateKind.DATE, when=[holds])
 
 
-def _merge_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
+def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
     """Merge cancelled dates into one sentence, and likewise new dates at the same place."""
     merged: dict[object, _Sentence] = {}
     for index, one in enumerate(sorted(sentences, key=lambda one: (one.was or one.when)[0].starts)):
@@ -174,29 +174,29 @@ def _merge_sentences(sentences: Iterable[_Sentence]) -> list[_Sentence]:
 
 
 def _fill_sentence_templates(one: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
-    end, speak = style.names_end, partial(format_spoken_slot, digits=style.digits)
+    end, speak = style.names_end, partial(format_time_slot_as_spoken, digits=style.digits)
     same_start = end and bool(one.when) and all(slot.starts == one.when[0].starts for slot in one.was)
     separator = "、" if one.count > 1 else "或"
     words = {
         "title": title,
         "n": "一" if one.count == 1 else one.count,
         "place": one.when[0].place if one.when else "",
-        "old_place": _join_unique("、", (slot.place for slot in one.was)),
+        "old_place": _join_unique_texts("、", (slot.place for slot in one.was)),
     }
     long = one.phrase.long.format(
-        was=_format_slot_list(one.was, separator, partial(speak, end=same_start)),
-        when=_format_slot_list(one.when, "、", partial(speak, end=end)),
+        was=_format_time_slot_list(one.was, separator, partial(speak, end=same_start)),
+        when=_format_time_slot_list(one.when, "、", partial(speak, end=end)),
         **words,
     )
     short = one.phrase.short.format(
-        was=_format_slot_list(one.was, separator, partial(_format_slot_briefly, end=False)),
-        when=_format_slot_list(one.when, "、", partial(_format_slot_briefly, end=end)),
+        was=_format_time_slot_list(one.was, separator, partial(_format_time_slot_briefly, end=False)),
+        when=_format_time_slot_list(one.when, "、", partial(_format_time_slot_briefly, end=end)),
         **words,
     )
     return re.sub(r" +([，。、])", r"\1", long).strip(), short
 
 
-def _build_short_form(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
+def _build_short_date_message(sentences: Sequence[_Sentence], news: str, title: str, note: str) -> ShortMessage:
     """Build the short version of a date-change message; its template fields are filled only for a single date."""
     first = sentences[0]
     if len(sentences) > 1 or first.count > 1 or len({slot.starts for slot in first.was}) > 1:
@@ -220,15 +220,15 @@ def compose_date_message(
     style: DateWordingStyle, title: str, dates: Mapping[str, DateBelief], now: datetime, *, nothing_left: bool = False
 ) -> MessageWording | None:
     """Return the text telling a recipient of changed dates, or None if the known dates are right or past."""
-    chosen = [(entry, one) for entry in dates.values() if (one := _choose_sentence(style, entry, now))]
+    chosen = [(entry, one) for entry in dates.values() if (one := _choose_date_change_sentence(style, entry, now))]
     if not chosen:
         return None
-    sentences = _merge_sentences(one for _entry, one in chosen)
+    sentences = _merge_date_change_sentences(one for _entry, one in chosen)
     for one in sentences:
         if style.all_off and nothing_left and not one.when and one.count > LISTED_AT_MOST:
             one.phrase, one.was = style.all_off, one.was[:1]
     filled = [_fill_sentence_templates(one, title, style) for one in sentences]
-    reasons = _join_unique("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
+    reasons = _join_unique_texts("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
     text = style.heading.format(title=title) + "".join(long for long, _short in filled) + reasons
     news = "；".join(short for _long, short in filled)
-    return MessageWording(text, _build_short_form(sentences, news, title, reasons.removesuffix("。")))
+    return MessageWording(text, _build_short_date_message(sentences, news, title, reasons.removesuffix("。")))

@@ -68,12 +68,12 @@ def deliver_notifications(work: JobRun) -> None:
     for done, group in enumerate(groups, start=1):
         with work.step(done=done, size=len(groups)):
             now = work.now()
-            claimed = _claim_for_sending(group, now)
+            claimed = _claim_notifications_for_sending(group, now)
         if claimed:  # outside the transaction: a slow provider must not hold SQLite's one write lock
             _send_message_group(claimed, now)
 
 
-def _claim_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
+def _claim_notifications_for_sending(group: list[Notification], now: datetime) -> list[Notification]:
     """Count a send attempt and schedule the next, so that no other process takes the rows and a crash loses none."""
     if rules.skip_quiet_hours(now) != now:
         return []
@@ -113,7 +113,7 @@ def _compose_gateway_messages(
     return [(rows, together)]
 
 
-def _filter_still_pending(rows: list[Notification]) -> QuerySet[Notification]:
+def _filter_pending_notifications(rows: list[Notification]) -> QuerySet[Notification]:
     return Notification.objects.filter(pk__in=[row.pk for row in rows], person=rows[0].person, done_at=None)
 
 
@@ -121,7 +121,7 @@ def _fall_back_to_call_or_visit(rows: list[Notification], now: datetime) -> None
     if rows:
         person = rows[0].person
         way = Channel.CALL if person and person.phone else Channel.VISIT
-        _filter_still_pending(rows).filter(way=rows[0].way).update(way=way, ready_at=now, tries=0)
+        _filter_pending_notifications(rows).filter(way=rows[0].way).update(way=way, ready_at=now, tries=0)
 
 
 def _send_message_group(group: list[Notification], now: datetime) -> None:
@@ -151,7 +151,7 @@ def _record_send_result(rows: list[Notification], message: Message, now: datetim
     sent = [row for row in rows if message.whole and row.about not in behind]
     _fall_back_to_call_or_visit([row for row in rows if row not in sent], now)
     if sent:
-        _filter_still_pending(sent).update(ready_at=now)
+        _filter_pending_notifications(sent).update(ready_at=now)
         delivery_records.mark_notifications_delivered(
             sent, outcome=Notification.Outcome.SENT, by_ref=SYSTEM.ref, now=now
         )

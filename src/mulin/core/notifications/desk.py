@@ -28,7 +28,7 @@ from mulin.core.notifications.profile import CHANNEL_LABELS
 from mulin.core.notifications.queries import RecipientRow
 from mulin.core.notifications.table import build_recipient_export_rows
 from mulin.core.notifications.views import build_preference_form_context
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
@@ -53,7 +53,7 @@ MAX_PRINTED_RECIPIENTS = 200
 MAX_CELL_LENGTH = 800  # characters; more go on in the next row
 
 
-def _build_bulk_action(request: Request, lines: list[RecipientRow], *, reached: bool) -> Action:
+def _build_bulk_contact_outcome_action(request: Request, lines: list[RecipientRow], *, reached: bool) -> Action:
     numbers = [line.number for line in lines]
     return Action(
         _("标为已通知") if reached else _("标为未联系上"),
@@ -68,13 +68,13 @@ def _build_message_cell(line: RecipientRow) -> Cell:
     return Cell(f"{line.contact.name} {line.contact.door}".strip(), note=f"{line.words} {line.shown_number}")
 
 
-def _build_contact_cell(line: RecipientRow) -> Cell:
+def _build_call_or_visit_cell(line: RecipientRow) -> Cell:
     if line.way == Channel.CALL:
         return Cell(_("拨打"), post=reverse("notifications:phone", args=[line.number]))
     return Cell(CHANNEL_LABELS[line.way], note=_("没有电话和门牌") if line.nowhere else "")
 
 
-def _build_outcome_cell(label: str, outcome: str, line: RecipientRow) -> Cell:
+def _build_contact_outcome_button(label: str, outcome: str, line: RecipientRow) -> Cell:
     query = {"outcome": outcome} | ({"said": line.said} if outcome == "told" else {})
     return Cell(label, post=reverse("notifications:told", args=[line.number], query=query))
 
@@ -85,7 +85,9 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
     viewer = request.viewer
     listing = Listing(
         title=gettext_lazy("通知居民"),
-        rows=queries.build_recipient_rows(list(queries.list_waiting_recipients(viewer)), viewer, timezone.now()),
+        rows=queries.build_recipient_rows(
+            list(queries.list_recipients_to_call_or_visit(viewer)), viewer, timezone.now()
+        ),
         views=[
             ListTab(_("全部")),
             *(ListTab(CHANNEL_LABELS[way], f"?way={way}") for way in actions.MANUAL_CHANNELS),
@@ -108,14 +110,18 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
                 ),
                 sort="since",
             ),
-            Column(_("联系"), _build_contact_cell),
-            Column(_("联系上"), partial(_build_outcome_cell, pgettext("notification", "已通知"), "told")),
-            Column(_("没联系上"), partial(_build_outcome_cell, _("未联系上"), "missed")),
+            Column(_("联系"), _build_call_or_visit_cell),
+            Column(_("联系上"), partial(_build_contact_outcome_button, pgettext("notification", "已通知"), "told")),
+            Column(_("没联系上"), partial(_build_contact_outcome_button, _("未联系上"), "missed")),
         ],
         key="number",
         bulk={
-            "told": BulkAction(_("标为已通知"), partial(_build_bulk_action, request, reached=True), icon="check"),
-            "missed": BulkAction(_("标为未联系上"), partial(_build_bulk_action, request, reached=False)),
+            "told": BulkAction(
+                _("标为已通知"), partial(_build_bulk_contact_outcome_action, request, reached=True), icon="check"
+            ),
+            "missed": BulkAction(
+                _("标为未联系上"), partial(_build_bulk_contact_outcome_action, request, reached=False)
+            ),
         },
         links=[Link(_("打印上门单"), reverse("notifications:doors_pdf"), "printer")],
         export=Export(
@@ -133,7 +139,9 @@ def download_visit_list(request: Request) -> HttpResponse:
     """Return a printable PDF of the homes to visit with a message, for residents without a telephone."""
     viewer, today = request.viewer, to_local_date(timezone.now())
     lines = queries.build_recipient_rows(
-        list(queries.list_waiting_recipients(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]), viewer, timezone.now()
+        list(queries.list_recipients_to_call_or_visit(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]),
+        viewer,
+        timezone.now(),
     )
     if not lines:
         messages.info(request, _("现在没有要上门去说的，不用印。"))
@@ -189,7 +197,7 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
     viewer, hers = request.viewer, {"first": number}
-    row = queries.list_waiting_recipients(viewer, Channel.CALL).filter(**hers).first()
+    row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**hers).first()
     line = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
     if line is None:
         raise Http404
@@ -225,4 +233,4 @@ def edit_resident_contact_preference(request: Request, uuid: UUID) -> HttpRespon
         button=_("保存"),
         fields="notifications/wish_fields.html",
     )
-    return serve_action(request, build_person_page_subject(person, **context), action)
+    return serve_action(request, build_person_action_page_header(person, **context), action)

@@ -26,14 +26,14 @@ def build_person_addressee(person: Person) -> Addressee:
 
 def build_unit_addressee(unit: Group, place_path: str) -> Addressee:
     """Return a unit as a notification addressee, to be called by the workers of the given place."""
-    return Addressee(_format_unit_number(unit), None, place_path, phone=True)
+    return Addressee(_format_unit_recipient_number(unit), None, place_path, phone=True)
 
 
-def _format_unit_number(unit: Group) -> str:
+def _format_unit_recipient_number(unit: Group) -> str:
     return UNIT + unit.uuid.hex[:DIGITS]
 
 
-def resolve_direct_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
+def resolve_person_and_unit_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return contact details of residents, units and name-only people, from their uuid-based recipient numbers."""
     wanted = set(numbers)
     people = {number for number in wanted if number.startswith(PERSON)}
@@ -44,8 +44,8 @@ def resolve_direct_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
         for row in rows
         if row.person
     }
-    found |= bare_names.find_bare_name_contacts(wanted)
+    found |= bare_names.find_name_only_contacts(wanted)
     for unit in Group.objects.select_related("place") if any(one.startswith(UNIT) for one in wanted) else ():
-        if (number := _format_unit_number(unit)) in wanted:
+        if (number := _format_unit_recipient_number(unit)) in wanted:
             found[number] = Contact(unit.title, unit.place.title, unit.phone, unit.uuid)
     return found

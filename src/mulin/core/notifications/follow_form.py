@@ -76,5 +76,5 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
         form,
         meeting,
         going_on,
-        following.list_thread_follows([thread.number]).filter(person__uuid=viewer.person).first(),
+        following.list_thread_subscriptions([thread.number]).filter(person__uuid=viewer.person).first(),
     )

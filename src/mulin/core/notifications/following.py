@@ -40,10 +40,10 @@ def follow_thread(*, thread: Thread, person: Person, by: Viewer, now: datetime, 
 def unfollow_thread(*, thread: Thread, person: Person, by: Viewer) -> None:
     """Stop notifying a resident about a thread."""
     _require_self_or_worker(by, person)
-    list_thread_follows([thread.number]).filter(person=person).delete()
+    list_thread_subscriptions([thread.number]).filter(person=person).delete()
 
 
-def list_thread_follows(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
+def list_thread_subscriptions(numbers: Collection[str], *, gone_too: bool = False) -> QuerySet[Follow]:
     """List the subscriptions to these threads and those merged into them; `gone_too` includes departed people."""
     about = Q(thread__number__in=numbers) | Q(thread__continues_in__in=numbers)
     return (
@@ -59,7 +59,7 @@ def list_thread_followers(number: str) -> list[Person]:
     return list(Person.objects.filter(pk__in=keys, left_on=None).order_by("pk")) if keys else []
 
 
-def list_viewer_follows(viewer: Viewer) -> QuerySet[Follow]:
+def list_threads_followed_by_viewer(viewer: Viewer) -> QuerySet[Follow]:
     """List the threads that the viewer follows, most recently changed first."""
     rows = gate.filter_visible(Follow.objects.filter(person__uuid=viewer.person, thread__public=True), viewer, "list")
     return rows.select_related("thread").order_by("-thread__changed_at", "-pk")

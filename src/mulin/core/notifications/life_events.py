@@ -22,7 +22,7 @@ class Messenger:
 
     def withdraw(self, about: str, now: datetime) -> list[Person]:
         """Cancel the pending messages about a reference; return the people who already received one."""
-        private_notices.withdraw_pending_notes([about], now=now)
+        private_notices.cancel_pending_private_notices([about], now=now)
         return list(
             Person.with_guests.filter(
                 pk__in=delivery_records.list_delivered_notifications([about]).values("person")

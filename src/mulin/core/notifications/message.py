@@ -47,18 +47,18 @@ class Message:
     own_number: bool = False
 
 
-def _format_to_minute(at: datetime) -> str:
+def _format_time_to_minute(at: datetime) -> str:
     return f"{at.astimezone(ZONE):%Y-%m-%d %H:%M}"
 
 
 def build_text_message(to: str, text: str, key: str, now: datetime, short: ShortMessage | None = None) -> Message:
     """Build a message from free text, such as an alarm, without using the database, which may be what failed."""
     fields = (short or ShortMessage(text, TemplateKind.ALARM)).serialize_fields()
-    variables = {name: fields.get(name, "") for name in VARIABLES} | {"count": "1", "time": _format_to_minute(now)}
+    variables = {name: fields.get(name, "") for name in VARIABLES} | {"count": "1", "time": _format_time_to_minute(now)}
     return Message(to, text, key, variables, form=fields["form"])
 
 
-def _read_short_form(row: Notification) -> dict[str, str]:
+def _read_notification_short_version(row: Notification) -> dict[str, str]:
     """Return a notification's short form, or derive a title and news from its plain text."""
     if row.short:
         return dict(row.short)
@@ -66,9 +66,9 @@ def _read_short_form(row: Notification) -> dict[str, str]:
     return {"title": titled[1], "news": titled[2]} if titled else {"news": row.text}
 
 
-def _merge_short_forms(rows: Sequence[Notification]) -> dict[str, str]:
+def _merge_short_message_versions(rows: Sequence[Notification]) -> dict[str, str]:
     """Merge the short forms of several notifications into one that omits nothing."""
-    shorts = [_read_short_form(row) for row in rows]
+    shorts = [_read_notification_short_version(row) for row in rows]
     if len(shorts) == 1:
         return shorts[0]
     title, parts = shorts[-1].get("title", ""), []
@@ -81,13 +81,13 @@ def _merge_short_forms(rows: Sequence[Notification]) -> dict[str, str]:
 def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all."""
     latest = rows[-1]
-    home, short = find_community_of_path(latest.place_path) or find_subdistrict(), _merge_short_forms(rows)
+    home, short = find_community_of_path(latest.place_path) or find_subdistrict(), _merge_short_message_versions(rows)
     variables = {name: short.get(name, "") for name in CONTENT} | {
         "community": home.name if home else "",
         "phone": get_duty_phone(home),
         "count": str(len(rows)),
         "number": latest.about,
-        "time": _format_to_minute(latest.at),
+        "time": _format_time_to_minute(latest.at),
     }
     text = "\n".join(f"{row.text}（{row.about}）" if row.about else row.text for row in rows)
     # of exactly these rows: a gateway that saw the key may drop the text, and a new line must not go with it

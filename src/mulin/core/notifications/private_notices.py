@@ -45,7 +45,7 @@ def queue_personal_notes(
             row = actions.build_notification(direct_recipients.APP, draft, note.about, note.text, note)
             messages.append((draft, row))
             own += [row.uuid] if acts else []
-    actions.save_routed_notifications(messages, now)
+    actions.save_deliverable_notifications(messages, now)
     if own:  # the actor sees the result on the page, and the app waits for the delivery
         delivery_records.mark_pending_as_delivered(
             Notification.objects.filter(uuid__in=own), outcome=Outcome.READ, by_ref=by.ref, now=now
@@ -60,14 +60,14 @@ def mark_calls_as_made(about: Sequence[str], *, by_ref: str, now: datetime) -> N
     delivery_records.mark_pending_as_delivered(calls, outcome=Outcome.TOLD, by_ref=by_ref, now=now)
 
 
-def mark_told_by_worker(about: Sequence[str], *, by: Viewer, now: datetime) -> None:
+def mark_notifications_told_in_person(about: Sequence[str], *, by: Viewer, now: datetime) -> None:
     """Mark all pending messages about these references as delivered by the worker in person."""
     delivery_records.mark_pending_as_delivered(
         Notification.objects.filter(about__in=about), outcome=Outcome.TOLD, by_ref=by.ref, now=now
     )
 
 
-def withdraw_pending_notes(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
+def cancel_pending_private_notices(about: Sequence[str], *, now: datetime, kind: str = "") -> None:
     """Cancel pending notifications about these references, optionally of one `kind`, except date messages."""
     rows = Notification.objects.filter(about__in=about).exclude(kind__startswith=DATE_KIND_PREFIX)
     delivery_records.expire_pending_notifications(rows.filter(kind=kind) if kind else rows, now)

@@ -36,7 +36,7 @@ OUTCOMES: dict[str, Text] = {
 }
 
 
-def _list_notifications(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
+def _list_notification_history_items(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     for row in gate.filter_visible(queries.list_person_notifications(person), viewer, "list")[:most]:
         text = (
             row.text if row.app == direct_recipients.APP else f"{row.text} {row.about}"
@@ -57,5 +57,5 @@ def _build_notification_profile_section(person: Person, viewer: Viewer, _now: da
 
 def register_profile_sections() -> None:
     """Add notifications to the history and the profile of a resident's record."""
-    history.register("notifications", _list_notifications, Topic.NOTICES)
+    history.register("notifications", _list_notification_history_items, Topic.NOTICES)
     profile.register("notifications", _build_notification_profile_section)

@@ -57,7 +57,7 @@ class RecipientRow:
         return next((one.number for one in self.texts if one.app != direct_recipients.APP), self.texts[0].about)
 
 
-def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
+def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
     """List the recipients awaiting a call or visit in the viewer's places, each by their first register number.
 
     Those tried least come first, then those waiting longest. A registered person is one row, however many
@@ -78,7 +78,7 @@ def list_waiting_recipients(viewer: Viewer, way: str = "") -> QuerySet[Notificat
 def build_recipient_rows(
     rows: list[dict[str, Any]], viewer: Viewer | None = None, now: datetime | None = None
 ) -> list[RecipientRow]:
-    """Build the display rows for one page of `list_waiting_recipients`.
+    """Build the display rows for one page of `list_recipients_to_call_or_visit`.
 
     This takes two more queries, plus the apps' contact lookups.
     With `now`, the messages are worded as of that moment and stale ones are left out.

@@ -18,7 +18,7 @@ def _list_expired_notifications(now: datetime, days: int) -> QuerySet[Notificati
     return Notification.objects.filter(done_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _list_expired_follows(now: datetime, days: int) -> QuerySet[Follow]:
+def _list_expired_thread_subscriptions(now: datetime, days: int) -> QuerySet[Follow]:
     since = compute_retention_cutoff(now, days)
     return Follow.objects.filter(at__lt=since, thread__changed_at__lt=since, thread__due=None).order_by("pk")
 
@@ -33,6 +33,11 @@ def register_retention() -> None:
     source = _("事情没有动静以后就不再需要；一年是本地定的")
     retention.register(
         RetentionCategory(
-            "notifications.follows", _("谁关注了什么"), A_YEAR, source, _list_expired_follows, retention.delete_rows
+            "notifications.follows",
+            _("谁关注了什么"),
+            A_YEAR,
+            source,
+            _list_expired_thread_subscriptions,
+            retention.delete_rows,
         )
     )

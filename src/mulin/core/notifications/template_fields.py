@@ -43,12 +43,12 @@ class ShortMessage:
     def serialize_fields(self) -> dict[str, str]:
         """Return the fields that are set, as text for storage."""
         fields = {name: str(getattr(self, name)) for name in ("news", "form", "title", "event", "place", "note")}
-        fields["when"] = _format_when(self.when, self.ends)
-        fields["was"] = _format_when(self.was, None)
+        fields["when"] = _format_time_for_template(self.when, self.ends)
+        fields["was"] = _format_time_for_template(self.was, None)
         return {name: value for name, value in fields.items() if value}
 
 
-def _format_when(when: datetime | date | None, ends: datetime | date | None) -> str:
+def _format_time_for_template(when: datetime | date | None, ends: datetime | date | None) -> str:
     """Format a date, a time or a time span in the form that both the SMS and WeChat providers accept."""
     if not isinstance(when, datetime):
         return "~".join(dict.fromkeys(day.isoformat() for day in (when, ends) if day))

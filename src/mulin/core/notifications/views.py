@@ -38,7 +38,7 @@ def build_preference_form_context(request: Request, person: Person) -> tuple[dic
     return {**initial, "address": ""} if linked else initial, context
 
 
-def _build_unread_context(rows: QuerySet[Notification]) -> dict[str, Any]:
+def _build_unread_messages_context(rows: QuerySet[Notification]) -> dict[str, Any]:
     unread = queries.list_unread_notifications(rows, timezone.now())
     return {"unread": unread, "said": actions.encode_shown_message_ids(unread)}
 
@@ -64,7 +64,7 @@ def show_linked_message(request: Request) -> HttpResponse:
     context = {
         "heard": rows.filter(outcome__in=DELIVERED_OUTCOMES)[:PAGE_SIZE],
         "more": row.link,
-    } | _build_unread_context(rows)
+    } | _build_unread_messages_context(rows)
     return render(request, "notifications/message.html", context)
 
 
@@ -84,6 +84,11 @@ def show_my_notifications(request: Request) -> HttpResponse:
             return redirect("notifications:mine")
     hers = queries.list_person_notifications(person).filter(build_not_withheld_filter(viewer))
     shown = Paginator(hers.exclude(done_at=None), PAGE_SIZE).get_page(request.GET.get("page"))
-    context |= _build_unread_context(hers)
-    context |= {"form": form, "person": person, "page": shown, "followed": following.list_viewer_follows(viewer)}
+    context |= _build_unread_messages_context(hers)
+    context |= {
+        "form": form,
+        "person": person,
+        "page": shown,
+        "followed": following.list_threads_followed_by_viewer(viewer),
+    }
     return render(request, "notifications/mine.html", context, status=get_form_status_code(request))

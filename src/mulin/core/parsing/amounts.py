@@ -25,7 +25,7 @@ _UNCLEAR = re.compile(  # the name ends in part of a number or a price apiece, o
 )
 
 
-def _strip_unit(text: str, unit: str) -> str:
+def _strip_unit_from_amount(text: str, unit: str) -> str:
     """Strip the unit and trailing punctuation from a typed amount."""
     text = text.rstrip(" )）。.；;，,")
     ending = next((one for one in ([unit] if unit else ["元整", "元", "块钱", "块", "yuan"]) if text.endswith(one)), "")
@@ -45,7 +45,7 @@ def parse_amount(text: str, unit: str = "") -> int:
     3550
     """
     read = parsing.parse_counted_quantity(text, unit) if unit else parsing.parse_money(text)
-    if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit(text, unit))):
+    if not read.hundredths or read.rounded or (unit and _THOUSANDS.search(_strip_unit_from_amount(text, unit))):
         raise parsing.build_invalid_input_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
     return read.hundredths
 
@@ -63,10 +63,10 @@ def strip_line_numbers(lines: Sequence[str]) -> list[str]:
     ]
 
 
-def _parse_option(line: str, words: str, unit: str) -> tuple[str, int]:
+def _parse_option_name_and_cost(line: str, words: str, unit: str) -> tuple[str, int]:
     words = " ".join(words.split())
     require(len(words) <= LONGEST_LINE, _("每一项的名字最多 %(n)s 个字。") % {"n": LONGEST_NAME})
-    found = _COST_LAST.fullmatch(_strip_unit(words, unit))
+    found = _COST_LAST.fullmatch(_strip_unit_from_amount(words, unit))
     name = " ".join(found[1].rstrip(_BETWEEN).split()) if found else ""
     if not found or not name or _UNCLEAR.search(name):
         why = _("“%(line)s”看不出一共要多少。一行写一项，最后写总数，像“长凳两张 4600”。")
@@ -82,7 +82,10 @@ def parse_costed_options(text: str, money: int, unit: str = "") -> list[tuple[st
     [('长凳两张', 460000), ('7号楼雨棚', 300000)]
     """
     lines = [line for line in text.replace("\x00", "").splitlines() if line.strip()]
-    found = [_parse_option(line, words, unit) for line, words in zip(lines, strip_line_numbers(lines), strict=True)]
+    found = [
+        _parse_option_name_and_cost(line, words, unit)
+        for line, words in zip(lines, strip_line_numbers(lines), strict=True)
+    ]
     validate_costed_options(found, money, unit)
     return found
 

@@ -181,7 +181,7 @@ def _find_message_headers(lines: list[str], begins: set[int]) -> dict[int, re.Ma
     return heads
 
 
-def _parse_date_divider(line: str, now: datetime) -> date | None:
+def _parse_chat_date_separator_line(line: str, now: datetime) -> date | None:
     """Return the date on a line that holds nothing else, or None."""
     found = _DAY_ALONE.fullmatch(normalize_input(line))
     try:
@@ -208,7 +208,7 @@ def _parse_timestamped_messages(lines: list[str], heads: dict[int, re.Match[str]
                 colons = found.string.count(":", 0, found.start("words"))
                 message.lines.append(re.split("[:：]", line, maxsplit=colons)[-1].strip())
             messages.append(message)
-        elif line[0] in "-—=" and (divider := _parse_date_divider(line, now)):
+        elif line[0] in "-—=" and (divider := _parse_chat_date_separator_line(line, now)):
             day = divider
         else:
             _append_message_text(messages, line)

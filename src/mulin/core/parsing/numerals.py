@@ -40,10 +40,10 @@ def parse_number(written: str, *, clipped: bool = True) -> Fraction | None:
         return None
     if _DIGIT_BY_DIGIT.fullmatch(spoken):
         return Fraction(spoken.translate(_AS_DIGITS))
-    return _parse_by_largest_unit(spoken.translate(_TENS), clipped=clipped and spoken == written)
+    return _parse_chinese_numeral_by_magnitude(spoken.translate(_TENS), clipped=clipped and spoken == written)
 
 
-def _parse_by_largest_unit(written: str, *, clipped: bool) -> Fraction | None:
+def _parse_chinese_numeral_by_magnitude(written: str, *, clipped: bool) -> Fraction | None:
     """Parse a numeral by splitting at its largest unit, into a multiplier before and a remainder after."""
     if _FIGURE.fullmatch(written) or (len(written) == 1 and written in _SPOKEN):
         return Fraction(written.translate(_AS_DIGITS).replace(",", ""))
@@ -54,44 +54,44 @@ def _parse_by_largest_unit(written: str, *, clipped: bool) -> Fraction | None:
         return None
     before, _sign, behind = written.partition(sign)
     unit = _UNITS[sign]
-    count = _parse_by_largest_unit(before or ("一" if sign == "十" else ""), clipped=False)
-    if not count or (unit < 10**4 and not _is_valid_unit_multiplier(before, sign, alone=not behind)):
+    count = _parse_chinese_numeral_by_magnitude(before or ("一" if sign == "十" else ""), clipped=False)
+    if not count or (unit < 10**4 and not _is_valid_numeral_multiplier(before, sign, alone=not behind)):
         return None
     if not behind:
         return count * unit
-    rest = _parse_unit_remainder(behind, unit, clipped=clipped)
+    rest = _parse_numeral_after_magnitude(behind, unit, clipped=clipped)
     return count * unit + rest if rest and rest < unit and count.denominator == 1 else None
 
 
-def _is_valid_unit_multiplier(before: str, sign: str, *, alone: bool) -> bool:
+def _is_valid_numeral_multiplier(before: str, sign: str, *, alone: bool) -> bool:
     """Return whether text may multiply 十, 百 or 千: one digit, or any figure before a final 千 (1.5千)."""
     if sign == "十":
         return not before or _DIGIT.fullmatch(before) is not None
     return bool(before == "两" or _DIGIT.fullmatch(before) or (alone and sign == "千" and _FIGURE.fullmatch(before)))
 
 
-def _parse_unit_remainder(behind: str, unit: int, *, clipped: bool) -> Fraction | None:
+def _parse_numeral_after_magnitude(behind: str, unit: int, *, clipped: bool) -> Fraction | None:
     """Parse the numeral after a unit; return None if its place value is ambiguous, as in 1万25 and 1亿2千."""
     if _DIGIT.fullmatch(behind):
         return Fraction(behind.translate(_AS_DIGITS)) * (unit // 10) if clipped or unit == 10 else None
     if unit == 10 or behind.endswith("两"):
         return None
     if behind[0] in "零〇○" or (behind[0] == "0" and not _FIGURE.fullmatch(behind)):
-        return _parse_by_largest_unit(behind[1:], clipped=False)
+        return _parse_chinese_numeral_by_magnitude(behind[1:], clipped=False)
     if _FIGURE.fullmatch(behind):
         return (
-            _parse_by_largest_unit(behind, clipped=False)
+            _parse_chinese_numeral_by_magnitude(behind, clipped=False)
             if len(behind.partition(".")[0]) == len(str(unit)) - 1
             else None
         )
     if unit == 10**8 and "万" not in behind:
         return None
-    return _parse_by_largest_unit(behind, clipped=clipped)
+    return _parse_chinese_numeral_by_magnitude(behind, clipped=clipped)
 
 
 def _parse_decimal(written: str) -> Fraction | None:
     before, _point, decimals = written.partition("点")
-    units = _parse_by_largest_unit(before, clipped=False)
+    units = _parse_chinese_numeral_by_magnitude(before, clipped=False)
     if units is None or "." in before or not _DECIMALS.fullmatch(decimals):
         return None
     return units + Fraction(f"0.{decimals.translate(_AS_DIGITS)}")

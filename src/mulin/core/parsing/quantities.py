@@ -73,7 +73,7 @@ def _normalize_quantity_text(text: str) -> str:
     return _SHORTHAND.sub(lambda sign: "万" if sign[0] == "w" else "千", written.replace(" ", ""))
 
 
-def _build_unreadable_refusal(text: str) -> Refusal:
+def _build_unreadable_amount_error(text: str) -> Refusal:
     return build_invalid_input_refusal(_("“%(text)s”看不出是多少，请像 8000 或 1.2万 这样写。"), text)
 
 
@@ -81,18 +81,18 @@ def _parse_number_part(written: str | None, text: str, *, clipped: bool = True) 
     """Parse one numeric part of `text`, giving zero for an absent part."""
     value = parse_number(written, clipped=clipped) if written else Fraction(0)
     if value is None:
-        raise _build_unreadable_refusal(text)
+        raise _build_unreadable_amount_error(text)
     return value
 
 
-def _build_quantity(value: Fraction, own_unit: str, text: str) -> Quantity:
+def _round_quantity_to_hundredths(value: Fraction, own_unit: str, text: str) -> Quantity:
     hundredths = int(value * 100 + Fraction(1, 2))
     if hundredths > LARGEST or (value and not hundredths):
-        raise _build_unreadable_refusal(text)
+        raise _build_unreadable_amount_error(text)
     return Quantity(hundredths, own_unit, rounded=hundredths != value * 100)
 
 
-def _find_largest_unit(number: str) -> str:
+def _find_largest_chinese_magnitude(number: str) -> str:
     return next((same[0] for same in ("亿億", "万萬", "千仟") if any(sign in number for sign in same)), "")
 
 
@@ -108,29 +108,29 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     written = _CURRENCY.sub("", written, count=1)
     found = _SUM.fullmatch(written)
     if found is None:
-        return _build_quantity(_parse_yuan_jiao_fen(written, text), "元", text)
-    value, sign = _parse_number_part(found["number"], text), _find_largest_unit(found["number"])
+        return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(written, text), "元", text)
+    value, sign = _parse_number_part(found["number"], text), _find_largest_chinese_magnitude(found["number"])
     own_unit = f"{sign}元" if sign or found["yuan"] else ""
     if not own_unit and not unit:
         raise build_invalid_input_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
     if sign == "千" and not found["yuan"] and MONEY_UNITS.get(unit, 1) > MONEY_UNITS[own_unit]:  # 三千 under 万元
         raise build_invalid_input_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)
     if (own_unit or unit) == "元" and _THREE_DECIMALS.search(found["number"]):
-        raise _build_unreadable_refusal(text)
-    return _build_quantity(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
+        raise _build_unreadable_amount_error(text)
+    return _round_quantity_to_hundredths(value if own_unit else value * MONEY_UNITS[unit], own_unit, text)
 
 
 def _parse_yuan_jiao_fen(written: str, text: str) -> Fraction:
     found = _WITH_CHANGE.fullmatch(written)
     if found is None:
-        raise _build_unreadable_refusal(text)
+        raise _build_unreadable_amount_error(text)
     yuan = _parse_number_part(found["number"], text, clipped=False)
     change = (
         _parse_number_part(found["jiao"] or found["last"], text) / 10
         + _parse_number_part(found["fen"] or found["least"], text) / 100
     )
     if not change or yuan.denominator != 1:
-        raise _build_unreadable_refusal(text)
+        raise _build_unreadable_amount_error(text)
     return yuan + change
 
 
@@ -147,18 +147,20 @@ def parse_area(text: str, unit: str = "") -> Quantity:
     )  # every area on a list is measured only so exactly
     found = _AREA.fullmatch(written)
     if found is None:
-        return _build_quantity(_parse_area_in_mu(written, text) * AREA_UNITS["亩"], "亩", text)
+        return _round_quantity_to_hundredths(_parse_area_in_mu(written, text) * AREA_UNITS["亩"], "亩", text)
     own_unit = _AREA_WORDS.get(found["word"], "")
-    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_unit(found["number"]))):
+    if not own_unit and (not unit or (unit.startswith("万") and _find_largest_chinese_magnitude(found["number"]))):
         raise build_invalid_input_refusal(_("“%(text)s”是亩还是平方米？请写上单位，像 3.5亩 或 120平方米。"), text)
-    return _build_quantity(_parse_number_part(found["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text)
+    return _round_quantity_to_hundredths(
+        _parse_number_part(found["number"], text) * AREA_UNITS[own_unit or unit], own_unit, text
+    )
 
 
 def _parse_area_in_mu(written: str, text: str) -> Fraction:
     found = _MU_AND_PARTS.fullmatch(written)
     mu = _parse_number_part(found["number"], text, clipped=False) if found else Fraction(0)
     if found is None or mu.denominator != 1:
-        raise _build_unreadable_refusal(text)
+        raise _build_unreadable_amount_error(text)
     tenths = Fraction(5) if found["half"] else _parse_number_part(found["fen"] or found["last"], text)
     return mu + tenths / 10 + _parse_number_part(found["li"], text) / 100
 
@@ -188,7 +190,9 @@ def parse_percent(text: str, unit: str = "") -> Quantity:
     named = [word for word in (found["before"], found["sign"]) if word] if found else []
     if value is None or len(named) > 1 or not (named or (unit and not 0 < value < 1)):
         raise build_invalid_input_refusal(_("看不懂“%(text)s”。请写上百分号，像 5%% 这样。"), text)
-    return _build_quantity(value / 10 if {"千分之", "‰"} & set(named) else value, "%" if named else "", text)
+    return _round_quantity_to_hundredths(
+        value / 10 if {"千分之", "‰"} & set(named) else value, "%" if named else "", text
+    )
 
 
 def parse_counted_quantity(text: str, *units: str) -> Quantity:
@@ -202,5 +206,5 @@ def parse_counted_quantity(text: str, *units: str) -> Quantity:
     own_unit = next((unit for unit, ending in endings.items() if ending and written.endswith(ending)), "")
     number = written.removesuffix(endings.get(own_unit, ""))
     if not number:
-        raise _build_unreadable_refusal(text)
-    return _build_quantity(_parse_number_part(number, text), own_unit, text)
+        raise _build_unreadable_amount_error(text)
+    return _round_quantity_to_hundredths(_parse_number_part(number, text), own_unit, text)

@@ -84,7 +84,7 @@ class SignUpParty:
     withdrawn: bool = False
 
 
-def _extract_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
+def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
     """Return a pattern's first match, and the text without it."""
     found = pattern.search(text)
     return found, f"{text[: found.start()]} {text[found.end() :]}" if found else text
@@ -96,12 +96,12 @@ def _sum_matched_numbers(found: re.Match[str] | None) -> int:
 
 def _extract_party_size(text: str) -> tuple[int, str]:
     """Return the party's size and the remaining text; a stated total wins over the sum of its parts."""
-    family, text = _extract_match(_ADULTS_AND_CHILDREN, text)
-    more, text = _extract_match(_MORE, text)
-    pair, text = _extract_match(_PAIR, text)
-    total, text = _extract_match(_TOTAL, text)
+    family, text = _split_off_first_regex_match(_ADULTS_AND_CHILDREN, text)
+    more, text = _split_off_first_regex_match(_MORE, text)
+    pair, text = _split_off_first_regex_match(_PAIR, text)
+    total, text = _split_off_first_regex_match(_TOTAL, text)
     if total is None:
-        total, text = _extract_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
+        total, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
     return _sum_matched_numbers(total) or _sum_matched_numbers(family) or 1 + _sum_matched_numbers(more) + bool(
         pair
     ), text
@@ -117,10 +117,10 @@ def starts_with_surname(word: str) -> bool:
     return _NAME.match(word) is not None
 
 
-def _extract_door(text: str) -> tuple[str, str]:
+def _extract_door_number(text: str) -> tuple[str, str]:
     """Return the door in a text and the remaining text, also removing a repetition of it from a nickname."""
-    door, text = _extract_match(_DOOR, text)
-    again, rest = _extract_match(_DOOR, text)
+    door, text = _split_off_first_regex_match(_DOOR, text)
+    again, rest = _split_off_first_regex_match(_DOOR, text)
     if (
         door
         and again
@@ -149,13 +149,13 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
     text = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
-    phone, text = _extract_match(
+    phone, text = _split_off_first_regex_match(
         _PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text
     )
     number = phones.extract_phone_digits(phone[0]) if phone and phones.looks_like_phone_number(phone[0]) else ""
-    door, text = _extract_door(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
+    door, text = _extract_door_number(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
     size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
-    withdrawn, text = _extract_match(_WITHDRAWN, text)
+    withdrawn, text = _split_off_first_regex_match(_WITHDRAWN, text)
     words, listed = _split_name_words(text)
     names = tuple(word for word in words if _NAME.fullmatch(word))
     doubt = ""

@@ -97,7 +97,7 @@ class _PastedLine:
         return bool(re.search(r"\d\D+\d{3}", parse_sign_up_line(self.text).door))
 
 
-def _split_run_on_entries(line: str) -> list[str]:
+def _split_sign_ups_on_one_line(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
     first = _NUMBER.match(normalize_input(line))
     last, cuts = int(first[1]) if first and first[1] else 0, [0]
@@ -147,7 +147,7 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
     return speakers
 
 
-def _mark_chat_messages(lines: list[_PastedLine]) -> None:
+def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
     """Mark system notices as no sign-ups, and prefix a message such as 我也去 with its speaker's name."""
     speakers = _find_message_speakers(lines)
     for at, line in enumerate(lines):
@@ -159,7 +159,7 @@ def _mark_chat_messages(lines: list[_PastedLine]) -> None:
             line.text, line.unsure = f"{speakers[at - 1]} {line.text}", not _COMING.search(line.text)
 
 
-def _split_numbered_runs(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
+def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
     """Split pasted lines where the numbering restarts, pairing each numbered run with the lines above it."""
     runs: list[tuple[list[_PastedLine], list[_PastedLine]]] = []
     loose: list[_PastedLine] = []
@@ -194,7 +194,7 @@ def _join_continuation_lines(run: list[_PastedLine]) -> None:
         above = line
 
 
-def _is_list_of_rules(above: list[_PastedLine], run: list[_PastedLine]) -> bool:
+def _is_list_of_event_rules(above: list[_PastedLine], run: list[_PastedLine]) -> bool:
     """Return whether a numbered run of lines lists an event's rules rather than sign-ups."""
     numbered = [line for line in run if line.number is not None and line.text]
     if any(line.is_personal and not line.is_sentence for line in numbered):
@@ -242,19 +242,19 @@ def parse_sign_up_list(text: str) -> SignUpList:
         part
         for line in text.translate(_CIRCLED).splitlines()
         if normalize_input(line)
-        for part in _split_run_on_entries(line.strip())
+        for part in _split_sign_ups_on_one_line(line.strip())
     ]
     require(len(written) <= MOST_LINES, _("一次最多粘贴 %(n)s 行。") % {"n": MOST_LINES})
     lines = _split_off_line_numbers(written)
-    _mark_chat_messages(lines)
+    _classify_pasted_chat_messages(lines)
     entries: list[SignUpLine] = []
-    runs, heading = _split_numbered_runs(lines), set[str]()
+    runs, heading = _split_where_numbering_restarts(lines), set[str]()
     for at, (above, run) in enumerate(runs):
         for line in [*above, *run]:
             line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading)
         _join_continuation_lines(run)
         _mark_heading_lines(above, run, first=not entries)
-        rules = at + 1 < len(runs) and _is_list_of_rules(above, run)
+        rules = at + 1 < len(runs) and _is_list_of_event_rules(above, run)
         heading |= {line.text for line in above if line.aside}
         earlier = {entry.text for entry in entries}
         is_copy = 2 * sum(line.text in earlier for line in run) > len(earlier)

@@ -32,11 +32,11 @@ class Badge:
     condition: Condition = field(compare=False)
 
 
-def list_badges(
+def list_resident_badges(
     people: Sequence[Person], viewer: Viewer, now: datetime, day: date | None = None
 ) -> dict[int, list[Badge]]:
     """Return each resident's displayed tags (badges) on a day; reading stored ones needs permission, is logged."""
-    kinds = mark_kinds.list_visible_mark_kinds(viewer) if people else []
+    kinds = mark_kinds.list_visible_resident_mark_kinds(viewer) if people else []
     stored = read_resident_marks(people, viewer=viewer, purpose=PURPOSE, now=now, on=day) if kinds else {}
     known = {
         kind.code: Badge(rank, kind.title, TONES.get(kind.code, ""), Condition("mark", (kind.code,)))

@@ -19,8 +19,8 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import profile, queries
 from mulin.core.people.access_log import log_person_access
-from mulin.core.people.badges import Badge, list_badges
-from mulin.core.people.cells import build_visit_cell, build_visit_link, describe_age, describe_days_ago
+from mulin.core.people.badges import Badge, list_resident_badges
+from mulin.core.people.cells import build_last_visit_cell, build_record_visit_link, describe_age, describe_days_ago
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.people.floor_plan import arrange_doors_by_floor
 from mulin.core.people.models import Merge, Person
@@ -95,7 +95,9 @@ def _build_door_cells(
     return cells
 
 
-def _add_badges_to_cells(cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloured: bool) -> list[DoorCell]:
+def _add_resident_badges_to_door_cells(
+    cells: list[DoorCell], badges: dict[int, list[Badge]], *, coloured: bool
+) -> list[DoorCell]:
     """Add the residents' badges to each door cell; if `coloured`, the first badge sets the cell's colour."""
     found = []
     for cell in cells:
@@ -105,7 +107,7 @@ def _add_badges_to_cells(cells: list[DoorCell], badges: dict[int, list[Badge]], 
     return found
 
 
-def _count_building_badges(
+def _count_building_residents_by_badge(
     building: Place, people: list[Person], badges: dict[int, list[Badge]]
 ) -> list[tuple[Badge, int, str]]:
     """Return each badge with the number of the building's residents who have it and the URL of their list."""
@@ -145,7 +147,7 @@ def _list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, 
         is_door = place.kind == Kind.DOOR
         links.append(Link(_("编辑门牌") if is_door else _("编辑楼栋"), f"{edit_url}?do=edit", "pencil-line"))
         links += [] if is_door else [Link(_("新增门牌"), reverse("places:add", args=[place.uuid]), "door-open")]
-    return build_visit_link(place) if viewer.can("voice.record", place.path) else "", links
+    return build_record_visit_link(place) if viewer.can("voice.record", place.path) else "", links
 
 
 @declare_page_access(verb="people.read")
@@ -158,8 +160,8 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
     tones, occupied = Counter(cell.tone for cell in cells), [cell for cell in cells if cell.people]
     visited = tones["brand"] + tones["gold"]
     people = list({person.pk: person for household in residents.values() for person in household}.values())
-    badges, by_marks = list_badges(people, viewer, now), request.GET.get("by") == "marks"
-    cells = _add_badges_to_cells(cells, badges, coloured=by_marks)
+    badges, by_marks = list_resident_badges(people, viewer, now), request.GET.get("by") == "marks"
+    cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
     grid = GridMap().find_grid(building.path)
     siblings = Place.objects.filter(
         viewer.build_scope_filter("people.read", "path"), parent=building.parent, kind=Kind.BUILDING
@@ -168,7 +170,7 @@ def show_building(request: Request, uuid: UUID) -> HttpResponse:
         **_build_floor_plan_context(building, cells),
         "building": building,
         "by_marks": by_marks,
-        "marks": _count_building_badges(building, people, badges),
+        "marks": _count_building_residents_by_badge(building, people, badges),
         "without_age": sum(one.birth_year is None and one.place_path.startswith(building.path) for one in people),
         "without_age_url": reverse("people:list", query={"building": building.path, "age": "unknown"}),
         "grid": grid and Link(get_grid_title(grid), reverse("grid", args=[grid.uuid])),
@@ -222,7 +224,7 @@ def show_household(request: Request, uuid: UUID) -> HttpResponse:
     log_person_access(
         [one.uuid for one in raising], field="dealings", purpose=gettext_noop("查看住户情况"), viewer=viewer, now=now
     )
-    badges = list_badges(members, viewer, now)
+    badges = list_resident_badges(members, viewer, now)
     context = {
         "door": door,
         "address": format_full_address(door),
@@ -232,7 +234,7 @@ def show_household(request: Request, uuid: UUID) -> HttpResponse:
         ],
         "cases": [(person, case) for person in raising for case in cases[person.pk]],
         "history": _list_household_events([*members, *gone.order_by(F("left_on").desc(), "pk")], visits),
-        "visit": build_visit_cell(max(visits.values(), default=None), today),
+        "visit": build_last_visit_cell(max(visits.values(), default=None), today),
         "sees_visits": bool(members) and profile.may_see_visits(viewer, door.path),
     }
     building = door.parent if door.parent and door.parent.kind == Kind.BUILDING else None

@@ -29,7 +29,7 @@ def describe_days_ago(days: int) -> str:
     return _("%(n)s 天前") % {"n": days} if days > 1 else _("昨天") if days == 1 else _("今天")
 
 
-def build_visit_cell(at: datetime | None, today: date) -> Cell:
+def build_last_visit_cell(at: datetime | None, today: date) -> Cell:
     """Return a table cell that shows how long ago the last visit was, and its date."""
     if at is None:
         return Cell(_("无走访记录"), style="soft", value="")
@@ -43,7 +43,7 @@ def get_home_url(place: Place) -> str:
     return reverse(name, args=[place.uuid]) if name else ""
 
 
-def build_visit_link(place: Place) -> Link:
+def build_record_visit_link(place: Place) -> Link:
     """Return the link to record a visit (记走访), with the community and door filled in."""
     where = {"community": get_community_path(place.path), "door": HomeAddressFormatter().format_address(place)}
     return Link(_("记走访"), reverse("diary:note", query=where), "pencil-line")

@@ -13,7 +13,7 @@ from mulin.core import gate
 from mulin.core.people import actions, disambiguation, queries
 from mulin.core.people.forms import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
@@ -35,7 +35,7 @@ def add_consent(request: Request, uuid: UUID) -> HttpResponse:
         note = _("可能未满十四周岁：须由监护人同意。请先把监护人登记为委托代办人。")
     form = partial(ConsentForm, delegates=[(str(row.delegate.uuid), row.delegate.name) for row in rows])
     action = Action(_("登记授权同意"), record_consent_from_form, form, note=note, success=_("已登记授权同意。"))
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -54,7 +54,7 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
         note=_("依据这项授权的公开、联系或登记立即停止。本人以后可以重新同意。"),
         success=_("已撤回，从现在起不再使用。"),
     )
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -83,7 +83,7 @@ def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
         note=_("受托人须已有居民档案，只能代办勾选的事。委托随时可以终止。"),
         success=_("已登记委托代办。"),
     )
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb="people.edit", post=True)
@@ -99,4 +99,4 @@ def terminate_delegation(request: Request, uuid: UUID) -> HttpResponse:
         note=_("%(name)s的代办到今天为止，已经代办的事仍然有效。") % {"name": row.delegate.name},
         success=_("委托到今天为止。"),
     )
-    return serve_action(request, build_person_page_subject(row.principal), action)
+    return serve_action(request, build_person_action_page_header(row.principal), action)

@@ -117,12 +117,12 @@ def undo_departures(rows: QuerySet[Departure], *, by: Viewer, now: datetime, mis
     return said
 
 
-def record_return(people: Iterable[Person], *, by: Viewer, now: datetime) -> None:
+def record_return_of_departed_people(people: Iterable[Person], *, by: Viewer, now: datetime) -> None:
     """Record that departed people live here again, and restore what resumes on a return."""
     undo_departures(Departure.objects.filter(person__in=list(people)), by=by, now=now, mistake=False)
 
 
-def find_active_rows_of_departed(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
+def find_active_rows_of_departed_people(link: PersonLink, now: datetime) -> QuerySet[Any] | None:
     """Return the rows of a foreign key that are still active though their person left; None if they may stay."""
     if link.running is None or link.died is not OnDeparture.ENDS:
         return None
@@ -137,7 +137,7 @@ def end_rows_of_departed_people(*, now: datetime) -> None:
     keys: set[int] = set()
     for part in life_events.list_life_event_handlers().values():
         for link in part.links if part.end else ():
-            if (rows := find_active_rows_of_departed(link, now)) is not None:
+            if (rows := find_active_rows_of_departed_people(link, now)) is not None:
                 keys.update(rows.values_list(link.column, flat=True))
     for key in sorted(keys):
         with transaction.atomic():

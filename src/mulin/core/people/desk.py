@@ -20,7 +20,7 @@ from mulin.core.people.departures import list_departure_consequences
 from mulin.core.people.forms import DepartureForm, EditPersonForm, NewPersonForm, PersonForm, ResidentReturnForm
 from mulin.core.people.models import Person
 from mulin.core.people.phone import extract_phone_digits
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import (
@@ -55,7 +55,7 @@ def _render_invalid_form(
     return response
 
 
-def _build_address_initial(place: Place) -> dict[str, object]:
+def _build_initial_address_values(place: Place) -> dict[str, object]:
     return {"community": find_community_of_path(place.path), "door": place.name if place.kind == Kind.DOOR else ""}
 
 
@@ -118,7 +118,7 @@ def add_resident(request: Request) -> HttpResponse:
 def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
     """Edit a resident's record; after a conflicting edit, the newer values are shown beside the form."""
     viewer, person = request.viewer, get_person_or_404(request.viewer, uuid, "people.edit")
-    subject, home = build_person_page_subject(person), _build_address_initial(person.place)
+    subject, home = build_person_action_page_header(person), _build_initial_address_values(person.place)
     initial = {
         "name": person.name,
         "birth_year": person.birth_year,
@@ -193,7 +193,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         _("迁出或去世登记"), record_departure_from_form, form, note=note, success="", intro="people/leaving.html"
     )
     return serve_action(
-        request, build_person_page_subject(person, consequences=list_departure_consequences(person, now)), action
+        request, build_person_action_page_header(person, consequences=list_departure_consequences(person, now)), action
     )
 
 
@@ -202,7 +202,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
     """Record that a resident lives here again, or with `do=mistake` undo a mistaken departure."""
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
-    subject = build_person_page_subject(person)
+    subject = build_person_action_page_header(person)
     if request.method != "POST" and not person.left_on:
         messages.warning(request, _("登记上这位就住在这里。"))
         return redirect(subject.url)
@@ -232,7 +232,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         messages.success(request, _("已登记迁回。需要帮扶的，请重新评估。"))
         return None
 
-    initial = {**_build_address_initial(person.place), "based_on": actions.compute_person_version(person)}
+    initial = {**_build_initial_address_values(person.place), "based_on": actions.compute_person_version(person)}
     note = _("原来的邻里卡、爱心储蓄卡和往来记录继续有效。")
     action = Action(
         _("迁回登记"), record_return_from_form, partial(ResidentReturnForm, initial=initial), note=note, success=""

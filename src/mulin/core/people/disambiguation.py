@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext as _
 
 from mulin.core.people.models import Person
-from mulin.core.people.queries import Namesake, build_namesake
+from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
@@ -33,7 +33,7 @@ def find_chosen_person(answer: str, people: Sequence[Namesake]) -> Person | None
     return next((one.person for one in people if str(one.person.uuid) == answer), None)
 
 
-def describe_namesake(one: Namesake) -> str:
+def describe_person_among_namesakes(one: Namesake) -> str:
     """Return the text that tells a person from namesakes: name, door, birth year and masked phone."""
     born = _("%(year)s 年生") % {"year": one.birth_year} if one.birth_year else ""
     return " · ".join(part for part in (one.person.name, one.door or _("门牌不详"), born, one.phone) if part)
@@ -61,7 +61,7 @@ def add_person_choice_field(form: forms.Form, name: str, people: Sequence[Namesa
     """
     for field in form.fields.values():
         field.widget.attrs.pop("autofocus", None)
-    choices = [(str(one.person.uuid), describe_namesake(one)) for one in people]
+    choices = [(str(one.person.uuid), describe_person_among_namesakes(one)) for one in people]
     if other:
         choices.append((other, _("都不是，是另一位")))
     bound = form[name]
@@ -88,7 +88,7 @@ def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], 
         return found[0]
     if len(found) > MOST:
         raise build_too_many_matches_refusal(typed)
-    people, order = [build_namesake(person) for person in found], list(form.fields)
+    people, order = [build_namesake_details(person) for person in found], list(form.fields)
     # an answer stays on the form
     form.fields[answer] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     form.order_fields([*order[: order.index(name) + 1], answer])

@@ -26,15 +26,17 @@ class _PersonRow(NamedTuple):
     kind: str
 
 
-def list_duplicate_pairs(viewer: Viewer) -> list[tuple[Person, Person]]:
+def list_likely_duplicate_people(viewer: Viewer) -> list[tuple[Person, Person]]:
     """Return likely duplicate pairs that the viewer may merge, without those marked as different people.
 
     Pairs with the same identity number come first, then the same telephone, then the same door. In each
     pair the older record comes first.
     """
     different = set(Different.objects.values_list("one", "other"))
-    numbered = list(_list_pairs_by_identity_number(viewer))
-    alike = _exclude_pairs_with_two_numbers([pair for pair in _list_pairs_by_name(viewer) if pair[1:] not in different])
+    numbered = list(_list_duplicates_by_identity_number(viewer))
+    alike = _skip_pairs_with_two_id_numbers(
+        [pair for pair in _list_duplicate_people_by_name(viewer) if pair[1:] not in different]
+    )
     pairs = [*(pair for pair in numbered if pair[1:] not in different), *alike]
     pairs.sort(key=lambda pair: pair[0])  # those who fit equally well stay in the order of their names
     keys = [key for pair in pairs[:MOST] for key in pair[1:]]
@@ -42,7 +44,7 @@ def list_duplicate_pairs(viewer: Viewer) -> list[tuple[Person, Person]]:
     return [(people[one], people[other]) for _weight, one, other in pairs[:MOST]]
 
 
-def _list_pairs_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_duplicates_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     """Yield pairs of records that have the same identity number, whatever their names."""
     mine = (viewer.build_scope_filter(verb, "person__place_path") for verb in (SENSITIVE, "people.edit"))
     rows = IdentityNumber.objects.filter(*mine, person__merged_into=None)
@@ -53,7 +55,7 @@ def _list_pairs_by_identity_number(viewer: Viewer) -> Iterator[tuple[int, int, i
             yield -1, one, other
 
 
-def _exclude_pairs_with_two_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
+def _skip_pairs_with_two_id_numbers(pairs: list[tuple[int, int, int]]) -> list[tuple[int, int, int]]:
     """Drop pairs in which both records have an identity number, since the numbers decide those."""
     keys = list({key for pair in pairs for key in pair[1:]})
     numbered = {
@@ -64,7 +66,7 @@ def _exclude_pairs_with_two_numbers(pairs: list[tuple[int, int, int]]) -> list[t
     return [pair for pair in pairs if not numbered.issuperset(pair[1:])]
 
 
-def _list_pairs_by_name(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
+def _list_duplicate_people_by_name(viewer: Viewer) -> Iterator[tuple[int, int, int]]:
     same = Q(birth_year=OuterRef("birth_year")) | Q(phone=OuterRef("phone")) & ~Q(phone="")
     others = Person.objects.filter(same, name_key=OuterRef("name_key")).exclude(pk=OuterRef("pk"))
     found = (

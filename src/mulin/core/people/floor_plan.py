@@ -46,7 +46,7 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
         {column for column, _floor in placed}, key=lambda column: (build_natural_sort_key(column[0]), column[1])
     )
     wings = []
-    for part in _split_columns(columns):
+    for part in _split_floor_plan_into_tables(columns):
         floors = sorted({floor for column, floor in placed if column in part}, reverse=True)
         units = [(unit, len(list(same))) for unit, same in groupby(part, key=lambda column: column[0])]
         wings.append(
@@ -56,7 +56,7 @@ def arrange_doors_by_floor(codes: Iterable[str], *, has_floors: bool) -> tuple[l
     return wings, [code for code in ordered if code not in known]
 
 
-def _split_columns(columns: list[Column]) -> list[list[Column]]:
+def _split_floor_plan_into_tables(columns: list[Column]) -> list[list[Column]]:
     """Split a building's columns into tables of limited width, between entrances where possible."""
     parts: list[list[Column]] = []
     for _unit, same in groupby(columns, key=lambda column: column[0]):

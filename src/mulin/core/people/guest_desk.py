@@ -19,7 +19,7 @@ from mulin.core.people import actions, guests
 from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Person
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, SearchFilter, serve_action, serve_list
@@ -34,7 +34,7 @@ class GuestForm(forms.Form):
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
 
-def _build_name_cell(guest: Person) -> Cell:
+def _build_guest_name_cell(guest: Person) -> Cell:
     tags = ((_("有同名居民"), "gold"),) if vars(guest)["has_namesake"] else ()
     return Cell(guest.name, reverse("people:person", args=[guest.uuid]), tags=tags)
 
@@ -53,7 +53,7 @@ def show_guest_list(request: Request) -> HttpResponse:
         views=list_resident_tabs(viewer),
         filters=[SearchFilter(_("姓名"), ["name"])],
         columns=[
-            Column(_("姓名"), _build_name_cell, sort="name_key"),
+            Column(_("姓名"), _build_guest_name_cell, sort="name_key"),
             Column(_("登记的社区"), lambda guest: guest.place.title),
             Column(_("登记时间"), lambda guest: to_local_date(guest.added_at), sort="added_at"),
             Column(_("电话"), lambda guest: build_call_cell(guest, viewer), exported=False),
@@ -80,4 +80,4 @@ def edit_guest(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("编辑档案"), update_guest_from_form, form, note=_("来宾只留姓名和电话，不公开。"), button=_("保存")
     )
-    return serve_action(request, build_person_page_subject(guest), action)
+    return serve_action(request, build_person_action_page_header(guest), action)

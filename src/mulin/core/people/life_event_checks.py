@@ -18,31 +18,37 @@ from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 
 
-def _get_check_time() -> datetime:
+def _get_departure_check_time() -> datetime:
     """Return now, or the time of the last recorded departure if the clock has been set back before it."""
     return max(timezone.now(), Departure.objects.aggregate(at=Max("noted_at"))["at"] or timezone.now())
 
 
 def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     """Yield each departure or merge problem, and whether this version should have prevented it."""
-    now = _get_check_time()
+    now = _get_departure_check_time()
     recorded = set(Departure.objects.values_list("person__uuid", flat=True))
     merged = Merge.objects.values("other__merged_into")
     settled = set(Merge.objects.values_list("other__merged_into__uuid", flat=True))
     settled -= set(Merge.objects.filter(one_of_each=False).values_list("other__merged_into__uuid", flat=True))
     for link in life_events.list_person_links():
         whose = f"{link.column}__uuid"
-        if (rows := departures.find_active_rows_of_departed(link, now)) is not None:
+        if (rows := departures.find_active_rows_of_departed_people(link, now)) is not None:
             for uuid in sorted(set(rows.values_list(whose, flat=True))):
-                yield _build_person_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"), uuid in recorded
+                yield (
+                    _build_person_integrity_finding(uuid, f"已迁出或去世，{link.key} 里还有没结束的记录"),
+                    uuid in recorded,
+                )
         if link.once and link.running is not None:
             rows = link.running(now).filter(**{f"{link.column}__in": merged}).order_by().values(whose, *link.once)
             twice = rows.annotate(rows=Count("pk", distinct=True)).filter(rows__gt=1)
             for uuid in sorted({row[whose] for row in twice}):
-                yield _build_person_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录"), uuid in settled
+                yield (
+                    _build_person_integrity_finding(uuid, f"档案合并以后，{link.key} 里还有两条重复的记录"),
+                    uuid in settled,
+                )
 
 
-def _build_person_finding(uuid: UUID, what: str) -> Finding:
+def _build_person_integrity_finding(uuid: UUID, what: str) -> Finding:
     return Finding(f"居民档案 {uuid}", what)
 
 
@@ -51,11 +57,13 @@ def _verify_departures_and_merges() -> Iterator[int | Finding]:
     yield 1
 
 
-def _list_legacy_findings() -> Iterator[Finding]:
+def _list_faults_from_older_versions() -> Iterator[Finding]:
     for finding, is_fault in _find_departure_and_merge_problems():
         if not is_fault:
             yield Finding(finding.where, f"{finding.what}（早先的版本留下的）")
 
 
 def register_checks() -> None:
-    checks.register(checks.Check("迁出、去世和合并", lambda: 1, _verify_departures_and_merges, _list_legacy_findings))
+    checks.register(
+        checks.Check("迁出、去世和合并", lambda: 1, _verify_departures_and_merges, _list_faults_from_older_versions)
+    )

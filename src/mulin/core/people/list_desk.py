@@ -14,9 +14,9 @@ from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
-from mulin.core.people.badges import Badge, list_badges
+from mulin.core.people.badges import Badge, list_resident_badges
 from mulin.core.people.call_button import build_call_cell
-from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
+from mulin.core.people.cells import build_last_visit_cell, describe_age, get_home_url
 from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.people.table import build_resident_export_rows
@@ -91,7 +91,7 @@ def _build_home_cell(person: Person, viewer: Viewer) -> Cell:
     return Cell(person.place.title, href=url if viewer.can("people.read", person.place_path) else "")
 
 
-def _build_change_column(heading: str, label: str, url_name: str, viewer: Viewer, *, shown: bool) -> Column:
+def _build_edit_button_column(heading: str, label: str, url_name: str, viewer: Viewer, *, shown: bool) -> Column:
     def build_cell(row: ResidentRow) -> Cell:
         if row.person.left_on or not viewer.can("people.edit", row.person.place_path):
             return Cell()
@@ -100,7 +100,7 @@ def _build_change_column(heading: str, label: str, url_name: str, viewer: Viewer
     return Column(heading, build_cell, shown=shown, exported=False)
 
 
-def _build_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
+def _build_resident_bulk_actions(viewer: Viewer) -> dict[str, BulkAction]:
     if not viewer.can_somewhere("care.work") or not get_feature_switches().is_enabled_for("care:new_round", viewer):
         return {}
     return {
@@ -131,12 +131,12 @@ def list_residents(request: Request) -> HttpResponse:
     def build_resident_rows(people: list[Person]) -> list[ResidentRow]:
         names = {place.path: place.title for place in list_communities()}
         visits = profile.find_last_visits(people, viewer, now)
-        badges = list_badges(people, viewer, now, day) if with_marks else {}
+        badges = list_resident_badges(people, viewer, now, day) if with_marks else {}
         return [
             ResidentRow(
                 one,
                 names.get(get_community_path(one.place_path), ""),
-                build_visit_cell(visits.get(one.pk), today)
+                build_last_visit_cell(visits.get(one.pk), today)
                 if profile.may_see_visits(viewer, one.place_path)
                 else Cell(),
                 badges.get(one.pk, []),
@@ -162,11 +162,11 @@ def list_residents(request: Request) -> HttpResponse:
             ),
             Column(_("上次走访"), lambda row: replace(row.visit, note=""), shown=may_edit),
             Column(_("电话"), lambda row: build_call_cell(row.person, viewer), shown=may_edit),
-            _build_change_column(_("档案"), _("编辑"), "people:edit", viewer, shown=is_lookup),
-            _build_change_column(_("迁出或去世"), _("迁出登记"), "people:left", viewer, shown=is_lookup),
+            _build_edit_button_column(_("档案"), _("编辑"), "people:edit", viewer, shown=is_lookup),
+            _build_edit_button_column(_("迁出或去世"), _("迁出登记"), "people:left", viewer, shown=is_lookup),
         ],
         key="uuid",
-        bulk=_build_bulk_actions(viewer),
+        bulk=_build_resident_bulk_actions(viewer),
         links=_list_toolbar_links(viewer),
         primary=Link(_("新增居民"), reverse("people:add"), "plus") if may_edit else "",
         export=None

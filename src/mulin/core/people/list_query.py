@@ -16,8 +16,16 @@ from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.people import facts, queries
 from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
-from mulin.core.people.facts.marks import load_visible_mark_kinds
-from mulin.core.people.facts.selection import AGE_FROM, AGE_TO, ALSO, DAY, STATE, UNCOUNTED, validate_condition
+from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
+from mulin.core.people.facts.selection import (
+    AGE_FROM,
+    AGE_TO,
+    ALSO,
+    DAY,
+    STATE,
+    UNCOUNTED,
+    validate_resident_filter_condition,
+)
 from mulin.core.people.models import Person
 from mulin.core.places.grid_filters import PARAMETER as GRID
 from mulin.core.places.grid_filters import GridListing
@@ -41,7 +49,7 @@ def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QueryS
     return rows
 
 
-def _build_age_and_date_fields() -> dict[str, forms.Field]:
+def _build_age_filter_fields() -> dict[str, forms.Field]:
     return {
         AGE_FROM: WholeNumberField(label=_("最小年龄"), min_value=0, max_value=OLDEST, required=False),
         AGE_TO: WholeNumberField(label=_("最大年龄"), min_value=0, max_value=OLDEST, required=False),
@@ -94,7 +102,7 @@ class ResidentQuery:
         """Return a filter condition's label and value text; the text is empty if the viewer cannot use it."""
         fact = self._facts.get(condition.key)
         try:
-            checked = validate_condition(condition, fact, self.reading)
+            checked = validate_resident_filter_condition(condition, fact, self.reading)
         except Refusal:
             return fact.label if fact and not fact.place_path else _("条件"), ""
         return checked.fact.label, checked.setting
@@ -117,7 +125,11 @@ class ResidentQuery:
     def _build_filter_with_default_choices(self, key: str) -> ChoiceFilter:
         criterion = self._facts[key].criterion
         offered = (
-            self.reading.load_once(load_visible_mark_kinds) if key == MARK else criterion.offered if criterion else ()
+            self.reading.load_once(load_visible_resident_mark_kinds)
+            if key == MARK
+            else criterion.offered
+            if criterion
+            else ()
         )
         return self._build_choice_filter(key, offered)
 
@@ -126,7 +138,7 @@ class ResidentQuery:
         ticked = set(self.request.GET.getlist(MARK)) - {""}
         marks = [
             f"{MARK}:{code}"
-            for code in self.reading.load_once(load_visible_mark_kinds)
+            for code in self.reading.load_once(load_visible_resident_mark_kinds)
             if ticked and code not in ticked
         ]
         texts = dict.fromkeys([*marks, *self.request.GET.getlist(ALSO)])
@@ -170,7 +182,7 @@ class ResidentQuery:
             replace(grid, apply=_leave_rows_unfiltered, count=None) if self.selection.uncounted else grid,
             self._build_building_filter(),
             *map(self._build_filter_with_default_choices, BEFORE_DAY),
-            FieldsFilter(_("指定年龄和日期"), _build_age_and_date_fields, self._describe_age_filter),
+            FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter),
             *standard,
         ]
         taken = {name for one in found for name in one.build_fields()}

@@ -31,7 +31,7 @@ BUILTIN_KINDS = {
 }
 
 
-def list_mark_kinds_at(paths: Iterable[str]) -> list[MarkKind]:
+def list_mark_kinds_for_places(paths: Iterable[str]) -> list[MarkKind]:
     """Return the kinds of resident tag in use at, above or below these places, built-in first; one query."""
     places = set(paths)
     own = MarkKind.objects.filter(approved_at__isnull=False, retired_at=None).order_by("pk")
@@ -39,12 +39,12 @@ def list_mark_kinds_at(paths: Iterable[str]) -> list[MarkKind]:
     return [*BUILTIN_KINDS.values(), *near]
 
 
-def list_visible_mark_kinds(viewer: Viewer) -> list[MarkKind]:
+def list_visible_resident_mark_kinds(viewer: Viewer) -> list[MarkKind]:
     """Return the kinds of resident tag (mark) a viewer works with; none without the sensitive data permission."""
     paths = [grant.path for grant in viewer.grants if grant.verb == SENSITIVE]
-    return list_mark_kinds_at(paths) if paths else []
+    return list_mark_kinds_for_places(paths) if paths else []
 
 
-def get_mark_kinds_by_code() -> dict[str, MarkKind]:
+def get_resident_mark_kinds_by_code() -> dict[str, MarkKind]:
     """Return every kind of resident tag (mark) by code, in one query and without a permission check."""
     return BUILTIN_KINDS | {kind.code: kind for kind in MarkKind.objects.order_by("pk")}

@@ -18,7 +18,7 @@ from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people import entry_text
 from mulin.core.people.actions import mark_kinds as actions
-from mulin.core.people.mark_kinds import list_visible_mark_kinds
+from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
 from mulin.core.places.models import Kind, Place
 from mulin.core.web.pages import Request, declare_page_access
@@ -59,12 +59,13 @@ def _describe_approval_state(kind: MarkKind) -> str:
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
-def list_mark_kinds(request: Request) -> HttpResponse:
+def list_resident_mark_kinds(request: Request) -> HttpResponse:
     """List the kinds of resident tag in use or proposed in the viewer's places, with a form to propose another."""
     viewer = request.viewer
     own = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
     kinds = {
-        kind.code: kind for kind in (*list_visible_mark_kinds(viewer), *gate.filter_visible(own, viewer, "list"))
+        kind.code: kind
+        for kind in (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(own, viewer, "list"))
     }.values()
     places = {one.path: one.title for one in Place.objects.filter(path__in={kind.place_path for kind in kinds})}
 
@@ -73,7 +74,7 @@ def list_mark_kinds(request: Request) -> HttpResponse:
         return Cell(kind.title, href, places.get(kind.place_path) or _("系统自带"))
 
     def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
-        kind = actions.propose_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
+        kind = actions.propose_resident_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
         return reverse("people:mark_kind", args=[kind.uuid])
 
     proposal = Action(
@@ -103,13 +104,13 @@ def list_mark_kinds(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
+def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
     now, is_hers, waits = timezone.now(), kind.proposed_by == viewer.ref, kind.approved_at is None
     found = {}
     if gate.has_permission(viewer, APPROVE, kind):
         found["approve"] = Action(
             _("审核通过"),
-            lambda _form: actions.approve_mark_kind(kind=kind, by=viewer, now=now),
+            lambda _form: actions.approve_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=waits and not is_hers and not kind.retired_at,
             note=_(
                 "请确认办事确实需要这一项，而且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可登记，并写进隐私说明。"
@@ -121,7 +122,7 @@ def _build_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action
         deleting = _("已经登记的 %(n)s 条会全部删除，不能恢复。") % {"n": count}
         found["retire"] = Action(
             (_("撤回申请") if is_hers else _("驳回")) if waits else _("停用并删除记录"),
-            lambda _form: actions.retire_mark_kind(kind=kind, by=viewer, now=now),
+            lambda _form: actions.retire_resident_mark_kind(kind=kind, by=viewer, now=now),
             offered=not kind.retired_at,
             note=_("以后需要，可以重新提交。") if waits else deleting,
             icon="x",
@@ -130,7 +131,7 @@ def _build_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
-def show_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
+def show_resident_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
     """Show a custom kind of resident tag (mark), with actions to approve, decline or retire it."""
     viewer = request.viewer
     kind = gate.get_visible_or_404(MarkKind.objects.all(), viewer, "read", uuid=uuid)
@@ -159,4 +160,4 @@ def show_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
         facts="people/mark_kind_facts.html",
         context=build_context,
     )
-    return serve_record(request, record, _build_mark_kind_actions(kind, viewer), next_step="approve")
+    return serve_record(request, record, _build_resident_mark_kind_actions(kind, viewer), next_step="approve")

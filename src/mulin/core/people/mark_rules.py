@@ -41,19 +41,19 @@ _STORED_ELSEWHERE = (
 )
 
 
-def find_forbidden_subject(text: str) -> str:
+def find_forbidden_topic_in_text(text: str) -> str:
     """Return the topic that must not be recorded, such as religion, which a text's keywords suggest; else ""."""
     key = build_name_key(text)
     return next((str(subject) for subject, words in _FORBIDDEN if re.search(words, key)), "")
 
 
-def require_allowed_subject(text: str) -> None:
+def require_no_forbidden_topic(text: str) -> None:
     """Refuse a text about religion, a diagnosis, an offence or petitioning."""
-    if subject := find_forbidden_subject(text):
+    if subject := find_forbidden_topic_in_text(text):
         raise Refusal(_("标签不登记%(subject)s。") % {"subject": subject})
 
 
-def require_not_stored_elsewhere(name: str) -> None:
+def require_mark_not_duplicating_field(name: str) -> None:
     """Refuse a resident tag's name for data that is stored in another way, such as age or an identity number."""
     key = build_name_key(name).removeprefix("是否")
     for why, words in _STORED_ELSEWHERE:
@@ -61,10 +61,10 @@ def require_not_stored_elsewhere(name: str) -> None:
             raise Refusal(_("“%(name)s”不设为标签：%(why)s") % {"name": name, "why": why})
 
 
-def compute_review_date(checked_on: date, months: int) -> date:
+def compute_next_review_date(checked_on: date, months: int) -> date:
     """Return the date some months after a review, clamped to the last day of that month.
 
-    >>> compute_review_date(date(2026, 8, 31), 6).isoformat()
+    >>> compute_next_review_date(date(2026, 8, 31), 6).isoformat()
     '2027-02-28'
     """
     year, month = divmod(checked_on.year * 12 + checked_on.month - 1 + months, 12)

@@ -36,7 +36,7 @@ def read_resident_marks(
     return found
 
 
-def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
+def build_person_has_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
     """Return an `Exists` for a person having any of these tags (marks) on a day; false without the permission.
 
     A list filtered by it tells who has the mark, so log the people shown with `read_resident_marks`.
@@ -45,7 +45,7 @@ def build_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk
     return Exists(rows.filter(person=OuterRef(person), kind__in=kinds))
 
 
-def list_marks_due_for_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
+def list_resident_marks_to_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:
     """Return current residents' tags (marks) that are due for review soon, unless they end before then."""
     today = to_local_date(now)
     rows = gate.filter_visible(Mark.objects.in_use().filter(check_due_on__lte=today + REVIEW_LEAD_TIME), viewer, "list")

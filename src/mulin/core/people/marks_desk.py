@@ -20,10 +20,14 @@ from mulin.core import gate
 from mulin.core.forms.fields import DayField
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.call_button import build_call_cell
-from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at, list_visible_mark_kinds
-from mulin.core.people.marks import list_marks_due_for_review
+from mulin.core.people.mark_kinds import (
+    get_resident_mark_kinds_by_code,
+    list_mark_kinds_for_places,
+    list_visible_resident_mark_kinds,
+)
+from mulin.core.people.marks import list_resident_marks_to_review
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.days import to_local_date
@@ -84,17 +88,17 @@ class MarkReviewForm(_MarkDetailsForm):
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
-def show_add_mark_form(request: Request, uuid: UUID) -> HttpResponse:
+def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that adds a tag (mark) to a resident's record."""
     viewer, person = request.viewer, get_person_or_404(request.viewer, uuid)
     require_permission_at(viewer, SENSITIVE, person.place_path)
     action = Action(
         _("添加标签"),
         lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
-        partial(NewMarkForm, kinds=list_mark_kinds_at([person.place_path])),
+        partial(NewMarkForm, kinds=list_mark_kinds_for_places([person.place_path])),
         note=_("标签只有社工、社区书记和街道办看得到，本人查得到谁看过。到了核实周期，“待办”会提醒。"),
     )
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
@@ -105,7 +109,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
     mark = gate.get_visible_or_404(
         Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid
     )
-    kind, today = get_mark_kinds_by_code()[mark.kind], to_local_date(now)
+    kind, today = get_resident_mark_kinds_by_code()[mark.kind], to_local_date(now)
     authorize_sensitive_read([mark.person], field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now)
 
     def save_review_from_form(form: MarkReviewForm) -> None:
@@ -130,16 +134,16 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
         note=note,
         button=_("保存"),
     )
-    subject = replace(build_person_page_subject(mark.person, kind=kind), facts="people/mark_facts.html")
+    subject = replace(build_person_action_page_header(mark.person, kind=kind), facts="people/mark_facts.html")
     return serve_action(request, subject, action)
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
 @never_cache
-def show_marks_due_for_review(request: Request) -> HttpResponse:
+def show_resident_marks_to_review(request: Request) -> HttpResponse:
     """List the residents' tags (marks) that are due for review, with a bulk action to confirm them."""
     viewer, now = request.viewer, timezone.now()
-    kinds = get_mark_kinds_by_code()
+    kinds = get_resident_mark_kinds_by_code()
 
     # The list shows who has which mark, so each displayed page is written to the access log.
     def log_resident_mark_access(rows: list[Mark]) -> list[Mark]:
@@ -151,16 +155,18 @@ def show_marks_due_for_review(request: Request) -> HttpResponse:
     def build_confirm_marks_action(rows: list[Mark]) -> Action:
         return Action(
             _("确认仍然属实"),
-            lambda _form: actions.confirm_marks(marks=rows, by=viewer, now=now),
+            lambda _form: actions.confirm_resident_marks_still_true(marks=rows, by=viewer, now=now),
             note=_("记为今天由您核实过。情况变了的，请逐个修改。"),
         )
 
     listing = Listing(
         title=gettext_lazy("待核实的标签"),
         parent=Link(_("居民档案"), reverse("people:list")),
-        rows=list_marks_due_for_review(viewer, now).select_related("person__place").order_by("check_due_on", "pk"),
+        rows=list_resident_marks_to_review(viewer, now).select_related("person__place").order_by("check_due_on", "pk"),
         filters=[
-            ChoiceFilter("kind", _("标签"), [(kind.code, kind.title) for kind in list_visible_mark_kinds(viewer)])
+            ChoiceFilter(
+                "kind", _("标签"), [(kind.code, kind.title) for kind in list_visible_resident_mark_kinds(viewer)]
+            )
         ],
         columns=[
             Column(

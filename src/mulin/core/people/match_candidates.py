@@ -8,8 +8,8 @@ from mulin.core.people.match_rows import (
     ImportedListIndex,
     PersonInRow,
     RegisteredPerson,
-    get_door_path,
-    list_lookup_keys,
+    get_door_or_building_path,
+    list_person_lookup_keys,
 )
 
 
@@ -17,7 +17,7 @@ class CandidateIndex:
     """An index of registered people by the values that a row of an imported list may give.
 
     A care home, or a building in a list without doors, has hundreds of people at one door. A row can match
-    a person of another name only if that person is not on the list and shares one of its `_list_similarity_keys`.
+    a person of another name only if that person is not on the list and shares one of its `_list_person_similarity_keys`.
     """
 
     def __init__(self, listed: ImportedListIndex) -> None:
@@ -29,9 +29,9 @@ class CandidateIndex:
 
     def add(self, one: RegisteredPerson) -> None:
         """Add a registered person to the index."""
-        for key in list_lookup_keys(one):
+        for key in list_person_lookup_keys(one):
             self._found[key] = (*self._found.get(key, ()), one)
-        if door := get_door_path(one.path):
+        if door := get_door_or_building_path(one.path):
             self._behind.setdefault(door, []).append(one)
             if door in self._unlisted:
                 self._index_person_absent_from_import(door, len(self._behind[door]) - 1)
@@ -46,7 +46,7 @@ class CandidateIndex:
 
     def list_candidates(self, said: PersonInRow) -> list[RegisteredPerson]:
         """Return the people an imported row may match: namesakes first, then people of another name."""
-        found = [one for key in list_lookup_keys(said) for one in self._found.get(key, ())]
+        found = [one for key in list_person_lookup_keys(said) for one in self._found.get(key, ())]
         namesakes = [one for one in found if one.name == said.name]
         return list(dict.fromkeys((*namesakes, *self._list_similar_housemates(said), *found)))
 
@@ -59,22 +59,24 @@ class CandidateIndex:
         index = self._unlisted.get(door)
         if not index:
             return []
-        positions = {position for likeness in _list_similarity_keys(said) for position in index.get(likeness, ())}
+        positions = {
+            position for likeness in _list_person_similarity_keys(said) for position in index.get(likeness, ())
+        }
         return [there[position] for position in sorted(positions)]
 
     def _index_person_absent_from_import(self, door: str, position: int) -> None:
         one = self._behind[door][position]
         if not self._listed.has_name(one):
-            for likeness in _list_similarity_keys(one):
+            for likeness in _list_person_similarity_keys(one):
                 self._unlisted[door].setdefault(likeness, []).append(position)
 
 
-def _list_similarity_keys(one: PersonInRow | RegisteredPerson) -> Iterator[str]:
+def _list_person_similarity_keys(one: PersonInRow | RegisteredPerson) -> Iterator[str]:
     """Yield a person's index keys for finding the same person under another name at one door.
 
     That is the number; year and telephone; or one of the two with the name, whole or without one of its characters.
 
-    >>> list(_list_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
+    >>> list(_list_person_similarity_keys(PersonInRow("王芳", "BG/GH/3/201/", 1944)))
     ['1944/ 王芳', '1944/ 芳', '1944/ 王']
     """
     if one.number:

@@ -61,16 +61,16 @@ class ImportedListIndex:
         """Add a row to the index; needed only for a name that occurs more than once in a community."""
         told = _strip_row_number(said)
         self._rows[told] += 1
-        self._of[list_lookup_keys(said)[0]].add(told)
-        for fact in (get_door_path(said.path), said.phone):
+        self._of[list_person_lookup_keys(said)[0]].add(told)
+        for fact in (get_door_or_building_path(said.path), said.phone):
             if fact:
                 self._years[said.name, fact].add(said.year)
-        if get_door_path(said.path) and said.phone:
+        if get_door_or_building_path(said.path) and said.phone:
             self._phones[said.name, said.path].add(said.phone)
 
     def is_only_row_of_name(self, said: PersonInRow) -> bool:
         """Return whether no other row with this name gives different values."""
-        return len(self._of.get(list_lookup_keys(said)[0], ())) < 2
+        return len(self._of.get(list_person_lookup_keys(said)[0], ())) < 2
 
     def is_repeated_row(self, said: PersonInRow) -> bool:
         """Return whether another imported row is identical: one person twice, or two who look the same."""
@@ -79,12 +79,14 @@ class ImportedListIndex:
     def has_namesake_of_other_year(self, said: PersonInRow) -> bool:
         """Return whether a namesake with another birth year shares this row's door or telephone."""
         return any(
-            len(self._years.get((said.name, fact), ())) > 1 for fact in (get_door_path(said.path), said.phone) if fact
+            len(self._years.get((said.name, fact), ())) > 1
+            for fact in (get_door_or_building_path(said.path), said.phone)
+            if fact
         )
 
     def has_namesake_at_door(self, said: PersonInRow) -> bool:
         """Return whether a namesake with another telephone shares this row's door."""
-        return len(self._phones.get((said.name, get_door_path(said.path)), ())) > 1
+        return len(self._phones.get((said.name, get_door_or_building_path(said.path)), ())) > 1
 
     def has_name(self, one: RegisteredPerson) -> bool:
         """Return whether the list has a row with this person's name in the same community."""
@@ -94,37 +96,40 @@ class ImportedListIndex:
         """Return whether another row of the imported list describes the registered person."""
         if one.name != said.name:
             return self.has_name(one)
-        other_year = compare_values(said.year, one.year) < 0
+        other_year = compare_values_if_known(said.year, one.year) < 0
         return any(
-            (other_year or compare_values(fact, mine) < 0)
-            and any(compare_values(year, one.year) >= 0 for year in years)
-            for fact, mine in ((get_door_path(one.path), get_door_path(said.path)), (one.phone, said.phone))
+            (other_year or compare_values_if_known(fact, mine) < 0)
+            and any(compare_values_if_known(year, one.year) >= 0 for year in years)
+            for fact, mine in (
+                (get_door_or_building_path(one.path), get_door_or_building_path(said.path)),
+                (one.phone, said.phone),
+            )
             if (years := self._years.get((one.name, fact)))
         )
 
 
 def _strip_row_number(said: PersonInRow) -> PersonInRow:
-    number = said.number and not is_row_number(said.number) and said.number
+    number = said.number and not is_mere_row_counter(said.number) and said.number
     return said._replace(number=number or "", same=None)
 
 
 EMPTY_LIST_INDEX = ImportedListIndex()
 
 
-def is_row_number(number: str) -> bool:
+def is_mere_row_counter(number: str) -> bool:
     """Return whether a person's number in an imported list only counts rows, and so identifies nobody.
 
-    >>> [is_row_number(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
+    >>> [is_mere_row_counter(number) for number in ("BG/GH/#17", "BG/GH/#A017", "BG/GH/#20230017")]
     [True, False, False]
     """
     plain = number.rpartition("#")[2]
     return len(plain) <= 5 and plain.isdecimal() and plain[0] != "0"
 
 
-def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
+def list_person_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
     """Return a person's index keys: community and name, phone and name, list number, bare name if departed.
 
-    >>> list_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
+    >>> list_person_lookup_keys(PersonInRow("王桂芳", "BG/GH/3/201/", phone="110"))
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
     anywhere = one.name if isinstance(one, PersonInRow) or one.left else ""
@@ -132,13 +137,13 @@ def list_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
     return list(filter(None, (here, by_phone, one.number, anywhere)))
 
 
-def compare_values(one: object, other: object) -> int:
+def compare_values_if_known(one: object, other: object) -> int:
     """Return 1 if two values agree, -1 if they conflict, and 0 if either is unknown."""
     if not one or not other:
         return 0
     return 1 if one == other else -1
 
 
-def get_door_path(path: str) -> str:
+def get_door_or_building_path(path: str) -> str:
     """Return the path if it names a door or building, and "" if it names a whole community."""
     return path if get_community_path(path) != path else ""

@@ -17,9 +17,9 @@ from mulin.core.people.match_rows import (
     ImportedListIndex,
     PersonInRow,
     RegisteredPerson,
-    compare_values,
-    get_door_path,
-    is_row_number,
+    compare_values_if_known,
+    get_door_or_building_path,
+    is_mere_row_counter,
 )
 from mulin.core.places.queries import get_community_path
 
@@ -87,13 +87,15 @@ def match_row_to_person(
 
     """
     return (
-        _match_rejected_row(said, list(known), listed)
+        _rematch_row_after_user_rejection(said, list(known), listed)
         if said.same is False
         else _match_against_candidates(said, known, listed)
     )
 
 
-def _match_rejected_row(said: PersonInRow, known: list[RegisteredPerson], listed: ImportedListIndex) -> MatchResult:
+def _rematch_row_after_user_rejection(
+    said: PersonInRow, known: list[RegisteredPerson], listed: ImportedListIndex
+) -> MatchResult:
     """Match an imported row again after the user answered "not the same person" (不是) to its candidate.
 
     The answer covers the people the row raises a question about, and a namesake who only shares its door.
@@ -107,7 +109,7 @@ def _match_rejected_row(said: PersonInRow, known: list[RegisteredPerson], listed
     unasked = _match_against_candidates(plain, [one for one in known if one.pk not in asked], listed).person
     if unasked is None or unasked.pk < 0:
         return MatchResult()
-    facts = _compare_fields(said, unasked)
+    facts = _compare_row_with_person(said, unasked)
     return (
         MatchResult(ask=(unasked,), why=MatchDoubt.UNASKED)
         if facts.phone > 0 or min(facts.door, facts.year) > 0
@@ -122,10 +124,10 @@ def _match_against_candidates(
     likely: list[_ScoredCandidate] = []
     asked: list[_ScoredCandidate] = []
     for one in known:
-        if one.name != said.name and compare_values(said.year, one.year) < 0:
+        if one.name != said.name and compare_values_if_known(said.year, one.year) < 0:
             continue  # somebody else of the household
-        facts = _compare_fields(said, one)
-        verdict = _judge_candidate(said, one, facts, listed)
+        facts = _compare_row_with_person(said, one)
+        verdict = _judge_candidate_against_row(said, one, facts, listed)
         # False is not a rejection: it means a match unless somebody else fits. None is the rejection.
         if verdict is True or verdict is False:
             (sure if verdict else likely).append(_ScoredCandidate(facts.weight, one))
@@ -180,11 +182,15 @@ def _choose_among_weak_matches(
     )
 
 
-def _judge_candidate(
+def _judge_candidate_against_row(
     said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement, listed: ImportedListIndex
 ) -> bool | MatchDoubt | None:
     """Judge whether a registered person is the one in an imported row, considering the list's other rows."""
-    verdict = _judge_namesake(said, one, facts) if one.name == said.name else _judge_other_name(said, one, facts)
+    verdict = (
+        _judge_same_name_candidate(said, one, facts)
+        if one.name == said.name
+        else _judge_differently_named_candidate(said, one, facts)
+    )
     if verdict is True:
         if facts.weight <= 0 and listed.has_other_row_for(one, said):  # door here, telephone in another row
             return MatchDoubt.PHONE if facts.phone < 0 else MatchDoubt.MOVED
@@ -196,7 +202,9 @@ def _judge_candidate(
     return False if verdict is MatchDoubt.PHONE and listed.bare else verdict
 
 
-def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> bool | MatchDoubt | None:
+def _judge_same_name_candidate(
+    said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement
+) -> bool | MatchDoubt | None:
     """Judge a person with a row's name: True (sure), False (a match unless another fits), a doubt, or None."""
     agrees, against = max(facts.door, facts.phone, facts.number) > 0, (facts.door < 0) + (facts.phone < 0)
     nothing_else = (said.path, said.year, said.phone) == (one.path, one.year, one.phone)
@@ -206,7 +214,7 @@ def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgree
         return MatchDoubt.ELSEWHERE if facts.year >= 0 and max(facts.phone, facts.number) > 0 else None
     if facts.year < 0:
         return MatchDoubt.YEAR if agrees else None
-    own_number = facts.number > 0 and not is_row_number(said.number)
+    own_number = facts.number > 0 and not is_mere_row_counter(said.number)
     if nothing_else or facts.door > 0 or facts.phone > 0 or (own_number and against <= facts.year + 1):
         return True
     if against > facts.year + 1:
@@ -221,14 +229,16 @@ def _judge_namesake(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgree
     return False if why is None or facts.number > 0 else why
 
 
-def _judge_other_name(said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement) -> MatchDoubt | None:
+def _judge_differently_named_candidate(
+    said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement
+) -> MatchDoubt | None:
     """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
 
     `match_candidates._list_similarity_keys` must let through everybody who is asked about here.
     """
     if facts.year < 0 or one.left or get_community_path(one.path) != get_community_path(said.path):
         return None
-    if facts.number > 0 and not is_row_number(said.number):
+    if facts.number > 0 and not is_mere_row_counter(said.number):
         return MatchDoubt.NUMBER
     agree = facts.year + facts.door + (0 if said.shared_phone else facts.phone)
     all_three, two = 3, 2
@@ -265,28 +275,31 @@ def are_names_similar(one: str, other: str) -> bool:
     return len(long) == len(short) + 1 and any(long[:at] + long[at + 1 :] == short for at in range(len(long)))
 
 
-def _compare_fields(said: PersonInRow, one: RegisteredPerson) -> _FieldAgreement:
+def _compare_row_with_person(said: PersonInRow, one: RegisteredPerson) -> _FieldAgreement:
     born = one.year or (-1 if said.year and said.year > one.since else None)  # nobody is born after being registered
     same_list = said.number.partition("#")[0] == one.number.partition("#")[0]
     return _FieldAgreement(
-        year=compare_values(said.year, born),
-        door=_compare_doors(said.path, one.path),
-        phone=compare_values(said.phone, one.phone),
-        number=max(compare_values(said.number, one.number), -1 if same_list and not is_row_number(said.number) else 0),
+        year=compare_values_if_known(said.year, born),
+        door=_compare_address_paths(said.path, one.path),
+        phone=compare_values_if_known(said.phone, one.phone),
+        number=max(
+            compare_values_if_known(said.number, one.number),
+            -1 if same_list and not is_mere_row_counter(said.number) else 0,
+        ),
     )
 
 
-def _compare_doors(one: str, other: str) -> int:
+def _compare_address_paths(one: str, other: str) -> int:
     """Compare two address paths; a building neither agrees nor conflicts with a door in it."""
     if one == other:
-        return 1 if get_door_path(one) else 0
+        return 1 if get_door_or_building_path(one) else 0
     return 0 if one.startswith(other) or other.startswith(one) else -1
 
 
 def _matches_every_given_field(said: PersonInRow, one: RegisteredPerson) -> bool:
     """Return whether a record has every value the row gives, as after an earlier import of the same list."""
-    wanted = (bool(said.year), bool(get_door_path(said.path)), bool(said.phone))
-    return one.name == said.name and _compare_fields(said, one)[:3] == wanted
+    wanted = (bool(said.year), bool(get_door_or_building_path(said.path)), bool(said.phone))
+    return one.name == said.name and _compare_row_with_person(said, one)[:3] == wanted
 
 
 def _is_certain_match(said: PersonInRow, one: RegisteredPerson) -> bool:
@@ -295,5 +308,5 @@ def _is_certain_match(said: PersonInRow, one: RegisteredPerson) -> bool:
     return (
         here
         and one.name == said.name
-        and min(compare_values(said.year, one.year), compare_values(said.phone, one.phone)) > 0
+        and min(compare_values_if_known(said.year, one.year), compare_values_if_known(said.phone, one.phone)) > 0
     )

@@ -111,7 +111,7 @@ def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping
         column = _get_model_field(model, name)
         before = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))
         # Rows that the database refused are dropped, so that no undo step is recorded for them.
-        keys = [key for key in keys if key in _update_where_allowed(model, keys, name, value)]
+        keys = [key for key in keys if key in _update_rows_skipping_conflicts(model, keys, name, value)]
         old: dict[str | None, list[int]] = defaultdict(list)
         for key in keys:
             old[_serialize_value(before[key])].append(key)
@@ -128,12 +128,12 @@ def apply_merge_rules(merging: MergeContext) -> None:
             part.settle(merging)
     for part in list_merge_rules():
         for name in part.moves:
-            model, column = _resolve_field_label(name)
+            model, column = _parse_model_and_field_name(name)
             spared = [key for kind, key in merging.spared if kind is model]
             rows = _get_unfiltered_queryset(model).filter(**{column: merging.other.pk}).exclude(pk__in=spared)
             merging.update_rows(rows, **{column: merging.kept})
         for name in part.names:
-            model, column = _resolve_field_label(name)
+            model, column = _parse_model_and_field_name(name)
             merging.update_rows(
                 _get_unfiltered_queryset(model).filter(**{column: merging.other.uuid}),
                 **{column: str(merging.kept.uuid)},
@@ -155,10 +155,12 @@ def undo_recorded_steps(steps: list[UndoStep]) -> None:
         column = _get_model_field(model, name)
         for old, keys in rows:
             same = _get_unfiltered_queryset(model).filter(pk__in=keys, **{name: _deserialize_value(column, new)})
-            _update_where_allowed(model, list(same.values_list("pk", flat=True)), name, _deserialize_value(column, old))
+            _update_rows_skipping_conflicts(
+                model, list(same.values_list("pk", flat=True)), name, _deserialize_value(column, old)
+            )
 
 
-def _update_where_allowed(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
+def _update_rows_skipping_conflicts(model: type[Model], keys: list[int], name: str, value: Any) -> set[int]:
     """Set a field on rows and return the primary keys of those the database accepted."""
     try:
         with transaction.atomic():
@@ -167,7 +169,7 @@ def _update_where_allowed(model: type[Model], keys: list[int], name: str, value:
         if len(keys) == 1:
             return set()
         # One conflicting row fails the whole update, so retry row by row.
-        return {key for one in keys for key in _update_where_allowed(model, [one], name, value)}
+        return {key for one in keys for key in _update_rows_skipping_conflicts(model, [one], name, value)}
     return set(keys)
 
 
@@ -181,7 +183,7 @@ def _get_model_field(model: type[Model], name: str) -> Field[Any, Any]:
     return found
 
 
-def _resolve_field_label(name: str) -> tuple[type[Model], str]:
+def _parse_model_and_field_name(name: str) -> tuple[type[Model], str]:
     label, _, column = name.rpartition(".")
     return apps.get_model(label), column
 

@@ -19,11 +19,11 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people import actions, merging, queries
 from mulin.core.people.actions.merging import HOME, SELECTABLE_FIELDS
-from mulin.core.people.duplicates import list_duplicate_pairs
+from mulin.core.people.duplicates import list_likely_duplicate_people
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Merge, Person
 from mulin.core.people.phone import extract_phone_digits, mask_phone
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
@@ -37,15 +37,15 @@ MIN_PHONE_DIGITS = 7  # digits of a telephone number
 OTHER, BOTH = "other", "both"
 
 
-def _parse_other_uuid(request: Request) -> UUID | None:
+def _parse_duplicate_person_uuid(request: Request) -> UUID | None:
     return parse_uuid(request.POST.get(OTHER) or request.GET.get(OTHER, ""))
 
 
-def _build_pair_url(name: str, person: Person, other: Person) -> str:
+def _build_duplicate_pair_url(name: str, person: Person, other: Person) -> str:
     return reverse(f"people:{name}", args=[person.uuid], query={OTHER: other.uuid})
 
 
-def _build_record_cell(person: Person) -> Cell:
+def _build_person_details_cell(person: Person) -> Cell:
     """Return a table cell with the address, birth year and masked phone that tell namesakes apart."""
     door = person.place.title if person.place.kind == Kind.DOOR else ""
     born = _("%(year)s 年生") % {"year": person.birth_year} if person.birth_year else ""
@@ -71,20 +71,20 @@ def list_duplicate_records(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("疑似重复"),
         subtitle=_("身份证号相同；或者同名，且出生年份或电话相同"),
-        rows=list_duplicate_pairs(request.viewer),
+        rows=list_likely_duplicate_people(request.viewer),
         views=list_resident_tabs(request.viewer),
         columns=[
             Column(gettext_lazy("姓名"), lambda pair: pair[0].name),
-            Column(gettext_lazy("较早的档案"), lambda pair: _build_record_cell(pair[0])),
-            Column(gettext_lazy("较新的档案"), lambda pair: _build_record_cell(pair[1])),
+            Column(gettext_lazy("较早的档案"), lambda pair: _build_person_details_cell(pair[0])),
+            Column(gettext_lazy("较新的档案"), lambda pair: _build_person_details_cell(pair[1])),
             Column(
                 _("是同一人"),
-                lambda pair: Cell(_("比对合并"), href=_build_pair_url("same", *pair), style="button"),
+                lambda pair: Cell(_("比对合并"), href=_build_duplicate_pair_url("same", *pair), style="button"),
                 exported=False,
             ),
             Column(
                 _("是两个人"),
-                lambda pair: Cell(_("排除重复"), post=_build_pair_url("different", *pair)),
+                lambda pair: Cell(_("排除重复"), post=_build_duplicate_pair_url("different", *pair)),
                 exported=False,
             ),
         ],
@@ -98,7 +98,8 @@ def list_duplicate_records(request: Request) -> HttpResponse:
 def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Record that two records are different people, so that the pair is not shown again."""
     one, other = (
-        get_person_or_404(request.viewer, key, "people.edit", guests=True) for key in (uuid, _parse_other_uuid(request))
+        get_person_or_404(request.viewer, key, "people.edit", guests=True)
+        for key in (uuid, _parse_duplicate_person_uuid(request))
     )
     with refusal_as_message(request, messages.WARNING):
         actions.record_not_duplicates(one=one, other=other, by=request.viewer, now=timezone.now())
@@ -110,7 +111,7 @@ def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
 def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     """Search for a person's duplicate record; once one is chosen, compare and merge the two."""
     viewer, person = request.viewer, get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
-    if (chosen := _parse_other_uuid(request)) is None:
+    if (chosen := _parse_duplicate_person_uuid(request)) is None:
         return _serve_merge_candidates(request, person)
     other = get_person_or_404(viewer, chosen, "people.edit", guests=True)
     if person.guest and not other.guest:  # the resident's record is the one that stays
@@ -131,7 +132,9 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     facts = _build_comparison_rows(person, other, request.POST or request.GET, viewer)
     return serve_action(
         request,
-        build_person_page_subject(person, other=other, facts=facts, figures=_build_figure_rows(person, other)),
+        build_person_action_page_header(
+            person, other=other, facts=facts, figures=_build_count_comparison_rows(person, other)
+        ),
         action,
     )
 
@@ -151,10 +154,10 @@ def _serve_merge_candidates(request: Request, person: Person) -> HttpResponse:
         ],
         columns=[
             Column(_("姓名"), "name"),
-            Column(_("档案"), _build_record_cell),
+            Column(_("档案"), _build_person_details_cell),
             Column(
                 _("是同一人"),
-                lambda one: Cell(_("比对合并"), href=_build_pair_url("same", person, one), style="button"),
+                lambda one: Cell(_("比对合并"), href=_build_duplicate_pair_url("same", person, one), style="button"),
             ),
         ],
         export=None,
@@ -227,7 +230,7 @@ def _format_person_field(person: Person, name: str) -> str:
     return str(worded.get(name, getattr(person, name)) or "")
 
 
-def _build_figure_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
+def _build_count_comparison_rows(person: Person, other: Person) -> list[tuple[Any, Any, Any]]:
     own, theirs = ({str(one.title): one.value for one in merging.list_record_figures(row)} for row in (person, other))
     rows = [(title, own.get(title, 0), theirs.get(title, 0)) for title in own | theirs]
     return [row for row in rows if row[1] or row[2]]
@@ -237,7 +240,7 @@ def _build_figure_rows(person: Person, other: Person) -> list[tuple[Any, Any, An
 def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
     """Undo a merge of two records of a person, or on request (`left`) only remove the person's second home."""
     viewer, now = request.viewer, timezone.now()
-    person, chosen = get_person_or_404(viewer, uuid, "people.edit", guests=True), _parse_other_uuid(request)
+    person, chosen = get_person_or_404(viewer, uuid, "people.edit", guests=True), _parse_duplicate_person_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
     merge = (
         merges.filter(other__uuid=chosen) if chosen else merges.none() if request.method == "POST" else merges
@@ -264,4 +267,4 @@ def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
             success=_("已撤销合并。"),
             fields="people/merge_chosen.html",
         )
-    return serve_action(request, build_person_page_subject(person, other=merge.other), action)
+    return serve_action(request, build_person_action_page_header(person, other=merge.other), action)

@@ -16,7 +16,7 @@ from mulin.core.people.models import Consent, Person
 from mulin.core.records.days import start_of_day
 
 
-def _list_record_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
+def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:
     yield HistoryItem(person.added_at, _("建立档案"), "")
     if person.left_on:
         since = _("%(day)s起不在这里住") % {"day": format_short_date(person.left_on)}
@@ -33,9 +33,9 @@ def _list_record_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]
         )
 
 
-def _list_latest_record_events(person: Person, viewer: Viewer, most: int) -> list[HistoryItem]:
-    return sorted(_list_record_events(person, viewer), key=lambda one: one.at, reverse=True)[:most]
+def _list_latest_person_events(person: Person, viewer: Viewer, most: int) -> list[HistoryItem]:
+    return sorted(_list_person_history_events(person, viewer), key=lambda one: one.at, reverse=True)[:most]
 
 
 def register_history() -> None:
-    history.register("people", _list_latest_record_events)
+    history.register("people", _list_latest_person_events)

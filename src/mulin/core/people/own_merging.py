@@ -21,12 +21,12 @@ def _resolve_merge_conflicts(work: MergeContext) -> None:
     require(not trusts.exists(), _("其中一份登记委托了另一份。一个人不能委托自己：请先结束这个委托。"))
     erasure = DataRequest.objects.filter(person__in=both, kind=DataRequest.Kind.ERASURE, state=DataRequest.State.OPEN)
     require(not erasure.exists(), _("其中一份登记有一份删除资料的申请还没有答复。请先答复，再并。"))
-    _apply_later_withdrawals(work, work.kept, work.other)
-    _apply_later_withdrawals(work, work.other, work.kept)
-    _keep_one_certificate(work)
+    _apply_later_consent_withdrawals(work, work.kept, work.other)
+    _apply_later_consent_withdrawals(work, work.other, work.kept)
+    _keep_fuller_course_certificate(work)
 
 
-def _keep_one_certificate(work: MergeContext) -> None:
+def _keep_fuller_course_certificate(work: MergeContext) -> None:
     """Keep the fuller of two certificates for one course, leaving the other with the merged-away record."""
     rows = list(Proof.objects.filter(person__in=(work.kept, work.other), thread__isnull=False).order_by("pk"))
     latest = {(row.thread_id, row.person_id): row for row in rows}
@@ -37,7 +37,7 @@ def _keep_one_certificate(work: MergeContext) -> None:
             work.update_rows(Proof.objects.filter(pk=row.pk, person=work.kept), person=work.other)
 
 
-def _apply_later_withdrawals(work: MergeContext, one: Person, other: Person) -> None:
+def _apply_later_consent_withdrawals(work: MergeContext, one: Person, other: Person) -> None:
     """Withdraw a consent in one of a person's duplicate records if the other shows a later withdrawal."""
     for no in Consent.objects.filter(person=other, withdrawn_at__isnull=False).order_by("pk"):
         yes = Consent.objects.filter(person=one, purpose=no.purpose, withdrawn_at=None, given_at__lte=no.withdrawn_at)
@@ -48,7 +48,7 @@ def _apply_later_withdrawals(work: MergeContext, one: Person, other: Person) -> 
             work.update_rows(yes.filter(subject=no.subject), withdrawn_at=work.now)
 
 
-def _list_consent_figures(person: Person) -> Iterator[RecordFigure]:
+def _list_active_consent_counts(person: Person) -> Iterator[RecordFigure]:
     yield RecordFigure(_("同意过的事"), person.consents.filter(withdrawn_at=None).count())
 
 
@@ -70,6 +70,6 @@ def register_merging() -> None:
             ),
             stays=("people.Merge.other", "people.Merge.kept", "people.Different.one", "people.Different.other"),
             settle=_resolve_merge_conflicts,
-            figures=_list_consent_figures,
+            figures=_list_active_consent_counts,
         ),
     )

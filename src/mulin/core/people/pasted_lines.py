@@ -45,7 +45,7 @@ class LineMatch:
     candidates: tuple[Person, ...] = ()
 
 
-def _list_name_keys(party: SignUpParty) -> set[str]:
+def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
     """Return a line's words and every run of 2 to 4 characters in them: a name may be joined to a nickname."""
     keys = {build_name_key(word) for word in party.words}
     return keys | {
@@ -62,14 +62,14 @@ def _list_surnames(party: SignUpParty) -> set[str]:
     return {found[1] or found[2] for word in party.words if (found := _SURNAME.fullmatch(word))}
 
 
-def _lives_at(person: Person, door: str) -> bool:
+def _lives_at_typed_address(person: Person, door: str) -> bool:
     """Return whether a person lives at a typed door; a bare flat number matches the end of the door code."""
     digits = re.sub(r"\D", "", door)
     ends_hers = door.removesuffix("室") == digits and person.place.code.rpartition("-")[2] == digits
     return ends_hers or bool(queries.narrow_namesakes([person], door))
 
 
-def _has_other_name(party: SignUpParty, person: Person, *, confirmed: bool) -> bool:
+def _may_name_another_person(party: SignUpParty, person: Person, *, confirmed: bool) -> bool:
     """Return whether a sign-up line has a word that may name somebody other than the matched resident.
 
     WeChat puts the nickname first, and one like 岁月静好 names nobody.
@@ -89,14 +89,14 @@ def _match_by_full_name(
     """Match a pasted line that contains the full name of at least one resident."""
     fitting = [one for one in named if one in by_phone] or named
     if party.door:
-        fitting = [one for one in fitting if _lives_at(one, party.door)]
+        fitting = [one for one in fitting if _lives_at_typed_address(one, party.door)]
     if len({one.name_key for one in named}) > 1:
         return LineMatch(question=_("写着不止一位居民的名字。"))
     if len(fitting) != 1:
         return LineMatch(question=_("同名的有几位。") if fitting else _("门牌和档案里的不一样。"))
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
-    if _has_other_name(party, person, confirmed=confirmed) or any(
+    if _may_name_another_person(party, person, confirmed=confirmed) or any(
         len(one.name_key) > 2 and one.name_key not in person.name_key for one in mentioned
     ):
         return LineMatch(question=_("还写着别的名字或昵称。"))
@@ -110,7 +110,7 @@ def _match_by_full_name(
 def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[int]) -> LineMatch:
     words, keys, surnames = (
         {build_name_key(word) for word in party.words},
-        _list_name_keys(party),
+        _list_possible_names_in_line(party),
         _list_surnames(party),
     )
     named = [one for one in people if one.name_key in words]
@@ -143,7 +143,7 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[
 def match_signups_to_residents(parties: Sequence[SignUpParty], within: str, viewer: Viewer) -> list[LineMatch]:
     """Match each pasted sign-up to the residents of a place whom the viewer may see."""
     doors = [_find_door_ids(party, within) for party in parties]
-    wanted = Q(name_key__in={key for party in parties for key in _list_name_keys(party)})
+    wanted = Q(name_key__in={key for party in parties for key in _list_possible_names_in_line(party)})
     wanted |= Q(place__in={pk for found in doors for pk in found}, place__kind=Kind.DOOR)
     wanted |= Q(digits__in={party.phone for party in parties if party.phone})
     rows = (

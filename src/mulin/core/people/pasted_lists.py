@@ -112,7 +112,7 @@ class PastePlan:
     withdrawn: dict[str, str] = field(default_factory=dict)  # the same for those who added a line such as 请假
 
 
-def _compute_line_keys(entries: Sequence[SignUpLine]) -> list[str]:
+def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
     """Return a keyed hash of each line's text; line numbers are ignored, as they shift when one is deleted."""
     seen: Counter[str] = Counter()
     keys = []
@@ -130,7 +130,7 @@ def _describe_sign_up_doubt(entry: SignUpLine, *, numbered: bool) -> str:
     return entry.party.doubt or (_("这一行没有序号，可能不是报名。") if numbered and entry.number is None else "")
 
 
-def _propose_answer(
+def _preselect_choice_for_pasted_line(
     entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
 ) -> tuple[str, str, bool]:
     """Return the choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
@@ -149,7 +149,7 @@ def _propose_answer(
     return "" if match.question else GUEST, match.question, False
 
 
-def _may_refer_to_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
+def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether a pasted line may refer to this member of the sign-up list."""
     words = {build_name_key(word) for word in entry.party.words}
     named = [one for one in match.candidates if one.name_key in words]
@@ -158,7 +158,7 @@ def _may_refer_to_member(member: SignUpListMember, entry: SignUpLine, match: Lin
     )
 
 
-def _names_same_party(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
+def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
     said, first = entry.party, party[0]
     if said.doubt or said.for_another or said.names or said.size != len(party):
@@ -177,7 +177,7 @@ def _join_member_names(party: Sequence[SignUpListMember]) -> str:
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
     read, members = parse_sign_up_list(text), target.list_members()
-    keys = _compute_line_keys(read.entries)
+    keys = _hash_pasted_lines(read.entries)
     parties: dict[str, list[SignUpListMember]] = {}
     for member in members:
         if member.active and member.line_key:
@@ -188,7 +188,9 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     found = match_signups_to_residents([read.entries[at].party for at in unknown], target.place_path, viewer)
     matches = dict(zip(unknown, found, strict=True))
     for at in unknown:  # an edited line keeps its place on the list
-        if old := next((key for key in gone if _names_same_party(parties[key], read.entries[at], matches[at])), None):
+        if old := next(
+            (key for key in gone if _is_line_for_same_people(parties[key], read.entries[at], matches[at])), None
+        ):
             gone.remove(old)
             keys[at] = old
             del matches[at]
@@ -199,10 +201,13 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     numbered, new = any(entry.number is not None for entry in read.entries), []
     for at, match in matches.items():
         entry = read.entries[at]
-        proposal = _propose_answer(entry, match, numbered=numbered, taken=taken, viewer=viewer)
+        proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)
         if keys[at] in skipped:
             proposal = SKIP, _("上次选了“不加入”。"), True
-        elif any(_may_refer_to_member(parties[key][0], entry, match) for key in gone) and not entry.party.withdrawn:
+        elif (
+            any(_could_line_mean_list_member(parties[key][0], entry, match) for key in gone)
+            and not entry.party.withdrawn
+        ):
             proposal = "", _("像是改过的一行。要换成这一行，请同时在下面勾上原来的报名。"), True
         new.append(NewPastedLine(at, keys[at], entry, match, *proposal))
         if proposal[0] != SKIP:
@@ -216,6 +221,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         withdrawn={
             key: _join_member_names(party)
             for key, party in parties.items()
-            if key not in gone and any(_may_refer_to_member(party[0], line.entry, line.match) for line in leaving)
+            if key not in gone
+            and any(_could_line_mean_list_member(party[0], line.entry, line.match) for line in leaving)
         },
     )

@@ -19,7 +19,7 @@ from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people import disambiguation
 from mulin.core.people.pasted_lists import ALL_NAMED, GUEST, SKIP, NewPastedLine, PasteTarget, plan_pasted_signups
-from mulin.core.people.queries import build_namesake
+from mulin.core.people.queries import build_namesake_details
 from mulin.core.records import idempotency
 from mulin.core.records.models import Once
 from mulin.core.records.writing import write_to_register
@@ -33,11 +33,15 @@ TITLE = gettext_lazy("粘贴接龙")
 LARGEST_PARTY = 20
 
 
-def _list_line_choices(line: NewPastedLine) -> Iterator[tuple[str, str]]:
+def _list_choices_for_pasted_line(line: NewPastedLine) -> Iterator[tuple[str, str]]:
     if not line.answer:
         yield "", _("请选择")
     for person in line.match.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": disambiguation.describe_namesake(build_namesake(person))}
+        yield (
+            str(person.uuid),
+            _("居民：%(who)s")
+            % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
+        )
     if everybody := line.everybody:
         yield ALL_NAMED, _("都加入：%(who)s") % {"who": _("、").join(one.name for one in everybody)}
     yield GUEST, _("来宾：%(who)s") % {"who": line.guest_name}
@@ -68,7 +72,7 @@ class SignUpListForm(PasteForm):
         self.fields.update(options)
         for line in self.plan.new:
             self.fields[f"who{line.position}"] = forms.ChoiceField(
-                label=_("记作"), choices=list(_list_line_choices(line)), initial=line.answer, required=False
+                label=_("记作"), choices=list(_list_choices_for_pasted_line(line)), initial=line.answer, required=False
             )
             self.fields[f"size{line.position}"] = WholeNumberField(
                 label=_("人数"), min_value=1, max_value=LARGEST_PARTY, initial=line.entry.party.size, required=False
@@ -112,7 +116,7 @@ class SignUpListForm(PasteForm):
                     self.add_error(who.name, _("“%(line)s”是谁？请选一项。") % {"line": line.entry.text})
 
 
-def _apply_line_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
+def _apply_sign_up_change_once(viewer: Viewer, token: str, change: Callable[[], None]) -> str:
     """Apply one line's change in its own transaction; return the reason if it was refused, else ""."""
     now = timezone.now()
     with catch_refusal() as tried, write_to_register(by=viewer, now=now):
@@ -122,7 +126,7 @@ def _apply_line_change_once(viewer: Viewer, token: str, change: Callable[[], Non
     return tried.why if tried.refusal else ""
 
 
-def _build_skip_token_prefix(request: Request) -> str:
+def _build_skipped_line_token_prefix(request: Request) -> str:
     """Return the prefix of the form tokens that record which pasted lines were left out of this list."""
     return "skip:" + hashlib.sha256(request.path.encode()).hexdigest()[:16]
 
@@ -136,7 +140,7 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
 
     The first line of somebody who withdrew further down counts as left out too.
     """
-    mark, now = _build_skip_token_prefix(request), timezone.now()
+    mark, now = _build_skipped_line_token_prefix(request), timezone.now()
     answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]
     withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
     with write_to_register(by=request.viewer, now=now):
@@ -159,7 +163,7 @@ def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarg
             changes.append(("added", line.key, line.entry.text, partial(target.add_party, party, line.key, data)))
     for kind, key, said, change in changes:
         # Each line has its own form token and transaction, so one refused line does not block the others.
-        if why := _apply_line_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
+        if why := _apply_sign_up_change_once(request.viewer, data["key"] and f"{data['key'][:32]}{key}", change):
             refused.append(_("%(line)s：%(why)s") % {"line": said, "why": why})
         else:
             done[kind] += 1
@@ -181,7 +185,7 @@ def serve_signup_paste_page(
     """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission."""
 
     def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
-        skipped = _list_skipped_line_keys(_build_skip_token_prefix(request)) if sent or pasted else set()
+        skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(request)) if sent or pasted else set()
         return SignUpListForm(
             *sent, pasted=pasted, target=target, viewer=request.viewer, options=options or {}, skipped=skipped
         )

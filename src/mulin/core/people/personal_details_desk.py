@@ -22,7 +22,7 @@ from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind,
 from mulin.core.people.identity_numbers import read_identity_numbers
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
 from mulin.core.people.personal_details import PARTICULARS
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404, render_person_record
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404, render_person_record
 from mulin.core.people.sensitive_reads import may_see_sensitive_data, read_ethnicities
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
@@ -123,7 +123,7 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     form = partial(PersonalDetailsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
     note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
     action = Action(_("编辑基本信息"), update_details_from_form, form, note=note, button=_("保存"))
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb=SENSITIVE, post=True)
@@ -138,7 +138,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
             note=_("号码删除后不能恢复。出生日期和性别保留。"),
             success=_("身份证号已删除。"),
         )
-        return serve_action(request, build_person_page_subject(person), removal, "remove")
+        return serve_action(request, build_person_action_page_header(person), removal, "remove")
 
     def set_number_from_form(form: IdentityNumberForm) -> None:
         try:
@@ -155,7 +155,7 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     label = _("更正身份证号") if IdentityNumber.objects.filter(person=person).exists() else _("登记身份证号")
     note = _("号码加密保存，每次查看都有记录。档案里没有出生日期和性别的，按号码填入。办事用得着才登记。")
     action = Action(label, set_number_from_form, IdentityNumberForm, note=note, button=_("保存"), success="")
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 @declare_page_access(verb=SENSITIVE, get=False, post=True)

@@ -124,7 +124,9 @@ def _build_phone_filter(rows: QuerySet[Person], number: str) -> Q:
         rows.exclude(phone="").alias(bare=phone.build_phone_digits_expression("phone")).filter(bare__contains=number)
     )
     return reduce(
-        or_, (Q(pk__in=keys) for keys in people_search.list_phone_matches(number)), Q(pk__in=stands.values("pk"))
+        or_,
+        (Q(pk__in=keys) for keys in people_search.list_phone_match_subqueries(number)),
+        Q(pk__in=stands.values("pk")),
     )
 
 
@@ -165,12 +167,12 @@ def list_residents_by_name(name: str, within: str) -> QuerySet[Person]:
 def list_visible_namesakes(name: str, within: str, *, viewer: Viewer) -> list[Namesake]:
     """Return up to 20 visible residents of a place with this name, each with door and birth year."""
     return [
-        build_namesake(person)
+        build_namesake_details(person)
         for person in gate.filter_visible(list_residents_by_name(name, within), viewer, "search")[:20]
     ]
 
 
-def build_namesake(person: Person) -> Namesake:
+def build_namesake_details(person: Person) -> Namesake:
     """Return a person with the door, birth year and masked phone that tell namesakes apart."""
     door = person.place.title if person.place.kind == Kind.DOOR else ""
     return Namesake(person, door, person.birth_year, mask_phone(person.phone))
@@ -181,11 +183,11 @@ def get_person_by_typed_name(text: str, viewer: Viewer) -> Person:
     name, found = find_people_by_typed_name(text, viewer)
     if len(found) == 1:
         return found[0]
-    if not found and (left := list_departed_by_name(name, viewer)):
+    if not found and (left := list_former_residents_by_name(name, viewer)):
         raise Refusal(_("%(name)s已经不在这里住了：搬走了，或者去世了。") % {"name": left[0].name})
     if not found:
         raise Refusal(_("没有找到“%(text)s”。请核对姓名和门牌，或者先登记。") % {"text": text.strip()[:60]})
-    several = [build_namesake(person) for person in found[:6]]
+    several = [build_namesake_details(person) for person in found[:6]]
     doors = "、".join(one.door or str(one.birth_year or "") for one in several)
     raise Refusal(
         _("有几位%(name)s：%(doors)s。请在姓名后面写上门牌，像 %(name)s 3-201。") % {"name": name, "doors": doors}
@@ -213,7 +215,7 @@ def find_people_by_typed_name(text: str, viewer: Viewer) -> tuple[str, list[Pers
     return words[0] if words else "", []
 
 
-def list_departed_by_name(name: str, viewer: Viewer) -> list[Person]:
+def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
     """Return up to two people with this name or card number who have moved away or died."""
     name_or_card = Q(name_key=build_name_key(name)) | Q(pk=people_search.find_card_holder(name))
     rows = Person.objects.filter(name_or_card, left_on__isnull=False).exclude(name_key="")
@@ -253,7 +255,7 @@ def list_households_at_door(door: Place, *, viewer: Viewer) -> QuerySet[Househol
     return gate.filter_visible(Household.objects.filter(door=door), viewer, "read").order_by("label", "pk")
 
 
-def load_consent_facts(person: Person) -> ConsentFacts:
+def load_person_consent_data(person: Person) -> ConsentFacts:
     """Load a person's consents, delegations and birth data for the consent rules."""
     agreed = tuple(
         GivenConsent(
@@ -277,7 +279,7 @@ def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
 
 def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person's consent to a purpose and subject is valid now."""
-    return consent.has_valid_consent(load_consent_facts(person), purpose, subject, now)
+    return consent.has_valid_consent(load_person_consent_data(person), purpose, subject, now)
 
 
 def require_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> None:
@@ -289,7 +291,7 @@ def require_consent(person: Person, purpose: str, *, now: datetime, subject: str
 
 def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person withdrew consent to a purpose and has no valid consent to it left."""
-    return consent.is_consent_withdrawn(load_consent_facts(person), purpose, subject, now)
+    return consent.is_consent_withdrawn(load_person_consent_data(person), purpose, subject, now)
 
 
 def needs_guardian_consent(person: Person, *, now: datetime) -> bool:

@@ -24,7 +24,7 @@ from mulin.core.people.access_log import deduplicate_access_log, log_person_acce
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.actions.registration import compute_person_version
 from mulin.core.people.call_button import may_call_person, reveal_phone
-from mulin.core.people.cells import build_visit_cell, describe_age, get_home_url
+from mulin.core.people.cells import build_last_visit_cell, describe_age, get_home_url
 from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
 from mulin.core.people.models import Consent, Delegation, Merge, Person
@@ -47,7 +47,7 @@ def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, 
     return person
 
 
-def build_person_page_subject(person: Person, **context: object) -> ActionSubject:
+def build_person_action_page_header(person: Person, **context: object) -> ActionSubject:
     """Build the header and sidebar (`ActionSubject`) of an action page about a person."""
     return ActionSubject(
         title=person.name,
@@ -126,11 +126,11 @@ def _list_delegations(person: Person, viewer: Viewer, today: date) -> list[tuple
     ]
 
 
-def _list_summary_items(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
+def _list_visit_and_case_summaries(person: Person, viewer: Viewer, now: datetime) -> list[tuple[Any, Cell]]:
     glances = []
     if profile.may_see_visits(viewer, person.place_path):
         visited = profile.find_last_visits([person], viewer, now).get(person.pk)
-        glances.append((_("上次走访"), build_visit_cell(visited, to_local_date(now))))
+        glances.append((_("上次走访"), build_last_visit_cell(visited, to_local_date(now))))
     if cases := profile.find_open_cases([person], viewer).get(person.pk):
         url = (
             cases[0].url
@@ -154,7 +154,10 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     )
     context = {
         **_build_timeline(request, guest),
-        "namesakes": [(one, disambiguation.describe_namesake(queries.build_namesake(one))) for one in namesakes],
+        "namesakes": [
+            (one, disambiguation.describe_person_among_namesakes(queries.build_namesake_details(one)))
+            for one in namesakes
+        ],
         "merges": list_person_merges(guest),
         "may_edit": may_edit,
         "may_call": may_call_person(viewer, guest),
@@ -167,7 +170,7 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         Link(_("本人要资料副本"), f"{rights}?kind=copy", "shield-check"),
         Link(_("本人要求删除"), f"{rights}?kind=erasure", "shield-check"),
     ]
-    record = Record(**vars(build_person_page_subject(guest, **context)), template="people/guest.html")
+    record = Record(**vars(build_person_action_page_header(guest, **context)), template="people/guest.html")
     return render_record(request, record, links=links if may_edit else ())
 
 
@@ -194,7 +197,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         **particulars,
         "identity_number": identity_number,
         **_build_timeline(request, person),
-        "profile": replace(parts, glances=[*_list_summary_items(person, viewer, now), *parts.glances]),
+        "profile": replace(parts, glances=[*_list_visit_and_case_summaries(person, viewer, now), *parts.glances]),
         "age": describe_age(person, today),
         "home_url": get_home_url(person.place) if viewer.can("people.read", person.place_path) else "",
         "household": [(one, _describe_household_member(one, today)) for one in household],
@@ -210,7 +213,9 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "may_call": may_call_person(viewer, person),
         "call": call,
     }
-    record = Record(**vars(build_person_page_subject(person, **context)), template="people/person.html", dated=person)
+    record = Record(
+        **vars(build_person_action_page_header(person, **context)), template="people/person.html", dated=person
+    )
     links = [*_list_record_action_links(person), *list_personal_details_links(person, particulars)] if may_edit else []
     return render_record(request, record, links=[*links, *parts.links])
 

@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import encryption, entry_text
 from mulin.core.people.badges import TONES
 from mulin.core.people.data_handovers import describe_handover, list_data_handovers
-from mulin.core.people.mark_kinds import get_mark_kinds_by_code
+from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data, read_ethnicities
 from mulin.core.records.days import to_local_date
@@ -54,13 +54,13 @@ class MarkDisplayRow:
         return not self.is_over and self.mark.check_due_on <= self.today
 
 
-def _list_mark_rows(person: Person, viewer: Viewer, now: datetime) -> list[MarkDisplayRow]:
+def _list_resident_mark_rows(person: Person, viewer: Viewer, now: datetime) -> list[MarkDisplayRow]:
     marks = list(gate.filter_visible(Mark.objects.in_use().filter(person=person), viewer, "list").order_by("pk"))
     if not marks:
         return []
     # Called to log the access; the query above has already applied the permission.
     authorize_sensitive_read([person], field="marks", purpose=PURPOSE, viewer=viewer, now=now)
-    kinds = get_mark_kinds_by_code()
+    kinds = get_resident_mark_kinds_by_code()
     return sorted(
         (MarkDisplayRow(mark, kinds[mark.kind], to_local_date(now)) for mark in marks), key=lambda line: line.is_over
     )
@@ -85,7 +85,7 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
         "sees_sensitive": True,
         "ethnicity": ethnicities.get(person.pk, ""),
         "number_state": _get_identity_number_state(person),
-        "marks": _list_mark_rows(person, viewer, now),
+        "marks": _list_resident_mark_rows(person, viewer, now),
         "handovers": [(row.made_at, names.get(row.made_by, ""), describe_handover(row)) for row in handovers],
     }
 

@@ -67,16 +67,16 @@ def _erase_expired_people(rows: Sequence[Person], now: datetime) -> int:
     return gone
 
 
-def _list_expired_marks(now: datetime, days: int) -> QuerySet[Mark]:
+def _list_expired_resident_marks(now: datetime, days: int) -> QuerySet[Mark]:
     day = to_local_date(compute_retention_cutoff(now, days))
     return Mark.objects.filter(Q(ends_on__lt=day) | Q(check_due_on__lt=day)).order_by("pk")
 
 
-def _list_expired_handovers(now: datetime, days: int) -> QuerySet[Handover]:
+def _list_expired_data_handovers(now: datetime, days: int) -> QuerySet[Handover]:
     return Handover.objects.filter(made_at__lt=compute_retention_cutoff(now, days)).order_by("pk")
 
 
-def _delete_handovers(rows: Sequence[Handover], now: datetime) -> int:
+def _delete_data_handovers(rows: Sequence[Handover], now: datetime) -> int:
     retention.delete_rows(rows, now)  # counts the people in them too
     return len(rows)
 
@@ -130,7 +130,7 @@ def register_retention() -> None:
         _("不再准确就不该再留（个人信息保护法第八条、第十九条）；两年是本地定的"),
     )
     retention.register(
-        RetentionCategory("people.marks", title, 731, source, _list_expired_marks, retention.delete_rows)
+        RetentionCategory("people.marks", title, 731, source, _list_expired_resident_marks, retention.delete_rows)
     )
     title, law = _("对外提供记录"), _("网络数据安全管理条例第十二条，至少三年")
     retention.register(
@@ -139,8 +139,8 @@ def register_retention() -> None:
             title,
             THREE_YEARS,
             law,
-            _list_expired_handovers,
-            _delete_handovers,
+            _list_expired_data_handovers,
+            _delete_data_handovers,
             THREE_YEARS,
             floor_source=law,
         )

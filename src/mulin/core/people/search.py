@@ -19,7 +19,7 @@ _number_lookups: Registry[str, Callable[[str], int | None]] = Registry()
 _phone_lookups: Registry[str, Callable[[str], QuerySet[Any, Any]]] = Registry()
 
 
-def register_number_lookup(name: str, lookup: Callable[[str], int | None]) -> None:
+def register_card_number_lookup(name: str, lookup: Callable[[str], int | None]) -> None:
     """Register a function that finds a person's primary key from the number of a card or other document."""
     _number_lookups.add(name, lookup)
 
@@ -29,7 +29,7 @@ def register_phone_lookup(name: str, lookup: Callable[[str], QuerySet[Any, Any]]
     _phone_lookups.add(name, lookup)
 
 
-by_paper = DeprecatedList(register_number_lookup)
+by_paper = DeprecatedList(register_card_number_lookup)
 by_phone = DeprecatedList(register_phone_lookup)
 
 
@@ -38,7 +38,7 @@ def find_card_holder(text: str) -> int | None:
     return next((pk for whose in _number_lookups.values() if (pk := whose(text))), None)
 
 
-def list_phone_matches(digits: str) -> list[QuerySet[Any, Any]]:
+def list_phone_match_subqueries(digits: str) -> list[QuerySet[Any, Any]]:
     """Return each app's subquery for the primary keys of people who gave that app this telephone number."""
     return [lookup(digits) for lookup in _phone_lookups.values()]
 

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, merging, personal_data
 from mulin.core.people.data_handovers import describe_handover, list_data_handovers
-from mulin.core.people.mark_kinds import get_mark_kinds_by_code
+from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.merging import MergeContext, MergeRules
 from mulin.core.people.models import HandoverSubject, IdentityNumber, Mark, Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
@@ -25,7 +25,7 @@ def _list_sensitive_data(person: Person) -> Iterator[PersonalDataRow]:
             row.recorded_at, _("身份证号"), encryption.decrypt_identity_number(row) or _("登记过，现在读不出来"), where
         )
     marks = list(person.marks.order_by("pk"))
-    kinds = get_mark_kinds_by_code() if marks else {}
+    kinds = get_resident_mark_kinds_by_code() if marks else {}
     for mark in marks:
         said = [kinds[mark.kind].title, mark.value]
         if mark.starts_on:
@@ -44,16 +44,16 @@ def _erase_sensitive_data(person: Person, by: Viewer, now: datetime) -> ErasureR
     return ErasureResult(IdentityNumber.objects.filter(person=person).delete()[0] + person.marks.all().delete()[0])
 
 
-def _list_handover_data(person: Person) -> Iterator[PersonalDataRow]:
+def _list_person_data_handovers(person: Person) -> Iterator[PersonalDataRow]:
     for row in list_data_handovers(person):
         yield PersonalDataRow(row.made_at, _("交给别的单位"), describe_handover(row), _("对外提供记录"))
 
 
-def _preview_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
+def _preview_data_handover_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(HandoverSubject.objects.filter(person=person))
 
 
-def _erase_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+def _erase_person_from_data_handovers(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
     return ErasureResult(HandoverSubject.objects.filter(person=person).delete()[0])
 
 
@@ -93,9 +93,9 @@ def register_sensitive_data() -> None:
     personal_data.register(
         "handovers",
         gettext_lazy("对外提供记录"),
-        lines=_list_handover_data,
-        fates=_preview_handover_erasure,
-        erase=_erase_handovers,
+        lines=_list_person_data_handovers,
+        fates=_preview_data_handover_erasure,
+        erase=_erase_person_from_data_handovers,
         covers=["people.Handover", "people.HandoverSubject"],
         rank=96,
     )

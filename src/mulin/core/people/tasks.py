@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
-from mulin.core.people.marks import list_marks_due_for_review
+from mulin.core.people.marks import list_resident_marks_to_review
 from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, Vacancy
 from mulin.core.records import tasks
 
@@ -24,7 +24,7 @@ def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataReq
     return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.build_scope_filter("people.erase"))
 
 
-def _list_mark_kinds_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
+def _list_proposed_resident_mark_kinds(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
     rows = gate.filter_visible(MarkKind.objects.filter(approved_at=None, retired_at=None), viewer, "list")
     return rows.filter(viewer.build_scope_filter(APPROVE)).exclude(proposed_by=viewer.ref)
 
@@ -82,7 +82,7 @@ def register_tasks() -> None:
             name="people.mark",
             title=_("核实居民标签"),
             verb=SENSITIVE,
-            rows=list_marks_due_for_review,
+            rows=list_resident_marks_to_review,
             day="check_due_on",
             text=Value(""),
             key="uuid",
@@ -100,7 +100,7 @@ def register_tasks() -> None:
             name="people.mark_kind",
             title=_("审核自设标签"),
             verb=APPROVE,
-            rows=_list_mark_kinds_to_approve,
+            rows=_list_proposed_resident_mark_kinds,
             day="proposed_at",
             due=lambda day: day + timedelta(days=7),
             text="name",

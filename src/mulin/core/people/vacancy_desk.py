@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.people.actions.moves import close_vacancy
+from mulin.core.people.actions.moves import close_vacancy_without_successor
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
@@ -25,7 +25,7 @@ def show_vacancy(request: Request, uuid: UUID) -> HttpResponse:
     readable = gate.filter_visible(Person.objects.all(), viewer, "read")
 
     def close_without_successor(_form: forms.Form) -> str:
-        close_vacancy(vacancy=row, by=viewer, now=timezone.now())
+        close_vacancy_without_successor(vacancy=row, by=viewer, now=timezone.now())
         return reverse("desk")
 
     record = Record(

@@ -95,7 +95,7 @@ def parse_address(text: str) -> Address | None:
     """
     if len(text) > LONGEST:
         return None
-    written = _ENTRANCE_ALONE.sub("", _strip_floor(_normalize_address_text(text)))
+    written = _ENTRANCE_ALONE.sub("", _strip_floor_from_address(_normalize_address_text(text)))
     found = _DOOR.fullmatch(written) or _WHOLE.fullmatch(written)
     if found is None or _NO_COMPOUND.search(found["compound"]):
         return None
@@ -114,7 +114,7 @@ def parse_address(text: str) -> Address | None:
         parts["compound"].removesuffix("第"),
     )
     printed = "building" in text.lower()  # the English pages join whatever numbers are registered with dashes
-    return _resolve_middle_number(read, parts["mark"], parts["what"]) if unit and not printed else read
+    return _interpret_middle_address_number(read, parts["mark"], parts["what"]) if unit and not printed else read
 
 
 def _is_door_mistaken_for_building(written: str, parts: dict[str, str]) -> bool:
@@ -138,7 +138,7 @@ def _normalize_address_text(text: str) -> str:
     return written
 
 
-def _strip_floor(written: str) -> str:
+def _strip_floor_from_address(written: str) -> str:
     """Remove a floor that the door number repeats; return "" if the floor contradicts it."""
     floor = _FLOOR.search(written)
     if floor is None:
@@ -150,7 +150,7 @@ def _strip_floor(written: str) -> str:
     return written[: floor.start()] + (floor["door"] or "") + written[floor.end() :]
 
 
-def _resolve_middle_number(read: Address, mark: str, what: str) -> Address | None:
+def _interpret_middle_address_number(read: Address, mark: str, what: str) -> Address | None:
     """Interpret an unlabelled number between building and door; return None if it may mean two doors."""
     if mark not in {"-", "~"}:
         return read

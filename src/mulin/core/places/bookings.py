@@ -121,10 +121,12 @@ def list_free_rooms(starts: datetime, ends: datetime, *, near: Facility, seats: 
     others = list_bookable_rooms(to_local_date(starts)).filter(Q(capacity=None) | Q(capacity__gte=seats), need=OFFERED)
     found = list(others.exclude(pk=near.pk))
     there = group_bookings_by_room([room.pk for room in found], starts, ends)
-    return sorted((room for room in found if not there[room.pk]), key=lambda room: _rank_by_distance(room, near))
+    return sorted(
+        (room for room in found if not there[room.pk]), key=lambda room: _build_room_distance_sort_key(room, near)
+    )
 
 
-def _rank_by_distance(room: Facility, near: Facility) -> tuple[int, int]:
+def _build_room_distance_sort_key(room: Facility, near: Facility) -> tuple[int, int]:
     """Return a sort key for a room: by distance if both are on the map, otherwise the same community first."""
     if room.point and near.point:
         return 0, (room.point[0] - near.point[0]) ** 2 + (room.point[1] - near.point[1]) ** 2

@@ -47,10 +47,10 @@ def convert_to_wgs84(lon_e7: int, lat_e7: int, source: str) -> Point:
     for _round in range(ROUNDS):  # what, shifted, gives the point
         east, north = _compute_gcj02_offset(x, y)
         x, y = lon - east, lat - north
-    return _round_to_e7(x), _round_to_e7(y)
+    return _round_degrees_to_fixed_point(x), _round_degrees_to_fixed_point(y)
 
 
-def _round_to_e7(degrees: float) -> int:
+def _round_degrees_to_fixed_point(degrees: float) -> int:
     return round(degrees * E7 / STEP) * STEP
 
 

@@ -93,7 +93,7 @@ def list_places(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_place_record(request: Request, row: Place) -> Record:
+def _build_place_detail_page(request: Request, row: Place) -> Record:
     def build_context() -> dict[str, Any]:
         below = gate.filter_visible(row.children.all(), request.viewer, "list").order_by("kind", Length("code"), "code")
         shown = Paginator(below, ROWS).get_page(request.GET.get("page"))
@@ -123,7 +123,7 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
         request, row.name, lambda: build_place_table(gate.filter_visible(below, viewer, "export")), discloses=NOBODY
     ):
         return file
-    record = _build_place_record(request, row)
+    record = _build_place_detail_page(request, row)
     if row.kind in RESIDENT_PAGE_NAMES and not get_requested_action(request, record.default_post):
         return redirect(record.url)
     edit = Action(
@@ -178,7 +178,7 @@ def add_child_place(request: Request, uuid: UUID) -> HttpResponse:
         new = actions.add_place(parent=row, by=request.viewer, now=timezone.now(), **form.cleaned_data)
         messages.success(request, _("已新增：%(name)s。") % {"name": new.name})
 
-    record = _build_place_record(request, row)
+    record = _build_place_detail_page(request, row)
     if row.kind == Kind.DOOR:
         return redirect(record.url)
     is_building = row.kind == Kind.BUILDING

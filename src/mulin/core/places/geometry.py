@@ -88,12 +88,12 @@ def clean_geojson_outline(text: str) -> str:
     if not text.strip():
         return ""
     polygons = ", ".join(
-        f"[{', '.join(_format_ring(ring) for ring in polygon)}]" for polygon in parse_geojson_outline(text)
+        f"[{', '.join(_format_geojson_ring(ring) for ring in polygon)}]" for polygon in parse_geojson_outline(text)
     )
     return f'{{"type": "MultiPolygon", "coordinates": [{polygons}]}}'
 
 
-def _format_ring(ring: Ring) -> str:
+def _format_geojson_ring(ring: Ring) -> str:
     return f"[{', '.join(f'[{_format_coordinate(lon)}, {_format_coordinate(lat)}]' for lon, lat in ring)}]"
 
 

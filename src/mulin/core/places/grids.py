@@ -21,7 +21,7 @@ from mulin.core.places.models import Grid, GridPlace, Place
 from mulin.core.places.normalization import build_name_key, build_natural_sort_key
 from mulin.core.places.queries import (
     COMMUNITIES,
-    coarsen_to_building,
+    coarsen_place_to_building,
     get_community_path,
     get_community_title,
     list_path_prefixes,
@@ -111,7 +111,7 @@ def describe_grid_area(places: Iterable[Place]) -> str:
     """Describe a grid's places for residents (桂花新村 1幢至14幢); doors are private, so their building is named."""
     whole, parts = defaultdict[Place | None, list[Place]](list), dict[str, None]()
     for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
-        shown = coarsen_to_building(place)
+        shown = coarsen_place_to_building(place)
         compound = shown.parent if shown.parent and shown.parent.kind not in COMMUNITIES else None
         if shown == place:
             whole[compound].append(place)
@@ -129,7 +129,7 @@ def select_places_with_grid() -> QuerySet[Any]:
     return Place.objects.alias(in_grid=Coalesce(link, f"parent__{link}", f"parent__parent__{link}"))
 
 
-def build_grid_condition(value: str, column: str = "place_path") -> Q:
+def build_within_grid_condition(value: str, column: str = "place_path") -> Q:
     """Return a Q for rows whose place path lies in the grid with this uuid, or in no grid for `NO_GRID`."""
     if value == NO_GRID:
         return ~Q((f"{column}__in", select_places_with_grid().filter(in_grid__isnull=False).values("path")))

@@ -28,7 +28,7 @@ class GridAssignment:
     moved: list[GridPlace] = field(default_factory=list)
 
 
-def _choose_places_to_link(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
+def _choose_places_to_assign_to_grids(listed: Mapping[Place, Grid], known: GridMap) -> dict[Place, Grid]:
     """Assign a whole building to a grid if that equals assigning its flats, or if it has no grid yet."""
     chosen = {place: grid for place, grid in listed.items() if place.kind != Kind.DOOR}
     buildings = defaultdict[Place, dict[Place, Grid]](dict)
@@ -66,7 +66,7 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
             grids[key] = Grid.objects.create(community=communities[home], place_path=home, name=name, name_key=key[1])
             done.grids.append(grids[key])
         listed[place] = grids[key]
-    chosen = _choose_places_to_link(listed, GridMap())
+    chosen = _choose_places_to_assign_to_grids(listed, GridMap())
     links = {link.place_id: link for link in GridPlace.objects.filter(place__in=list(chosen))}
     for place, grid in chosen.items():
         if place.pk not in links:
@@ -88,7 +88,7 @@ def remove_imported_grids(*, rows: Sequence[Grid | GridPlace], by: Viewer) -> di
     return dict.fromkeys(made.values_list("pk", flat=True), _("后来又划入了别的地方"))
 
 
-def restore_grid_link(*, link: GridPlace, grid: int, by: Viewer) -> None:
+def restore_previous_grid_of_place(*, link: GridPlace, grid: int, by: Viewer) -> None:
     """Move a place back to the grid that it had before an import."""
     require_permission_at(by, VERB, link.place.path)
     require(Grid.objects.filter(pk=grid).exists(), _("原来的网格已经删除了"))

@@ -55,7 +55,7 @@ def is_permanently_closed(facility: Facility, day: date) -> bool:
     return facility.ends_on is not None and facility.ends_on < day
 
 
-def _is_within_hours(hours: OpeningHours | None, starts: datetime, ends: datetime) -> bool:
+def _is_within_opening_hours(hours: OpeningHours | None, starts: datetime, ends: datetime) -> bool:
     if hours is None:
         return True
     first = minute_of_week(starts.astimezone(ZONE))
@@ -81,6 +81,6 @@ class HoursHistory:
         then = next((row.hours for row in self._former[facility.pk] if row.replaced_at >= arranged_at), None)
         if then is None:
             return False
-        return _is_within_hours(_parse_hours(then), starts, ends) and not _is_within_hours(
+        return _is_within_opening_hours(_parse_hours(then), starts, ends) and not _is_within_opening_hours(
             _parse_hours(facility.hours), starts, ends
         )

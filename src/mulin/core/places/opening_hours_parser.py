@@ -321,7 +321,7 @@ def _numeral_to_digits(numeral: re.Match[str]) -> str:
     return convert_chinese_numerals(numeral[0])
 
 
-def _tokenize_hours(text: str) -> Iterator[tuple[str, str]]:
+def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _UnparsableHours
     plain, at = unicodedata.normalize("NFKC", text).lower().translate(_WORDS), 0
@@ -351,7 +351,7 @@ def parse_opening_hours(text: str) -> OpeningHours | None:
         return None
     reader = _HoursParser(short_form=_SHORT_FORM.fullmatch(text) is not None)
     try:
-        for kind, word in _tokenize_hours(text):
+        for kind, word in _tokenize_opening_hours(text):
             reader.consume_token(kind, word)
         reader.finish_parsing()
     except _AmbiguousTime as wrong:

@@ -27,7 +27,7 @@ class PlaceEntryWriter:
 
 
 @contextmanager
-def write_place_entries(
+def write_place_register_entries(
     path: str, *, kind: str, title: str, by: Viewer, now: datetime, public: bool = False
 ) -> Iterator[PlaceEntryWriter]:
     """Open a transaction for entries about the place at a path; such transactions run one at a time per place."""

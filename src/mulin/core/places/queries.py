@@ -150,7 +150,7 @@ def get_community_or_404(code: str) -> CommunitySummary:
     raise Http404
 
 
-def coarsen_to_building(place: Place) -> Place:
+def coarsen_place_to_building(place: Place) -> Place:
     """Return a door's building, or any other place unchanged, so that the result may be shown publicly."""
     return place.parent if place.kind == Kind.DOOR and place.parent else place
 

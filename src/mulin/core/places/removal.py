@@ -35,7 +35,9 @@ def delete_unused_places(
             for row in rows:
                 if row.kind != Kind.DOOR or not by.can("people.edit", row.path):
                     require_permission_at(by, "places.edit", row.path)
-            stay |= find_referenced_rows(rows, but=[*but, "places.GridPlace"]) | _find_places_used_by_path(rows, but)
+            stay |= find_referenced_rows(rows, but=[*but, "places.GridPlace"]) | _find_places_referenced_by_path(
+                rows, but
+            )
             Place.objects.filter(pk__in=[row.pk for row in rows if row.pk not in stay]).delete()
         queries.NAMES.invalidate_cache()
         if any(row.lat_e7 is not None for row in places):
@@ -47,7 +49,7 @@ def _get_place_level(row: Place) -> int:
     return LEVEL[Kind(row.kind)]
 
 
-def _find_places_used_by_path(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
+def _find_places_referenced_by_path(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
     """Return the places to which some model refers by `place_path` rather than by foreign key."""
     keys, found = {row.path: row.pk for row in rows}, dict[int, str]()
     for model in apps.get_models():

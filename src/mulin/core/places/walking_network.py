@@ -58,7 +58,7 @@ def build_in_force_filter(day: date) -> Q:
     return Q(starts_on__lte=day) & (Q(ends_on=None) | Q(ends_on__gte=day))
 
 
-def convert_way_edit(row: WayEdit) -> reach.Edit:
+def convert_map_edit_for_engine(row: WayEdit) -> reach.Edit:
     """Convert a stored correction of the walking network to the engine's type."""
     points = tuple((lon, lat) for lon, lat in json.loads(row.points))
     if row.kind == EditKind.PATH:
@@ -168,7 +168,7 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
         return _cached_maps[key]
 
 
-def preview_way_edit(known: WalkingMap, edit: reach.Edit) -> WalkingMap:
+def preview_walking_map_edit(known: WalkingMap, edit: reach.Edit) -> WalkingMap:
     """Return the walking map as it would be with one more correction, reporting only that correction's outcome."""
     net = reach.build(known.net.raw, [edit])
     doors, places = (reach.snap(net, points.lon7, points.lat7) for points in (known.doors, known.places))
@@ -183,21 +183,21 @@ def store_in_bounded_cache(known: dict[K, T], key: K, found: T, most: int) -> T:
     return found
 
 
-def _snap_rows_to_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
+def _snap_rows_to_walking_network(net: reach.Network, rows: Iterable[Any]) -> tuple[list[Any], reach.Snap]:
     found = list(rows)
     lon7, lat7 = (np.array([getattr(row, axis) for row in found], np.int64) for axis in ("lon_e7", "lat_e7"))
     return found, reach.snap(net, lon7, lat7)
 
 
-def _get_or_build_network(version: str, survey: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
+def _get_or_build_walking_network(version: str, survey: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
     """Return the walking network with its buildings, cached apart from facilities for days with equal edits."""
     key = (version, tuple(row.pk for row in edits))
     if key in _cached_networks:
         return _cached_networks[key]
     raw = deserialize_walking_network(bytes(Survey.objects.values_list("data", flat=True).get(pk=survey)))
-    net = reach.build(raw, [convert_way_edit(row) for row in edits])
+    net = reach.build(raw, [convert_map_edit_for_engine(row) for row in edits])
     houses = Place.objects.filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
-    buildings, doors = _snap_rows_to_network(net, houses.only("path", "lon_e7", "lat_e7"))
+    buildings, doors = _snap_rows_to_walking_network(net, houses.only("path", "lon_e7", "lat_e7"))
     return store_in_bounded_cache(
         _cached_networks, key, WalkingNetwork(net, tuple(row.path for row in buildings), doors), MAX_CACHED_DAYS
     )
@@ -208,9 +208,9 @@ def _build_walking_map(version: str, day: date) -> WalkingMap | None:
     if survey is None:
         return None
     edits = tuple(WayEdit.objects.filter(build_in_force_filter(day)).order_by("pk"))
-    ways = _get_or_build_network(version, survey.pk, edits)
+    ways = _get_or_build_walking_network(version, survey.pk, edits)
     rows = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
-    facilities, places = _snap_rows_to_network(ways.net, (row for row in rows if row.point))
+    facilities, places = _snap_rows_to_walking_network(ways.net, (row for row in rows if row.point))
     unplaced = tuple(row for row in rows if not row.point)
     needs = tuple(Need.objects.filter(build_in_force_filter(day)).order_by("order", "pk"))
     return WalkingMap(

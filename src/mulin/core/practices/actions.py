@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.place_entries import write_place_entries
+from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.practices import state
 from mulin.core.practices.registry import Practice, find_feature, list_switchable_features
@@ -19,7 +19,7 @@ from mulin.core.refusals import Refusal
 KIND, VERB = "practices", "places.edit"
 
 
-def list_affected_features(practice: Practice, *, on: bool) -> list[Practice]:
+def list_features_switched_together(practice: Practice, *, on: bool) -> list[Practice]:
     """Return a feature with the one it requires or, when switching off, with those that require it."""
     others = (
         one
@@ -39,7 +39,7 @@ def switch_feature(*, code: str, place: Place, on: bool, by: Viewer, now: dateti
     is_on = switches.is_on if on else switches.is_on_within
     codes = [
         one.code
-        for one in list_affected_features(practice, on=on)
+        for one in list_features_switched_together(practice, on=on)
         if is_on(one.code, place.path) != on
         or any(
             set_to != on and path.startswith(place.path) for path, set_to in switches.settings.get(one.code, {}).items()
@@ -56,12 +56,14 @@ def disable_optional_features(*, street: Place, now: datetime) -> None:
 
 
 def _record_feature_switch(codes: list[str], place: Place, *, on: bool, by: Viewer, now: datetime) -> None:
-    with write_place_entries(place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now) as acts:
+    with write_place_register_entries(
+        place.path.partition("/")[0] + "/", kind=KIND, title="功能开关", by=by, now=now
+    ) as acts:
         acts.add_entry(state.ON if on else state.OFF, practices=[*codes], place=place.path)
-        state.broadcast_switch_change()
+        state.broadcast_feature_switch_change()
 
 
-def describe_switch_entry(line: EntryData) -> tuple[str, str]:
+def describe_feature_switch_entry(line: EntryData) -> tuple[str, str]:
     """Return the register's sentence for an entry that switched features; it has no detail text."""
     titles = (str(one.title) for one in list_switchable_features() if one.code in line.payload["practices"])
     sentence = _("启用了功能：%(names)s") if line.verb == state.ON else _("停用了功能：%(names)s")

@@ -130,34 +130,34 @@ def load_feature_switches() -> FeatureSwitches:
 
 def get_feature_switches() -> FeatureSwitches:
     """Return the cached feature switches, reloading them after a change and once a minute."""
-    version = _read_switch_version()
+    version = _read_feature_switch_version()
     if version != _memory.version or time.monotonic() > _memory.until:
         _memory.switches, _memory.version, _memory.until = load_feature_switches(), version, time.monotonic() + SECONDS
     return _memory.switches
 
 
-def broadcast_switch_change() -> None:
+def broadcast_feature_switch_change() -> None:
     """Make every process reload the feature switches once this transaction commits."""
     _memory.until = 0.0
     if connection.vendor == "sqlite":
-        transaction.on_commit(_bump_version_file, robust=True)
+        transaction.on_commit(_bump_feature_switch_stamp_file, robust=True)
     else:
         with connection.cursor() as cursor:
             cursor.execute("NOTIFY mulin_practices")
 
 
-def _get_version_file() -> Path:
+def _get_feature_switch_stamp_file() -> Path:
     return Path(f"{connection.settings_dict['NAME']}-practices")
 
 
-def _bump_version_file() -> None:
-    with _get_version_file().open("ab") as stamp:
+def _bump_feature_switch_stamp_file() -> None:
+    with _get_feature_switch_stamp_file().open("ab") as stamp:
         stamp.write(b".")
 
 
-def _read_switch_version() -> int:
+def _read_feature_switch_version() -> int:
     if connection.vendor == "sqlite":
-        stamp = _get_version_file()
+        stamp = _get_feature_switch_stamp_file()
         return stamp.stat().st_size if stamp.exists() else 0
     if not connection.in_atomic_block:
         # The first cursor of a request runs Django's health check, whose answer brings the waiting notifications.

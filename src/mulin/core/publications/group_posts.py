@@ -49,7 +49,7 @@ def register(thread_kind: str, builder: Builder, next_steps: NextSteps | None = 
         _next_steps.add(thread_kind, next_steps)
 
 
-def list_next_steps(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]:
+def list_next_action_links(thread: Thread, viewer: Viewer, now: datetime) -> list[Link]:
     """Return links to the actions that the viewer may take next on the thread."""
     return list(_next_steps[thread.kind](thread, viewer, now)) if thread.kind in _next_steps else []
 

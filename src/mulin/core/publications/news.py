@@ -109,10 +109,10 @@ def collect_stories(span: NewsPeriod) -> list[Story]:
     with translation.override("zh-hans"):  # the paper is printed in Chinese, whoever makes it up
         pieces = [piece for name in sorted(_story_sources) for piece in _story_sources[name](span)]
     states = {piece.number: piece.state for piece in pieces if piece.state}
-    return [piece if piece.state else _append_matter_states(piece, states) for piece in pieces]
+    return [piece if piece.state else _append_matter_statuses_to_story(piece, states) for piece in pieces]
 
 
-def _append_matter_states(piece: Story, states: dict[str, str]) -> Story:
+def _append_matter_statuses_to_story(piece: Story, states: dict[str, str]) -> Story:
     """Append to a story the current status of the matters it mentions, which may have changed since."""
     named = " ".join((*piece.text, *piece.about))
     found = [number for number in states if number in named]

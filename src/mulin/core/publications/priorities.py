@@ -79,7 +79,7 @@ def _join_sentences(sentences: Sequence[str]) -> str:
     return (" " if is_english_active() else "").join(sentences)
 
 
-def _describe_shortfall(line: Line, unit: str) -> str:
+def _describe_budget_option_shortfall(line: Line, unit: str) -> str:
     parts = []
     if line.ticks_missing > 0:
         more = ngettext("再多 %(n)s 个勾就排上了。", "再多 %(n)s 个勾就排上了。", line.ticks_missing)
@@ -121,7 +121,7 @@ def build_budget_result(title: str, names: Sequence[str], outcome: Outcome, unit
             format_amount(line.cost, unit),
             None if line.ticks == HIDDEN else line.ticks,
             line.state,
-            _describe_shortfall(line, unit),
+            _describe_budget_option_shortfall(line, unit),
         )
         for line in outcome.lines
     ]

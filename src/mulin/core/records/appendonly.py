@@ -49,12 +49,12 @@ def register_append_only_model(model: type[models.Model], *, gone: type[models.M
         _tombstone_tables.add(_protected[model], gone._meta.db_table)  # noqa: SLF001 - Django's documented options
 
 
-def _list_standard_tables() -> list[str]:
+def _list_tables_with_standard_triggers() -> list[str]:
     return list(_protected.values())
 
 
 def list_append_only_tables() -> list[str]:
-    return [*_list_standard_tables(), *_custom_triggers]
+    return [*_list_tables_with_standard_triggers(), *_custom_triggers]
 
 
 def _build_tombstone_condition(table: str) -> str:
@@ -120,7 +120,7 @@ def install_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     connection = connections[using]
     existing = set(connection.introspection.table_names())
     with connection.cursor() as cursor:
-        for table in _list_standard_tables():
+        for table in _list_tables_with_standard_triggers():
             if table in existing and _tombstone_tables.get(table, table) in existing:
                 for statement in _build_trigger_sql(connection, table):
                     cursor.execute(statement)
@@ -135,7 +135,7 @@ def remove_append_only_triggers(using: str = DEFAULT_DB_ALIAS) -> None:
     connection = connections[using]
     existing = set(connection.introspection.table_names())
     with connection.cursor() as cursor:
-        for table in _list_standard_tables():
+        for table in _list_tables_with_standard_triggers():
             if table in existing:
                 for name in list_trigger_names(connection, table):
                     on = "" if connection.vendor == "sqlite" else f" ON {table}"
@@ -158,7 +158,7 @@ def list_missing_triggers(using: str = DEFAULT_DB_ALIAS) -> list[str]:
     with connection.cursor() as cursor:
         cursor.execute(query)
         present = {row[0] for row in cursor.fetchall()}
-    wanted = [name for table in _list_standard_tables() for name in list_trigger_names(connection, table)]
+    wanted = [name for table in _list_tables_with_standard_triggers() for name in list_trigger_names(connection, table)]
     for one in _custom_triggers.values():
         wanted += re.findall(r"CREATE TRIGGER (\w+)", "\n".join(one.put(connection.vendor)))
     return [name for name in wanted if name not in present]

@@ -28,13 +28,13 @@ MOST = 5000  # rows of one list: what two people can look through
 LONGEST_REASON = 300
 
 
-def get_archive_label(row: Any) -> str:
+def get_disposal_list_label(row: Any) -> str:
     """Return a row's label on a disposal list: its register number, that of its meeting, or else its uuid."""
     thread = getattr(row, "thread", None) or getattr(getattr(row, "meeting", None), "thread", None)
     return str(thread.number if thread else row.uuid)
 
 
-def _build_row_key(row: Any) -> str:
+def _build_model_and_pk_key(row: Any) -> str:
     return f"{type(row).__name__}:{row.pk}"
 
 
@@ -43,7 +43,7 @@ def list_disposal_labels(row: Appraisal) -> list[str]:
     return sorted(set(json.loads(row.listed).values()))
 
 
-def record_due_archives(*, now: datetime) -> None:
+def record_archives_due_for_disposal(*, now: datetime) -> None:
     """Record which archive categories have expired rows not yet listed for destruction, so staff get a task."""
     in_hand = set(Appraisal.objects.filter(ended_at=None).exclude(agreed=False).values_list("kind", flat=True))
     unlisted = (kept for kept in retention.list_data_categories() if kept.archive and kept.name not in in_hand)
@@ -63,7 +63,7 @@ def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, no
     if Appraisal.objects.filter(kind=kept.name, ended_at=None).exclude(agreed=False).exists():
         raise Refusal(_("这一类已经有一份清单在等着办。"))
     days = retention.get_retention_days(kept, on=to_local_date(now))
-    rows = {_build_row_key(row): get_archive_label(row) for row in kept.due(now, days)[:MOST]}
+    rows = {_build_model_and_pk_key(row): get_disposal_list_label(row) for row in kept.due(now, days)[:MOST]}
     if not rows:
         raise Refusal(_("这一类没有到期的。"))
     ArchivesDue.objects.filter(kind=kept.name).delete()
@@ -132,7 +132,7 @@ def destroy_archive_batch(pk: int, kept: RetentionCategory, *, now: datetime) ->
         days = max(
             row.days, retention.get_retention_days(kept, on=to_local_date(now))
         )  # a period made longer since then holds
-        rows = [one for one in kept.due(row.until, days) if _build_row_key(one) in names][:BATCH]
+        rows = [one for one in kept.due(row.until, days) if _build_model_and_pk_key(one) in names][:BATCH]
         gone = kept.remove(rows, now) if rows else 0
         row.gone += len(rows)
         row.ended_at = None if rows else now

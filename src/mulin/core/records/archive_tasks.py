@@ -17,19 +17,23 @@ from mulin.core.records.models import Appraisal, ArchivesDue
 TASK_DEADLINE = timedelta(days=30)  # a local custom: the archive rules set no deadline
 
 
-def _build_title_expression() -> Case:
+def _build_archive_title_expression() -> Case:
     titles = [
         When(kind=kept.name, then=Value(str(kept.title))) for kept in retention.list_data_categories() if kept.archive
     ]
     return Case(*titles, default=F("kind"))
 
 
-def _list_due_archive_classes(_viewer: Viewer, _now: datetime) -> QuerySet[ArchivesDue]:
-    return ArchivesDue.objects.annotate(title=_build_title_expression())
+def _list_archives_due_for_disposal(_viewer: Viewer, _now: datetime) -> QuerySet[ArchivesDue]:
+    return ArchivesDue.objects.annotate(title=_build_archive_title_expression())
 
 
-def _list_undecided_disposals(viewer: Viewer, _now: datetime) -> QuerySet[Appraisal]:
-    return Appraisal.objects.filter(agreed=None).exclude(asked_by=viewer.ref).annotate(title=_build_title_expression())
+def _list_undecided_archive_disposals(viewer: Viewer, _now: datetime) -> QuerySet[Appraisal]:
+    return (
+        Appraisal.objects.filter(agreed=None)
+        .exclude(asked_by=viewer.ref)
+        .annotate(title=_build_archive_title_expression())
+    )
 
 
 def register_tasks() -> None:
@@ -38,7 +42,7 @@ def register_tasks() -> None:
             name="records.appraise",
             title=_("鉴定到期的档案"),
             verb=VERB,
-            rows=_list_due_archive_classes,
+            rows=_list_archives_due_for_disposal,
             day="since",
             text="title",
             key="kind",
@@ -49,7 +53,7 @@ def register_tasks() -> None:
             name="records.approve",
             title=_("审批档案的销毁清单"),
             verb=VERB,
-            rows=_list_undecided_disposals,
+            rows=_list_undecided_archive_disposals,
             day="until",
             text="title",
             key="uuid",

@@ -50,7 +50,7 @@ def get_media_folder() -> Path:
     return Path(settings.MEDIA_ROOT)
 
 
-def _compute_stored_size(width: int, height: int) -> tuple[int, int]:
+def _compute_stored_image_size(width: int, height: int) -> tuple[int, int]:
     """Return the size at which an image is stored, never larger than the original."""
     longer, shorter = max(width, height), min(width, height)
     scale = min(1, max(MAX_LONG_EDGE / longer, MIN_SHORT_EDGE / shorter))
@@ -89,7 +89,7 @@ def _reencode_photo(data: bytes) -> tuple[bytes, int, int]:
         if isinstance(error, BadFile):
             raise
         raise BadFile(_("这张照片打不开，可能已经损坏。请另选一张。")) from error
-    kept = upright.resize(_compute_stored_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
+    kept = upright.resize(_compute_stored_image_size(*upright.size), Image.Resampling.LANCZOS, reducing_gap=2)
     out = io.BytesIO()
     kept.save(out, "JPEG", quality=85, optimize=True)
     return out.getvalue(), kept.width, kept.height

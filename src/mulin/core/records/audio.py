@@ -42,7 +42,7 @@ class BadSound(Refusal, ValueError):  # noqa: N818 - named by what it is
 
 @dataclass(frozen=True)
 class ValidatedRecording:
-    """An audio recording that passed `validate_recording`."""
+    """An audio recording that passed `validate_audio_upload`."""
 
     data: bytes
     content_type: str
@@ -61,24 +61,24 @@ def _write_temporary_file(data: bytes) -> Iterator[Path]:
         yield path
 
 
-def _is_silent(samples: bytes, per_second: int) -> bool:
+def _is_audio_silent(samples: bytes, per_second: int) -> bool:
     """Return whether 16-bit samples are silent, measured by deviation so that a constant offset counts as silence."""
     values, size = np.frombuffer(samples, "<i2", len(samples) // 2), max(per_second // 50, 1)
     windows = values[: len(values) // size * size].reshape(-1, size)
     return not bool((windows.std(axis=1) > SILENCE_THRESHOLD).any())
 
 
-def _measure_with_ffmpeg(data: bytes) -> tuple[float, bool]:
+def _measure_audio_with_ffmpeg(data: bytes) -> tuple[float, bool]:
     """Return a recording's seconds, counted only just past the limit, and whether it is silent."""
     with _write_temporary_file(data) as source:
         samples = ffmpeg.run_ffmpeg_tool(
             "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
             "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
         )  # fmt: skip
-    return len(samples) / 2 / RATE, _is_silent(samples, RATE)
+    return len(samples) / 2 / RATE, _is_audio_silent(samples, RATE)
 
 
-def _measure_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
+def _measure_audio_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
     """Return a recording's seconds and whether it is silent, without ffmpeg; only WAV samples are examined."""
     if content_type == "audio/mp4" and not formats.read_mp4_codecs(io.BytesIO(data)).sound:
         raise formats.Broken
@@ -88,11 +88,11 @@ def _measure_from_headers(data: bytes, content_type: str) -> tuple[float, bool]:
     if content_type == "audio/wav":
         with suppress(wave.Error, EOFError, RuntimeError), wave.open(io.BytesIO(data)) as file:
             if file.getsampwidth() == 2:
-                return seconds, _is_silent(file.readframes(len(data)), file.getframerate() * file.getnchannels())
+                return seconds, _is_audio_silent(file.readframes(len(data)), file.getframerate() * file.getnchannels())
     return seconds, not seconds and content_type not in {"audio/webm", "audio/mp4"}  # a short stream names no length
 
 
-def validate_recording(recording: bytes | ValidatedRecording) -> ValidatedRecording:
+def validate_audio_upload(recording: bytes | ValidatedRecording) -> ValidatedRecording:
     """Return an upload as a validated recording, with its format detected from the bytes.
 
     Raises
@@ -110,9 +110,9 @@ def validate_recording(recording: bytes | ValidatedRecording) -> ValidatedRecord
         raise BadSound(_("文件太大了，最多 %(most)s MB。") % {"most": attachments.MEGABYTES})
     try:
         seconds, silent = (
-            _measure_with_ffmpeg(recording)
+            _measure_audio_with_ffmpeg(recording)
             if ffmpeg.is_ffmpeg_installed()
-            else _measure_from_headers(recording, content_type)
+            else _measure_audio_from_headers(recording, content_type)
         )
     except formats.Broken as error:
         raise BadSound(no_sound) from error
@@ -140,7 +140,7 @@ def convert_to_aac(data: bytes) -> ValidatedRecording | None:
         return ValidatedRecording(target.read_bytes(), CONVERTED)
 
 
-def serve_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
+def serve_audio_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:
     """Return a response with the recording or the requested byte range; Safari needs range support to play."""
     headers = {"Accept-Ranges": "bytes", "Cache-Control": "private, no-store"}
     asked = formats.parse_range_header(len(data), request.headers.get("Range", ""))

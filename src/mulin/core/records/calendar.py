@@ -40,12 +40,12 @@ class MovedDay(NamedTuple):
 _moved_day_sources: Registry[str, Callable[[datetime], Iterable[MovedDay]]] = Registry()
 
 
-def register_moved_day_source(name: str, source: Callable[[datetime], Iterable[MovedDay]]) -> None:
+def register_rescheduled_date_source(name: str, source: Callable[[datetime], Iterable[MovedDay]]) -> None:
     """Register an app's function that lists the agreed dates which the current working calendar will move."""
     _moved_day_sources.add(name, source)
 
 
-def collect_moved_days(now: datetime) -> list[MovedDay]:
+def collect_dates_moved_by_holidays(now: datetime) -> list[MovedDay]:
     """Return every app's agreed dates that the next periodic run will move because of the working calendar."""
     return [day for source in _moved_day_sources.values() for day in source(now)]
 

@@ -118,9 +118,9 @@ def _decode_upload(data: bytes) -> str:
     raise forms.ValidationError(_("看不懂这个文件。请另存为“CSV UTF-8”再来。"))
 
 
-def _describe_moved_loans(now: datetime) -> str:
+def _describe_rescheduled_loans(now: datetime) -> str:
     """Describe the loans whose dates the calendar moves, by station and day; "" if there are none."""
-    moves, today = Counter(calendar.collect_moved_days(now)), to_local_date(now)
+    moves, today = Counter(calendar.collect_dates_moved_by_holidays(now)), to_local_date(now)
     lines = [
         f"{one.where} {format_short_date(one.was, today)} → {format_short_date(one.becomes, today)} × {count}"
         for one, count in sorted(moves.items())
@@ -143,7 +143,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
             count = calendar.record_calendar_days(
                 year=data["year"], days=data["entered"], source=data["source"], by=request.viewer, now=now
             )
-            moves = _describe_moved_loans(now)
+            moves = _describe_rescheduled_loans(now)
             if data["trial"]:  # rolls the days back, and the form returns as it was typed
                 raise Refusal(_("还没有保存。%(moves)s") % {"moves": moves or _("没有借用要改日子。")})
         if moves:

@@ -116,7 +116,7 @@ def _verify_hash_chain() -> Iterator[int | Finding]:
         yield Finding("台账", f"台账末尾不对：记着 {stored[0]} 条，数出 {seq} 条；可能被截短")
 
 
-def _verify_daily_codes() -> Iterator[int | Finding]:
+def _verify_daily_checksums() -> Iterator[int | Finding]:
     """Verify each closed day's checksum, and that the last hash it covered is still in the register."""
     before = ""
     heads = {day: json.loads(day.heads).get(REGISTER) for day in Day.objects.order_by("date")}
@@ -169,7 +169,7 @@ def _verify_threads_have_entries() -> Iterator[int | Finding]:
 
 def register_checks() -> None:
     register(Check("台账链", Entry.objects.count, _verify_hash_chain))
-    register(Check("每日校验码", Day.objects.count, _verify_daily_codes))
+    register(Check("每日校验码", Day.objects.count, _verify_daily_checksums))
     register(Check("密封的原话", Entry.objects.filter(payload__contains='"sealed":"').count, _verify_sealed_texts))
     register(Check("只增不改的锁", lambda: 1, _verify_append_only_triggers))
     register(Check("台账号", lambda: 1, _verify_threads_have_entries))

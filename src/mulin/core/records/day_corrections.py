@@ -136,7 +136,7 @@ def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     return canon.compute_chain_hash(canon.GENESIS, " ".join(day.value.isoformat() for day in days))[:16]
 
 
-def _build_record_key(row: Model) -> str:
+def _build_corrected_record_key(row: Model) -> str:
     source = find_correctable_date_source(row)
     shown = source.shown_on(row) if source and source.shown_on else row
     return f"{shown._meta.label_lower}:{shown.pk}"  # noqa: SLF001 - Django's documented name
@@ -152,13 +152,13 @@ def record_date_correction(row: Model, label: Text, was: date | None, value: dat
     if was is not None and was != value:
         values = {"was": was.isoformat(), "value": value.isoformat()}
         DayCorrection.objects.create(
-            record=_build_record_key(row), label=_translate_to_chinese(label), by=ref, at=now, **values
+            record=_build_corrected_record_key(row), label=_translate_to_chinese(label), by=ref, at=now, **values
         )
 
 
 def list_date_corrections(row: Model) -> QuerySet[DayCorrection]:
     """Return a row's date corrections, latest first; the caller has checked that the row is visible."""
-    return DayCorrection.objects.filter(record=_build_record_key(row)).order_by("-pk")
+    return DayCorrection.objects.filter(record=_build_corrected_record_key(row)).order_by("-pk")
 
 
 def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: CorrectableDate, value: date) -> None:

@@ -13,18 +13,18 @@ from django.utils.safestring import SafeString
 from django.utils.translation import get_language
 
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.records.queries import get_latest_register_hash, pin_latest_register_hash
 
 SECONDS = 60
 
 
 def get_cached_fragment(name: str, make: Callable[[], SafeString]) -> SafeString:
     """Return a cached HTML fragment, building it if needed; `make` must not depend on the viewer."""
-    state = get_register_head()
+    state = get_latest_register_hash()
     key = f"mulin.built.{state}.{get_feature_switches().seq}.{get_language()}.{sha256(name.encode()).hexdigest()}"
     found: SafeString | None = cache.get(key)
     if found is None:
-        with pin_register_head(state):
+        with pin_latest_register_hash(state):
             found = make()
         cache.set(key, found, SECONDS)
     return found

@@ -155,7 +155,7 @@ def list_money_lines(*threads: Thread) -> QuerySet[Money]:
     return Money.objects.filter(thread__in=threads).select_related("receipt").order_by("day", "pk")
 
 
-def list_unreversed_lines(rows: Iterable[Money]) -> list[Money]:
+def list_unreversed_money_lines(rows: Iterable[Money]) -> list[Money]:
     """Return the money lines that are neither reversals nor reversed by one of the given rows."""
     listed = list(rows)
     cancelled = {row.counters_id for row in listed}

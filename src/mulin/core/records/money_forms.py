@@ -66,7 +66,7 @@ class MoneyReversalForm(forms.Form):
         super().__init__(*args, **kwargs)
         listed = list(rows)
         # a second press names a line that the first has cancelled; the action answers for that
-        offered = listed if self.is_bound else money.list_unreversed_lines(listed)
+        offered = listed if self.is_bound else money.list_unreversed_money_lines(listed)
         self.fields["line"].choices = [  # type: ignore[attr-defined]
             ("", _("请选择")),
             *(

@@ -45,20 +45,20 @@ class RegisterPaginator(Paginator):  # type: ignore[type-arg]  # generic only in
         return Page(list_register_entries().filter(seq__lte=top, seq__gt=top - self.per_page), number, self)
 
 
-def get_register_head() -> str:
+def get_latest_register_hash() -> str:
     """Return the register's latest hash, or "" before its first entry."""
     return _as_of.get() or Chain.objects.filter(name=REGISTER).values_list("head", flat=True).first() or ""
 
 
-def annotate_register_head(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
-    """Annotate rows with the register's latest hash as `head`, which saves a query before `pin_register_head`."""
+def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
+    """Annotate rows with the register's latest hash as `head`, which saves a query before `pin_latest_register_hash`."""
     found: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
     return found
 
 
 @contextmanager
-def pin_register_head(state: str) -> Iterator[None]:
-    """Make `get_register_head` return the given hash inside the block, without querying again."""
+def pin_latest_register_hash(state: str) -> Iterator[None]:
+    """Make `get_latest_register_hash` return the given hash inside the block, without querying again."""
     before = _as_of.set(state)
     try:
         yield
@@ -66,7 +66,7 @@ def pin_register_head(state: str) -> Iterator[None]:
         _as_of.reset(before)
 
 
-def find_latest_sealed_day() -> Day | None:
+def find_latest_day_with_checksum() -> Day | None:
     """Return the most recent day that has a checksum, or None."""
     return Day.objects.order_by("-date").first()
 
@@ -87,7 +87,7 @@ class DayVerification:
         return self.code_fits and self.head_fits
 
 
-def compare_day_with_register(day: Day) -> DayVerification:
+def verify_day_checksum_in_register(day: Day) -> DayVerification:
     """Recompute a closed day's checksum and compare the last hash it covered with the register.
 
     The head matches if that entry still has the sealed hash; `mulin verify` checks that the earlier

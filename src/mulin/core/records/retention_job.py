@@ -19,7 +19,7 @@ from mulin.core.records.retention import RetentionCategory, compute_retention_cu
 NAME = "retention"
 
 
-def _get_counter_name(kept: RetentionCategory) -> str:
+def _get_deletion_counter_name(kept: RetentionCategory) -> str:
     return kept.name.replace(".", "_")
 
 
@@ -34,9 +34,11 @@ def run_retention_job(work: JobRun) -> None:
             with work.step():
                 gone = step(now=work.now())
                 if gone:
-                    work.report_counters(**{_get_counter_name(kept): work.told.get(_get_counter_name(kept), 0) + gone})
+                    work.report_counters(
+                        **{_get_deletion_counter_name(kept): work.told.get(_get_deletion_counter_name(kept), 0) + gone}
+                    )
     with work.keep_lease_alive():
-        archive_disposal.record_due_archives(now=work.now())
+        archive_disposal.record_archives_due_for_disposal(now=work.now())
         vacuum.optimize_fts_tables()
         vacuum.checkpoint_database_wal()
         stray_files.delete_orphaned_duplicates(now=work.now())
@@ -65,5 +67,5 @@ def register_retention() -> None:
 
 def register_retention_job() -> None:
     """Register the nightly retention job; call this after every package has registered its categories."""
-    tells = {_get_counter_name(kept): kept.title for kept in retention.list_data_categories()}
+    tells = {_get_deletion_counter_name(kept): kept.title for kept in retention.list_data_categories()}
     jobs.register(NAME, run_retention_job, title=_("删除到期的资料"), tells=tells)

@@ -28,12 +28,12 @@ def delete_orphaned_duplicates(*, now: datetime) -> None:
         if (
             uuid not in known
             and (data := storage.read_file(name))
-            and _is_duplicate_or_erased(hashlib.sha256(data).hexdigest())
+            and _is_file_duplicate_or_erased(hashlib.sha256(data).hexdigest())
         ):
             storage.delete_file(name)
 
 
-def _is_duplicate_or_erased(sha256: str) -> bool:
+def _is_file_duplicate_or_erased(sha256: str) -> bool:
     if paths := list(Attachment.objects.filter(sha256=sha256).values_list("path", flat=True)):
         # The duplicate may go only if the copy that a row refers to is really in the storage.
         return any(map(storage.get_file_size, paths))

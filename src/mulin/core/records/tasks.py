@@ -185,7 +185,7 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     today = to_local_date(now)
     recused = _find_recused_task_keys(viewer, {kind.verb for kind in asked})
     tasks = [
-        _defer_to_feature_start(shown, switches)
+        _defer_task_until_feature_enabled(shown, switches)
         for kind in asked
         for task in _load_tasks_of_type(kind, viewer, now)
         if is_always_listed_task(kind) or switches.is_enabled_for(kind.name, viewer, task.place)
@@ -199,7 +199,7 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     return sorted(tasks, key=get_task_sort_key)
 
 
-def _defer_to_feature_start(task: Task, switches: FeatureSwitches) -> Task:
+def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> Task:
     """Postpone a task's due date to the day its feature was switched on, since it was hidden before."""
     owner = find_owning_feature(task.kind.name)
     if owner is None or is_always_listed_task(task.kind):

@@ -145,7 +145,7 @@ class RegisterWriter:
         """Append the queued entries to the hash chain."""
         if not self.pending:
             return
-        seq, head = _lock_chain_head()
+        seq, head = _lock_last_register_hash()
         rows = []
         for thread, entry in self.pending:
             seq += 1
@@ -178,7 +178,7 @@ class RegisterWriter:
         self.pending.clear()
 
 
-def _lock_chain_head() -> tuple[int, str]:
+def _lock_last_register_hash() -> tuple[int, str]:
     """Return the number and hash of the register's last entry, locked until the transaction ends."""
     for seq_and_hash in _LOCKED_HEAD.all():
         return seq_and_hash

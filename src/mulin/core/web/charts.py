@@ -15,10 +15,10 @@ GRID_LINES = 4
 SPARK_WIDTH, SPARK_HEIGHT = 120, 30
 
 
-def choose_grid_step(most: int) -> int:
+def choose_chart_gridline_step(most: int) -> int:
     """Return the round distance between grid lines at which the largest value fits under the top one.
 
-    >>> [choose_grid_step(most) for most in (0, 4, 5, 29, 171, 4001)]
+    >>> [choose_chart_gridline_step(most) for most in (0, 4, 5, 29, 171, 4001)]
     [1, 1, 2, 10, 50, 1500]
     """
     scale = 1
@@ -29,7 +29,7 @@ def choose_grid_step(most: int) -> int:
         scale *= 10
 
 
-def _join_points(points: Sequence[tuple[int, int]]) -> str:
+def _format_svg_points(points: Sequence[tuple[int, int]]) -> str:
     return " ".join(f"{x},{y}" for x, y in points)
 
 
@@ -40,7 +40,7 @@ def render_trend_chart(
 
     The page also shows the series as a table.
     """
-    step = choose_grid_step(max([0, *bars, *dashed, *solid]))
+    step = choose_chart_gridline_step(max([0, *bars, *dashed, *solid]))
     xs = [LEFT + (WIDTH - LEFT) * (2 * n + 1) // (2 * len(labels)) for n in range(len(labels))]
 
     def scale_to_height(value: int) -> int:
@@ -78,7 +78,12 @@ def render_trend_chart(
         '<polyline class="chart__line chart__line--done" points="{}"/><polyline class="chart__line" points="{}"/>'
         "{}{}</svg>",
         *(WIDTH, HEIGHT, description, grid, columns),
-        *(_join_points(compute_line_points(dashed)), _join_points(compute_line_points(solid)), dots, values),
+        *(
+            _format_svg_points(compute_line_points(dashed)),
+            _format_svg_points(compute_line_points(solid)),
+            dots,
+            values,
+        ),
     )
 
 
@@ -93,7 +98,7 @@ def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeS
     return format_html(
         '<svg class="spark" viewBox="0 0 {} {}" role="img" focusable="false"><title>{}</title><desc>{}</desc>'
         '<polygon points="{}"/><polyline points="{}"/>{}</svg>',
-        *(SPARK_WIDTH, SPARK_HEIGHT, title, says, _join_points(area), _join_points(points)),
+        *(SPARK_WIDTH, SPARK_HEIGHT, title, says, _format_svg_points(area), _format_svg_points(points)),
         format_html_join("", '<circle cx="{}" cy="{}" r="3"/>', points[-1:]),
     )
 

@@ -136,7 +136,7 @@ class ListRequest:
 
     def build_query(self, *without: str) -> QueryDict:
         """Return the query parameters of the current list view, without the given ones."""
-        return _build_view_query(self.request, self.listing.tick_name, *without)
+        return _build_list_query_parameters(self.request, self.listing.tick_name, *without)
 
     def build_url(self, *without: str, **changes: str) -> str:
         """Return the URL of the current list view, with some parameters dropped or set."""
@@ -320,10 +320,10 @@ def _export_rows(asked: ListRequest, export: Export) -> HttpResponse | None:
 def redirect_for_empty_selection(request: HttpRequest, tick_name: str) -> HttpResponse:
     """Redirect back to the list with a warning, because a bulk button was pressed with no rows selected."""
     messages.warning(request, _("请先勾选要处理的记录。勾选过的，可能已经不在这张表里了。"))
-    return redirect(f"{request.path}?{_build_view_query(request, tick_name).urlencode()}".removesuffix("?"))
+    return redirect(f"{request.path}?{_build_list_query_parameters(request, tick_name).urlencode()}".removesuffix("?"))
 
 
-def _build_view_query(request: HttpRequest, *without: str) -> QueryDict:
+def _build_list_query_parameters(request: HttpRequest, *without: str) -> QueryDict:
     query = QueryDict(mutable=True)
     for name, values in request.GET.lists():
         if name not in {"page", "save", PARAMETER, *without} and any(values):

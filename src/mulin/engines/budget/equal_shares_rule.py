@@ -83,7 +83,7 @@ class _EqualSharesRun:
         return sum(self.purses[group] * self.poll.sizes[group] for group in groups) // self.scale
 
 
-def _run_with_completion(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
+def _rerun_with_rising_voter_shares(poll: _GroupedVotes, money: int, step: int | None) -> _EqualSharesRun:
     """Rerun Equal Shares with rising shares until nothing more fits or the next step would overspend."""
     last = _EqualSharesRun(poll, money)
     while step != 0 and any(key not in last.chosen and poll.costs[key] <= money - last.spent for key in poll.backers):
@@ -135,7 +135,7 @@ def equal_shares(
         if ticks[key] and costs[key] <= money
     }
     voters = groups.total()
-    last = _run_with_completion(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
+    last = _rerun_with_rising_voter_shares(_GroupedVotes(costs, ticks, list(groups.values()), backers), money, step)
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in last.chosen]
     for key in sorted((key for key in costs if key not in last.chosen), key=lambda key: -ticks[key]):
         short = costs[key] - (last.sum_backer_funds(key) if voters else 0)

@@ -9,7 +9,9 @@ from itertools import groupby
 from mulin.engines.budget.outcome import Line, Outcome, State, group_identical_ballots
 
 
-def _choose_greedily(costs: Mapping[str, int], ticks: Mapping[str, int], money: int) -> tuple[list[str], list[str]]:
+def _choose_options_by_most_votes(
+    costs: Mapping[str, int], ticks: Mapping[str, int], money: int
+) -> tuple[list[str], list[str]]:
     """Return the budget options chosen in order of votes, and any tied options at which choosing stopped."""
     chosen: list[str] = []
     ranked = sorted((key for key in costs if ticks[key]), key=lambda key: -ticks[key])
@@ -22,13 +24,15 @@ def _choose_greedily(costs: Mapping[str, int], ticks: Mapping[str, int], money: 
     return chosen, []
 
 
-def _count_missing_ticks(key: str, costs: Mapping[str, int], ticks: Mapping[str, int], money: int) -> int:
+def _count_votes_needed_to_win(key: str, costs: Mapping[str, int], ticks: Mapping[str, int], money: int) -> int:
     """Return the fewest extra votes that would get a budget option chosen, or 0 if no number would.
 
     Only drawing level with another option, or passing it, can change anything, and more ticks never harm.
     """
     steps = sorted({n + more for n in (0, *ticks.values()) for more in (0, 1) if n + more > ticks[key]})
-    enough = bisect_left(steps, 1, key=lambda n: key in _choose_greedily(costs, {**ticks, key: n}, money)[0])
+    enough = bisect_left(
+        steps, 1, key=lambda n: key in _choose_options_by_most_votes(costs, {**ticks, key: n}, money)[0]
+    )
     return steps[enough] - ticks[key] if enough < len(steps) else 0
 
 
@@ -57,11 +61,11 @@ def most_ticks(costs: Mapping[str, int], ballots: Iterable[Iterable[str]], money
     (3000, 2)
     """
     groups, ticks = group_identical_ballots(costs, ballots, money)
-    chosen, tied = _choose_greedily(costs, ticks, money)
+    chosen, tied = _choose_options_by_most_votes(costs, ticks, money)
     left = money - sum(costs[key] for key in chosen)
     lines = [Line(key, costs[key], ticks[key], State.CHOSEN) for key in chosen]
     for key in sorted((key for key in costs if key not in chosen), key=lambda key: -ticks[key]):
         state = State.TIED if key in tied else State.WAITING if ticks[key] and costs[key] <= left else State.OUT
-        missing = _count_missing_ticks(key, costs, ticks, money)
+        missing = _count_votes_needed_to_win(key, costs, ticks, money)
         lines.append(Line(key, costs[key], ticks[key], state, max(0, costs[key] - left), missing))
     return Outcome(money, groups.total(), tuple(lines), (tuple(tied),) if tied else ())

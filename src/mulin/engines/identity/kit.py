@@ -59,7 +59,7 @@ def kit(
         for look in lockups.LOOKS
     }
     drawn |= {
-        "logo/mark": lockups.draw_mark_only_logo(face),
+        "logo/mark": lockups.draw_logo_without_text(face),
         "paper/letterhead": stationery.draw_letterhead(face, type_, contact),
         "paper/badge": stationery.badge(face, type_, Bearer()),
         "paper/card": stationery.card(face, type_, Bearer(), contact),

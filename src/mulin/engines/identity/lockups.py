@@ -15,14 +15,14 @@ LOOKS: Final[tuple[Look, ...]] = ("colour", "reversed", "ink")
 CLEAR_SPACE: Final = 6.0  # free on every side: nothing comes nearer to a lock-up
 
 
-def _get_name_colours(face: Face, look: Look) -> tuple[Rgb, Rgb]:
+def _get_logo_text_colours(face: Face, look: Look) -> tuple[Rgb, Rgb]:
     """Return the text colours of the Chinese name and of the English name under it."""
     if look == "ink":
         return BLACK, BLACK
     return (PAPER, face.palette.soft) if look == "reversed" else (face.palette.main, face.palette.quiet)
 
 
-def _start_lockup_drawing(face: Face, look: Look, wide: float, high: float) -> Drawing:
+def _create_blank_logo_drawing(face: Face, look: Look, wide: float, high: float) -> Drawing:
     drawing = Drawing(wide + 2 * CLEAR_SPACE, high + 2 * CLEAR_SPACE, face.name)
     if look == "reversed":
         drawing.ground(face.palette.main)
@@ -34,8 +34,8 @@ def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     size, small = (17.0, 5.6) if face.name_en else (19.0, 0.0)
     name = type_.serif.wide(face.name, size, 0.04)
     english = type_.plain.wide(face.name_en, small, 0.03)
-    drawing = _start_lockup_drawing(face, look, 30 + 6 + max(name, english), 30)
-    inks = _get_name_colours(face, look)
+    drawing = _create_blank_logo_drawing(face, look, 30 + 6 + max(name, english), 30)
+    inks = _get_logo_text_colours(face, look)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 30, look)
     left = CLEAR_SPACE + 36
     drawing.words(face.name, (left, CLEAR_SPACE + (17.6 if small else 22)), size, type_.serif, inks[0], spacing=0.04)
@@ -48,8 +48,8 @@ def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawin
     """Draw the vertical logo: the mark above and the names centred below."""
     size, small = 13.0, 4.8
     wide = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, small, 0.03))
-    drawing = _start_lockup_drawing(face, look, wide, 66 if face.name_en else 59)
-    inks = _get_name_colours(face, look)
+    drawing = _create_blank_logo_drawing(face, look, wide, 66 if face.name_en else 59)
+    inks = _get_logo_text_colours(face, look)
     middle = CLEAR_SPACE + wide / 2
     draw_logo_mark(drawing, face, (middle - 20, CLEAR_SPACE), 40, look)
     drawing.words(face.name, (middle, CLEAR_SPACE + 56), size, type_.serif, inks[0], anchor="middle", spacing=0.04)
@@ -60,15 +60,20 @@ def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawin
 def draw_small_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the compact logo: the mark and the Chinese name on one line."""
     wide = type_.serif.wide(face.name, 9, 0.03)
-    drawing = _start_lockup_drawing(face, look, 12 + 3 + wide, 12)
+    drawing = _create_blank_logo_drawing(face, look, 12 + 3 + wide, 12)
     draw_logo_mark(drawing, face, (CLEAR_SPACE, CLEAR_SPACE), 12, look, ring=False)
     drawing.words(
-        face.name, (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3), 9, type_.serif, _get_name_colours(face, look)[0], spacing=0.03
+        face.name,
+        (CLEAR_SPACE + 15, CLEAR_SPACE + 9.3),
+        9,
+        type_.serif,
+        _get_logo_text_colours(face, look)[0],
+        spacing=0.03,
     )
     return drawing
 
 
-def draw_mark_only_logo(face: Face, look: Look = "colour") -> Drawing:
+def draw_logo_without_text(face: Face, look: Look = "colour") -> Drawing:
     """Draw the logo mark alone, for stickers, stamps and screens."""
     drawing = Drawing(40, 40, face.name)
     draw_logo_mark(drawing, face, (0, 0), 40, look)

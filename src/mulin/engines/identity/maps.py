@@ -90,7 +90,9 @@ def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
     )
 
 
-def _find_free_tile_position(spot: tuple[float, float], taken: Sequence[tuple[float, float]]) -> tuple[float, float]:
+def _find_free_map_icon_position(
+    spot: tuple[float, float], taken: Sequence[tuple[float, float]]
+) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's icon covers no other icon."""
     half = TILE / 2 + 3
     low, right, high = HEADER_HEIGHT + half, PANEL_WIDTH - half, PANEL_HEIGHT - LIST_HEIGHT - half
@@ -185,14 +187,14 @@ def _draw_street_names(
             break
 
 
-def _draw_destination_tiles(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
+def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, view: _MapProjection) -> list[Metres]:
     """Draw the reader's position and each destination's icon on the map, and return the positions used.
 
     A tile that had to move away from its spot is tied to it by a line.
     """
     colours, taken = face.palette, [READER_POSITION]
     for goal, spot in zip(around.goals, view.project_points([goal.at for goal in around.goals]), strict=True):
-        x, y = _find_free_tile_position(spot, taken)
+        x, y = _find_free_map_icon_position(spot, taken)
         taken.append((x, y))
         if math.dist((x, y), spot) > TILE / 2:
             drawing.stroke(_build_polyline([spot, (x, y)]), colours.main, 1.2)
@@ -257,7 +259,7 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     view = _MapProjection(heading, min(1.3, 270 / max([100.0, *(math.hypot(*goal.at) for goal in around.goals)])))
     drawing.ground(PAPER)
     _draw_base_map(drawing, face, around, view)
-    taken = _draw_destination_tiles(drawing, face, around, view)
+    taken = _draw_destination_icons(drawing, face, around, view)
     _draw_street_names(
         drawing, around, view, (type_.plain, colours.quiet), [*taken, (PANEL_WIDTH - 34, HEADER_HEIGHT + 44)]
     )

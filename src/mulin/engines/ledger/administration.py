@@ -45,7 +45,7 @@ def _validate_account_opening(draft: LedgerDraft, command: Command) -> Refused |
     return _validate_account_settings(draft, command, settings)
 
 
-def _validate_limit_change(draft: LedgerDraft, command: Command, account: Account) -> Refused | None:
+def _validate_account_limit_change(draft: LedgerDraft, command: Command, account: Account) -> Refused | None:
     settings = command.settings
     if settings is None:
         return Refused("malformed")
@@ -63,7 +63,7 @@ def _validate_limit_change(draft: LedgerDraft, command: Command, account: Accoun
     return _validate_account_settings(draft, command, settings)
 
 
-def _validate_status_change(command: Command, account: Account) -> Refused | None:
+def _validate_account_status_change(command: Command, account: Account) -> Refused | None:
     if account.kind in UNBOUNDED_KINDS:
         return Refused("wrong_accounts")
     allowed = {"freeze": {"open"}, "thaw": {"frozen", "closed"}, "close": {"open", "frozen"}}[command.kind]
@@ -82,9 +82,9 @@ def apply_account_command(draft: LedgerDraft, command: Command) -> Result:
     elif account is None:
         refused = Refused("no_account", f"account={command.src}")
     elif command.kind == "limits":
-        refused = _validate_limit_change(draft, command, account)
+        refused = _validate_account_limit_change(draft, command, account)
     else:
-        refused = _validate_status_change(command, account)
+        refused = _validate_account_status_change(command, account)
     if refused:
         return refused
     writer = CommandRowWriter(draft, command, None, serialize_account_settings(command))

@@ -44,7 +44,7 @@ def parse_account_settings(row: Row) -> dict[str, Any]:
     return values
 
 
-def apply_account_row(account: Account | None, row: Row) -> Account:
+def apply_journal_row_to_account(account: Account | None, row: Row) -> Account:
     """Return the account as changed by an `open`, `limits`, `freeze`, `thaw` or `close` row."""
     if account is None:
         values = parse_account_settings(row)
@@ -140,7 +140,7 @@ class CommandRowWriter:
                 *(self.first, None, command.made_by, command.approved_by, command.at, None, self.basis),
             )
         )
-        draft.set_with_undo(draft.accounts, command.src, apply_account_row(before, row))
+        draft.set_with_undo(draft.accounts, command.src, apply_journal_row_to_account(before, row))
         if row.kind == "open":
             opened = draft.accounts[command.src]
             if opened.kind in {"issue", "debt"}:

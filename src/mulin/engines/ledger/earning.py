@@ -33,7 +33,7 @@ def creditable(visit: Visit, policy: Policy) -> int | None:
     return max(0, ended - began) // 60 * rate[0] // rate[1]
 
 
-def _validate_visit_people(command: Command, visit: Visit, src: Account, dst: Account) -> Refused | None:
+def _validate_visit_participants(command: Command, visit: Visit, src: Account, dst: Account) -> Refused | None:
     if visit.helper != dst.owner:
         return Refused("not_the_helper")
     if command.kind == "exchange" and visit.beneficiary != src.owner:
@@ -66,7 +66,7 @@ def _validate_visit_minutes(command: Command, visit: Visit, policy: Policy) -> R
     return Refused("too_many_minutes", f"most={max_minutes}") if command.minutes > max_minutes else None
 
 
-def _validate_overlap_and_day_cap(
+def _validate_visit_overlap_and_daily_cap(
     command: Command, visit: Visit, policy: Policy, services: tuple[CreditedService, ...]
 ) -> Refused | None:
     for service in services:
@@ -92,14 +92,14 @@ def validate_earning_visit(
     if usage is not None and usage.in_effect:
         return Refused("visit_used")
     return (
-        _validate_visit_people(command, visit, src, dst)
+        _validate_visit_participants(command, visit, src, dst)
         or _validate_visit_times(command, visit, policy)
         or _validate_visit_minutes(command, visit, policy)
-        or _validate_overlap_and_day_cap(command, visit, policy, draft.services.get(visit.helper, ()))
+        or _validate_visit_overlap_and_daily_cap(command, visit, policy, draft.services.get(visit.helper, ()))
     )
 
 
-def find_review_reason(draft: LedgerDraft, command: Command, policy: Policy) -> str | None:
+def find_reason_to_review_earning(draft: LedgerDraft, command: Command, policy: Policy) -> str | None:
     """Return why earned time is held for review: mutual help (`circle`), a surge (`burst`), or None."""
     visit = command.visit
     if visit is None:

@@ -14,7 +14,7 @@ from mulin.engines.ledger.state import LedgerDraft, State
 from mulin.engines.ledger.transfers import apply_transfer, matches_referenced_row, resolve_pending_transfer
 
 
-def _is_same_request(draft: LedgerDraft, command: Command, row: Row) -> bool:
+def _is_command_repeat_of_row(draft: LedgerDraft, command: Command, row: Row) -> bool:
     """Return whether a command asks for what an existing row recorded, ignoring its author and time."""
     if command.kind in ACCOUNT_COMMANDS:
         return (row.kind, row.src, row.basis) == (command.kind, command.src, serialize_account_settings(command))
@@ -54,7 +54,11 @@ def apply_command_to_draft(draft: LedgerDraft, command: Command | None) -> Resul
     existing_number = draft.keys.get(command.key)
     if existing_number is not None:
         row = draft.rows[existing_number]
-        return Exists(row) if _is_same_request(draft, command, row) else Refused("key_reused", f"row={row.number}")
+        return (
+            Exists(row)
+            if _is_command_repeat_of_row(draft, command, row)
+            else Refused("key_reused", f"row={row.number}")
+        )
     savepoint = draft.create_savepoint()
     if is_transfer:
         result = apply_transfer(draft, command)

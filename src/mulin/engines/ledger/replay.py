@@ -5,7 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from mulin.engines.ledger.account import Account
-from mulin.engines.ledger.balance_changes import adjust_owed_minutes, apply_account_row, compute_balances_after
+from mulin.engines.ledger.balance_changes import (
+    adjust_owed_minutes,
+    apply_journal_row_to_account,
+    compute_balances_after,
+)
 from mulin.engines.ledger.policy import Policy
 from mulin.engines.ledger.row import Row
 from mulin.engines.ledger.state import LedgerDraft, State
@@ -21,7 +25,7 @@ def replay_row(accounts: dict[int, Account], row: Row) -> None:
 
     """
     if row.dst is None:
-        accounts[row.src] = apply_account_row(accounts[row.src] if row.kind != "open" else None, row)
+        accounts[row.src] = apply_journal_row_to_account(accounts[row.src] if row.kind != "open" else None, row)
         return
     left, right = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
     if row.phase in {"posted", "settled"}:

@@ -9,7 +9,11 @@ from mulin.engines.ledger.policy import in_force
 from mulin.engines.ledger.result import Posted, Refused, Result
 from mulin.engines.ledger.row import Row
 from mulin.engines.ledger.state import LedgerDraft, iter_command_rows
-from mulin.engines.ledger.transfers import matches_referenced_row, move_surplus_to_pool, serialize_command_evidence
+from mulin.engines.ledger.transfers import (
+    matches_referenced_row,
+    move_excess_balance_to_pool,
+    serialize_command_evidence,
+)
 
 
 def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
@@ -28,7 +32,7 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
     return None
 
 
-def _reverse_row(writer: CommandRowWriter, row: Row) -> Refused | None:
+def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has."""
     draft = writer.draft
     payer, receiver, minutes = row.dst or 0, row.src, row.minutes
@@ -40,7 +44,7 @@ def _reverse_row(writer: CommandRowWriter, row: Row) -> Refused | None:
             return Refused("no_account", "kind=debt")
         writer.write_transfer_row("debt", draft.roles["debt"], payer, minutes - max(0, room), main=False)
     writer.write_transfer_row("reversal", payer, receiver, minutes, main=main, reverses=row.number)
-    return move_surplus_to_pool(writer, receiver, minutes, None) if main else None
+    return move_excess_balance_to_pool(writer, receiver, minutes, None) if main else None
 
 
 def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
@@ -57,7 +61,7 @@ def apply_reversal(draft: LedgerDraft, command: Command) -> Result:
         draft, command, None if policy is None else policy.id, serialize_command_evidence(command)
     )
     for member in reversed([*iter_command_rows(draft.rows, row.first)]):
-        refused = _reverse_row(writer, member)
+        refused = _reverse_journal_row(writer, member)
         if refused:
             return refused
     return Posted(tuple(writer.rows))

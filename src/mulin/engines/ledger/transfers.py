@@ -29,7 +29,9 @@ def _serialize_evidence(visit: Visit | None, relation: str | None, age: int | No
     return encode_json_unchecked(evidence) if evidence else ""
 
 
-def move_surplus_to_pool(writer: CommandRowWriter, account: int, minutes: int, store_cap: int | None) -> Refused | None:
+def move_excess_balance_to_pool(
+    writer: CommandRowWriter, account: int, minutes: int, store_cap: int | None
+) -> Refused | None:
     """Move up to `minutes` of a balance above the savings cap or account maximum to its shared pool account."""
     draft = writer.draft
     holder = draft.accounts[account]
@@ -64,7 +66,7 @@ def _validate_transfer_accounts(command: Command, kind: TransferKind, src: Accou
     return None
 
 
-def _validate_against_cap(minutes: int, cap: int) -> Refused | None:
+def _validate_minutes_within_cap(minutes: int, cap: int) -> Refused | None:
     if cap <= 0:
         return Refused("not_allowed")
     return Refused("over_cap", f"cap={cap}") if minutes > cap else None
@@ -76,7 +78,7 @@ def _validate_debt_payment(command: Command, debtor: Account) -> Refused | None:
     return Refused("not_owed", f"owed={debtor.owed}") if command.minutes > debtor.owed else None
 
 
-def _validate_kind_specific_rules(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
+def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Account, dst: Account) -> Refused | None:
     """Check the rules that apply to only one kind of transfer, such as the minimum age for redeeming."""
     refused = None
     match command.kind:
@@ -87,9 +89,11 @@ def _validate_kind_specific_rules(command: Command, policy: Policy, src: Account
         case "lapse" if policy.expiry_days is None:
             refused = Refused("not_allowed")
         case "issue":
-            refused = _validate_against_cap(command.minutes, policy.issue_cap)
+            refused = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
         case "carry":
-            refused = Refused("not_new") if dst.seq != 1 else _validate_against_cap(command.minutes, policy.carry_cap)
+            refused = (
+                Refused("not_new") if dst.seq != 1 else _validate_minutes_within_cap(command.minutes, policy.carry_cap)
+            )
         case "repay":
             refused = _validate_debt_payment(command, src)
         case "writeoff":
@@ -138,7 +142,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
         _validate_transfer_accounts(command, kind, src, dst)
         or _validate_policy_and_approval(command, kind, policy)
         or (earning.validate_earning_visit(draft, command, policy, src, dst) if kind.evidence else None)
-        or _validate_kind_specific_rules(command, policy, src, dst)
+        or _validate_rules_of_transfer_kind(command, policy, src, dst)
         or _validate_balance_limits(command, policy, src, dst)
         or _write_transfer_rows(draft, command, policy, src)
     )
@@ -146,7 +150,7 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
 
 def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, src: Account) -> Result:
     writer = CommandRowWriter(draft, command, policy.id, serialize_command_evidence(command))
-    review_reason = earning.find_review_reason(draft, command, policy) if command.kind == "earn" else None
+    review_reason = earning.find_reason_to_review_earning(draft, command, policy) if command.kind == "earn" else None
     held_until = command.pending
     if review_reason:
         # An earning under review is held, not posted, until someone else settles it or the review period ends.
@@ -162,7 +166,7 @@ def _write_transfer_rows(draft: LedgerDraft, command: Command, policy: Policy, s
     if command.kind == "writeoff":
         writer.write_transfer_row("repay", command.dst, draft.roles["debt"], command.minutes, main=False)
     if phase == "posted" and command.kind in CREDITS_WITH_SURPLUS:
-        refused = move_surplus_to_pool(writer, command.dst, command.minutes, policy.store_cap)
+        refused = move_excess_balance_to_pool(writer, command.dst, command.minutes, policy.store_cap)
         if refused:
             return refused
     soft_floor = policy.soft_floor
@@ -175,7 +179,7 @@ def matches_referenced_row(command: Command, src: int | None, dst: int | None, m
     return command.src in {0, src} and command.dst in {0, dst} and command.minutes in {0, minutes}
 
 
-def _may_settle(command: Command, row: Row) -> bool:
+def _is_settlement_approval_valid(command: Command, row: Row) -> bool:
     if not TRANSFERS[row.kind].approval:
         return True
     evidence = json.loads(row.basis).get("visit", {}) if row.basis else {}
@@ -184,7 +188,7 @@ def _may_settle(command: Command, row: Row) -> bool:
     return command.approved_by not in involved | {evidence.get("confirmer"), evidence.get("recorder")}
 
 
-def _validate_pending_resolution(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
+def _validate_resolving_pending_transfer(draft: LedgerDraft, command: Command, row: Row) -> Refused | None:
     """Return why a pending transfer cannot be settled, voided or expired now, or None if it can."""
     if row.src not in draft.accounts or row.dst not in draft.accounts:
         return Refused("no_transfer")  # the row is newer than the locks, so its accounts were not loaded
@@ -195,7 +199,7 @@ def _validate_pending_resolution(draft: LedgerDraft, command: Command, row: Row)
     lapsed = command.at >= (row.until or 0)
     if command.kind in {"settle", "expire"} and lapsed == (command.kind == "settle"):
         return Refused("lapsed" if lapsed else "not_lapsed")
-    if command.kind == "settle" and not _may_settle(command, row):
+    if command.kind == "settle" and not _is_settlement_approval_valid(command, row):
         return Refused("not_approved")
     return None
 
@@ -208,7 +212,7 @@ def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     row = draft.rows[number]
     if row.phase != "held" or row.dst is None:
         return Refused("not_pending")
-    refused = _validate_pending_resolution(draft, command, row)
+    refused = _validate_resolving_pending_transfer(draft, command, row)
     if refused:
         return refused
     writer = CommandRowWriter(draft, command, row.policy, serialize_command_evidence(command))
@@ -216,7 +220,9 @@ def resolve_pending_transfer(draft: LedgerDraft, command: Command) -> Result:
     writer.write_transfer_row(row.kind, row.src, row.dst, row.minutes, main=True, phase=phase, settles=number)
     if phase == "settled" and row.kind in CREDITS_WITH_SURPLUS:
         policy = next((policy for policy in draft.policies if policy.id == row.policy), None)
-        refused = move_surplus_to_pool(writer, row.dst, row.minutes, None if policy is None else policy.store_cap)
+        refused = move_excess_balance_to_pool(
+            writer, row.dst, row.minutes, None if policy is None else policy.store_cap
+        )
         if refused:
             return refused
     return Posted(tuple(writer.rows))

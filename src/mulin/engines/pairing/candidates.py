@@ -185,7 +185,7 @@ def compute_pair_cost(helper: Helper, household: Household, walk: int, weights: 
     )
 
 
-def _find_helper_exclusion(helper: Helper, day: date) -> str | None:
+def _find_reason_to_exclude_helper(helper: Helper, day: date) -> str | None:
     if not helper.active:
         return "inactive"
     if helper.trained_until is None or helper.trained_until < day:
@@ -193,7 +193,7 @@ def _find_helper_exclusion(helper: Helper, day: date) -> str | None:
     return "no_capacity" if helper.capacity <= 0 else None
 
 
-def _find_household_exclusion(household: Household, day: date) -> str | None:
+def _find_reason_to_exclude_household(household: Household, day: date) -> str | None:
     if not household.consent:
         return "no_consent"
     lapsed = household.assessed_until is not None and household.assessed_until < day
@@ -234,10 +234,12 @@ def candidates(
 
     """
     weights = weights or Weights()
-    refused = [Refusal(code, helper=one.id) for one in helpers if (code := _find_helper_exclusion(one, day))]
-    refused += [Refusal(code, household=one.id) for one in households if (code := _find_household_exclusion(one, day))]
-    fit = [one for one in helpers if _find_helper_exclusion(one, day) is None]
-    ready = [one for one in households if _find_household_exclusion(one, day) is None]
+    refused = [Refusal(code, helper=one.id) for one in helpers if (code := _find_reason_to_exclude_helper(one, day))]
+    refused += [
+        Refusal(code, household=one.id) for one in households if (code := _find_reason_to_exclude_household(one, day))
+    ]
+    fit = [one for one in helpers if _find_reason_to_exclude_helper(one, day) is None]
+    ready = [one for one in households if _find_reason_to_exclude_household(one, day) is None]
     edges: list[tuple[int, int, int, bool]] = []
     counts: dict[str, Counter[str]] = {}
     nodes = np.array([one.node for one in fit], np.int64)

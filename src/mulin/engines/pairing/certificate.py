@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
-from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, discount_costs_of_current_pairs
 
 
 @dataclass(frozen=True)
@@ -48,13 +48,13 @@ class Certificate:
         return self.feasible and self.gap == 0
 
 
-def _count_pairs_per_party(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
+def _count_household_and_helper_pairs(problem: Problem, plan: Plan) -> tuple[Ints, Ints]:
     household = np.bincount(problem.rows[plan.edges], minlength=len(problem.households)).astype(np.int64)
     helper = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers)).astype(np.int64)
     return household, helper
 
 
-def _compute_unmet_penalties(problem: Problem) -> tuple[Ints, Ints]:
+def _compute_missing_helper_penalties(problem: Problem) -> tuple[Ints, Ints]:
     """Return each household's penalty for missing one of several helpers, and for having no helper at all."""
     base = problem.risk * problem.unmet
     several = problem.wanted is not None and bool((problem.demand > 1).any())
@@ -70,8 +70,8 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
     """
     problem = problem.without(plan.left)
     u, p = plan.household_price, plan.helper_price
-    cost = compute_effective_costs(problem, plan.stability)
-    base, last = _compute_unmet_penalties(problem)
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
+    base, last = _compute_missing_helper_penalties(problem)
     wants = problem.demand > 0
     left_out = np.maximum(0, u - base) * np.maximum(problem.demand - 1, 0) + np.maximum(0, u - last) * wants
     total = int((problem.demand * u - left_out).sum())
@@ -103,7 +103,7 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=("an edge is not there",))
     if len(np.unique(edges)) != len(edges):
         problems.append("an edge is used twice")
-    served, load = _count_pairs_per_party(problem, plan)
+    served, load = _count_household_and_helper_pairs(problem, plan)
     problems += [
         f"helper {problem.helpers[place]} above capacity" for place in np.flatnonzero(load > problem.capacity).tolist()
     ]
@@ -114,8 +114,8 @@ def verify(problem: Problem, plan: Plan) -> Certificate:
     if problems:
         return Certificate(feasible=False, cost=0, objective=0, bound=0, cover={}, problems=tuple(problems))
     steps = np.concatenate(([0], np.cumsum(np.array(problem.load_cost, np.int64))))
-    cost = int(compute_effective_costs(problem, plan.stability)[edges].sum() + steps[load].sum())
-    base, last = _compute_unmet_penalties(problem)
+    cost = int(discount_costs_of_current_pairs(problem, plan.stability)[edges].sum() + steps[load].sum())
+    base, last = _compute_missing_helper_penalties(problem)
     missing = problem.demand - served
     nobody = (served == 0) & (problem.demand > 0)
     out = int((base * (missing - nobody) + last * nobody).sum())

@@ -15,7 +15,7 @@ from mulin.engines.pairing.problem import RISK_CLASSES, Flags, Ints, Problem
 FAR = np.int64(2**62)
 
 
-def _compute_marginal_load_costs(problem: Problem, load: Ints) -> Ints:
+def _compute_extra_household_costs(problem: Problem, load: Ints) -> Ints:
     """Return each helper's cost of taking one more household, or FAR if the helper is full."""
     steps = np.append(np.array(problem.load_cost, np.int64), FAR)
     return np.where(load < problem.capacity, steps[np.minimum(load, len(steps) - 1)], FAR)
@@ -67,7 +67,7 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     edges = np.flatnonzero(used)
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
-    helper = _compute_marginal_load_costs(problem, load)
+    helper = _compute_extra_household_costs(problem, load)
     household = _compute_helper_loss_costs(problem, served)
     unused = np.flatnonzero(~used & (helper[cols] < FAR))
     np.minimum.at(household, rows[unused], cost[unused] + helper[cols[unused]])
@@ -92,11 +92,11 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
         return None
     if problem.wanted is None:  # served by one: what serving it costs is price enough
         np.minimum.at(household, pair_row, pair_cost + helper[pair_col])
-    highest = compute_prohibitive_price(problem, cost)
+    highest = compute_prohibitive_helper_price(problem, cost)
     return np.minimum(household, 2 * RISK_CLASSES * problem.unmet), np.minimum(helper, highest)
 
 
-def compute_prohibitive_price(problem: Problem, cost: Ints) -> int:
+def compute_prohibitive_helper_price(problem: Problem, cost: Ints) -> int:
     """Return a helper price so high that leaving any household unserved is cheaper, on any edge."""
     return 2 * RISK_CLASSES * problem.unmet - (min(0, int(cost.min())) if len(cost) else 0)
 

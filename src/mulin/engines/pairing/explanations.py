@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from mulin.engines.pairing.dual_prices import EdgeArrays, compute_marginal_savings
-from mulin.engines.pairing.problem import Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.problem import Plan, Problem, discount_costs_of_current_pairs
 
 
 @dataclass(frozen=True)
@@ -80,7 +80,7 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
     place = list(problem.households).index(household)
     edges = np.arange(problem.start[place], problem.start[place + 1])
     edges = edges[problem.capacity[problem.cols[edges]] > 0]
-    cost = compute_effective_costs(problem, plan.stability)[edges]
+    cost = discount_costs_of_current_pairs(problem, plan.stability)[edges]
     price = plan.helper_price[problem.cols[edges]]
     used = np.searchsorted(plan.edges, edges, side="right") > np.searchsorted(plan.edges, edges)  # `isin` is slower
     load = np.bincount(problem.cols[plan.edges], minlength=len(problem.helpers))
@@ -126,7 +126,7 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     if problem.nodes is None:
         raise ValueError("the helpers have no nodes")
     nodes, problem = problem.nodes, problem.without(plan.left)
-    cost = compute_effective_costs(problem, plan.stability)
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
     used = np.zeros(len(problem.rows), bool)
     used[plan.edges] = True
     household, _ = compute_marginal_savings(problem, EdgeArrays(problem.rows, problem.cols, cost, used))

@@ -189,7 +189,7 @@ class Chain:
     cost: int
 
 
-def compute_effective_costs(problem: Problem, stability: int) -> Ints:
+def discount_costs_of_current_pairs(problem: Problem, stability: int) -> Ints:
     """Return the candidate pairs' costs, with a bonus of `stability` seconds taken off the existing pairs."""
     if not stability or problem.current is None:
         return problem.cost

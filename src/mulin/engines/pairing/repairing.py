@@ -6,16 +6,16 @@ from collections.abc import Collection
 
 import numpy as np
 
-from mulin.engines.pairing.dual_prices import compute_prohibitive_price
-from mulin.engines.pairing.problem import Chain, Ints, Move, Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.dual_prices import compute_prohibitive_helper_price
+from mulin.engines.pairing.problem import Chain, Ints, Move, Plan, Problem, discount_costs_of_current_pairs
 from mulin.engines.pairing.residual import HELPER, HOUSEHOLD, ResidualNetwork
 
 
-def _get_helper_reference(problem: Problem, helper: int | None) -> str | None:
+def _get_helper_id_by_index(problem: Problem, helper: int | None) -> str | None:
     return None if helper is None else problem.helpers[helper]
 
 
-def _convert_path_to_moves(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
+def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int], orphans: dict[int, int]) -> Chain:
     """Convert an augmenting path into the households' changes of helper."""
     joined: dict[int, int] = {}
     parted: dict[int, int] = dict(orphans)
@@ -32,8 +32,8 @@ def _convert_path_to_moves(problem: Problem, cost: Ints, path: list[int], orphan
     moves = tuple(
         Move(
             problem.households[who],
-            _get_helper_reference(problem, parted.get(who)),
-            _get_helper_reference(problem, joined.get(who)),
+            _get_helper_id_by_index(problem, parted.get(who)),
+            _get_helper_id_by_index(problem, joined.get(who)),
         )
         for who in order
     )
@@ -77,8 +77,8 @@ def repair(
     """
     left = tuple(sorted({*plan.left, *leave} - {*join}))
     problem = problem.without(left)
-    cost = compute_effective_costs(problem, plan.stability)
-    helper_price = np.where(problem.capacity == 0, compute_prohibitive_price(problem, cost), plan.helper_price)
+    cost = discount_costs_of_current_pairs(problem, plan.stability)
+    helper_price = np.where(problem.capacity == 0, compute_prohibitive_helper_price(problem, cost), plan.helper_price)
     work = ResidualNetwork(problem, cost, plan.household_price, helper_price, toll=price)
     again = {place for place, name in enumerate(problem.households) if name in change} if change else set()
     served = np.bincount(problem.rows[plan.edges], minlength=len(problem.households))
@@ -94,16 +94,20 @@ def repair(
     chains = [
         chain
         for household, helper in sorted(orphans, key=lambda pair: (-int(problem.risk[pair[0]]), pair))
-        if (chain := _convert_path_to_moves(problem, cost, work.assign_helper_to(household), {household: helper})).moves
+        if (
+            chain := _convert_path_to_helper_changes(
+                problem, cost, work.assign_helper_to(household), {household: helper}
+            )
+        ).moves
     ]
     for household in waiting:
         path = work.assign_helper_to(household)
-        chains += [_convert_path_to_moves(problem, cost, path, {})] if path else []
+        chains += [_convert_path_to_helper_changes(problem, cost, path, {})] if path else []
     for helper in joined:
         work.raise_helper_price(helper)
     for helper in dict.fromkeys((*joined, *sorted(freed))):
         while (better := work.fill_free_slot(helper)) is not None:
-            chains.append(_convert_path_to_moves(problem, cost, better, {}))
+            chains.append(_convert_path_to_helper_changes(problem, cost, better, {}))
     prices = (work.price[HOUSEHOLD], work.price[HELPER])
     return Plan(work.list_paired_edges(), *prices, "repair", plan.stability, tuple(chains), left)
 

@@ -6,7 +6,7 @@ import numpy as np
 
 from mulin.engines.pairing.dual_prices import EdgeArrays, compute_dual_prices
 from mulin.engines.pairing.matching import solve_matching
-from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, compute_effective_costs
+from mulin.engines.pairing.problem import RISK_CLASSES, Ints, Plan, Problem, discount_costs_of_current_pairs
 from mulin.engines.pairing.residual import ResidualNetwork
 
 FLOAT64_EXACT_LIMIT = 2**53
@@ -73,7 +73,7 @@ def solve(problem: Problem, *, backend: str = "auto", stability: int = 0) -> Pla
         raise ValueError(f"unknown backend {backend}")
     # SciPy's matching assigns exactly one column per row, so any other demand needs the Python solver.
     several = problem.wanted is not None and bool((problem.demand != 1).any())
-    cost = compute_effective_costs(problem, stability)
+    cost = discount_costs_of_current_pairs(problem, stability)
     inexact = (
         2 * RISK_CLASSES * problem.unmet * max(1, problem.units) >= FLOAT64_EXACT_LIMIT
     )  # SciPy reckons in float64

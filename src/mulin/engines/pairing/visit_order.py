@@ -74,7 +74,7 @@ def route(
     if count == 0:
         return Route((), (), 0)
     spans = windows if windows is not None else [(0, 2**62)] * count
-    done = _compute_earliest_ends(stops, walk, spans)
+    done = _compute_earliest_finish_times(stops, walk, spans)
     everything = (1 << count) - 1
     ends = [
         (done[everything, last][0] + walk[last][count], last)
@@ -84,7 +84,7 @@ def route(
     return _trace_route(done, everything, *min(ends)) if ends else None
 
 
-def _compute_earliest_ends(
+def _compute_earliest_finish_times(
     stops: Sequence[int], walk: Sequence[Sequence[int]], spans: Sequence[tuple[int, int]]
 ) -> HeldKarpTable:
     """Return the earliest finishing time for each set of stops and last stop."""

@@ -68,11 +68,11 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     two = both[through].astype(np.int64) - one
     successor[one ^ 1] = two
     successor[two ^ 1] = one
-    last, rank, rings = _rank_half_edges(successor)
+    last, rank, rings = _compute_half_edge_chain_positions(successor)
     # A ring has no junction at which an edge could end: keep one of its points and contract again.
     if len(rings):
         keep = keep.copy()
-        keep[_pick_one_point_per_ring(a, b, np.unique(rings >> 1), len(keep))] = True
+        keep[_pick_one_point_per_closed_loop(a, b, np.unique(rings >> 1), len(keep))] = True
         return contract_segments(a, b, keep)
     pairs = last.reshape(size, 2)
     forward = pairs[:, 0] < pairs[:, 1]
@@ -84,7 +84,7 @@ def contract_segments(a: Ints, b: Ints, keep: Bools) -> Chains:
     return Chains(order, forward[order], start, tail[half[start[:-1]]], tail[half[start[1:] - 1] ^ 1])
 
 
-def _rank_half_edges(successor: Ints) -> tuple[Ints, Ints, Ints]:
+def _compute_half_edge_chain_positions(successor: Ints) -> tuple[Ints, Ints, Ints]:
     """Return each half-edge's chain end and its steps to that end, and the half-edges on closed loops."""
     jump = successor.copy()
     rank = (successor != np.arange(len(successor))).astype(np.int64)
@@ -99,7 +99,7 @@ def _rank_half_edges(successor: Ints) -> tuple[Ints, Ints, Ints]:
         jump = jump[jump]
 
 
-def _pick_one_point_per_ring(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
+def _pick_one_point_per_closed_loop(a: Ints, b: Ints, segments: Ints, points: int) -> Ints:
     graph = scipy.sparse.coo_array((np.ones(len(segments)), (a[segments], b[segments])), shape=(points, points))
     _, label = scipy.sparse.csgraph.connected_components(graph, directed=False)
     ends = np.unique(np.concatenate([a[segments], b[segments]]))

@@ -134,7 +134,7 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     if minute is not None and not 0 <= minute < WEEK:
         raise BadQuestion(f"一周只有 {WEEK} 分钟，没有第 {minute} 分钟")
     flags = net.raw.flags[net.seg_way]
-    flat, blocked = compute_level_times(net.length_mm, flags, walker)
+    flat, blocked = compute_flat_ground_walking_times(net.length_mm, flags, walker)
     waits = _compute_crossing_delays(net, walker, flags)
     pieces = []
     for factor, too_steep in _compute_slope_factors(net, walker, (flags & Way.STEPS) > 0):
@@ -142,7 +142,9 @@ def costs(net: Network, walker: Walker, minute: int | None = None) -> Costs:
     return Costs(net, walker, pieces[0], pieces[1], _find_impassable_junctions(net, walker, minute))
 
 
-def compute_level_times(length_mm: Ints, flags: Ints, walker: Walker) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
+def compute_flat_ground_walking_times(
+    length_mm: Ints, flags: Ints, walker: Walker
+) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
     """Return the walking milliseconds on flat ground for ways with these flags, and which are always blocked."""
     flat = length_mm * 1000.0 / walker.speed_mm_s
     steps, ramp = (flags & Way.STEPS) > 0, (flags & Way.RAMP) > 0

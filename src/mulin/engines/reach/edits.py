@@ -99,7 +99,7 @@ def _apply_map_edit(raw: RawWays, edit: Edit, reach_m: float) -> tuple[bool, Raw
         far = f"附近 {reach_m:.0f} 米内没有{where}" if found is None else f"离最近的{where} {found[0]:.0f} 米"
         return False, raw, f"{what}没有放上路网：{far}"
     if isinstance(edit, Gate):
-        raw, point = _place_gate_point(raw, edit.at, found)
+        raw, point = _insert_gate_point_off_junction(raw, edit.at, found)
         spot = raw.spot.copy()
         spot[point] |= int(Spot.GATE | Spot.SHUT if edit.shut else Spot.GATE)
         return True, replace(raw, spot=spot, hours={**(raw.hours or {}), point: edit.hours}), "已加小区门"
@@ -136,7 +136,7 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     return raw, way + len(before)
 
 
-def _place_gate_point(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
+def _insert_gate_point_off_junction(raw: RawWays, at: Point, found: tuple[float, int, float]) -> tuple[RawWays, int]:
     """Return the point for a new gate, avoiding junctions, where the gate would shut every way that meets."""
     joined, point = _insert_point_on_segment(raw, at, found)
     if not _find_junction_points(joined)[point]:

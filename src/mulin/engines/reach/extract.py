@@ -42,7 +42,7 @@ class Settlement(NamedTuple):
     lat7: int
 
 
-def _open_unpacked(file: IO[bytes]) -> IO[bytes] | gzip.GzipFile:
+def _open_decompressed_file(file: IO[bytes]) -> IO[bytes] | gzip.GzipFile:
     file.seek(0)
     head = file.read(6)
     file.seek(0)
@@ -53,7 +53,7 @@ def _open_unpacked(file: IO[bytes]) -> IO[bytes] | gzip.GzipFile:
     return lzma.LZMAFile(file) if head == b"\xfd7zXZ\x00" else file
 
 
-def detect_format(file: IO[bytes]) -> str:
+def detect_map_file_format(file: IO[bytes]) -> str:
     """Detect a file's format from its first bytes, looking through gzip, bzip2 and xz compression.
 
     Returns
@@ -64,18 +64,18 @@ def detect_format(file: IO[bytes]) -> str:
     Examples
     --------
     >>> from io import BytesIO
-    >>> detect_format(BytesIO(gzip.compress(b'<osm version="0.6">'))), detect_format(BytesIO(b"<html>"))
+    >>> detect_map_file_format(BytesIO(gzip.compress(b'<osm version="0.6">'))), detect_map_file_format(BytesIO(b"<html>"))
     ('osm', 'page')
 
     """
     try:
-        head = _open_unpacked(file).read(HEADER_BYTES)
+        head = _open_decompressed_file(file).read(HEADER_BYTES)
     except _DECOMPRESSION_ERRORS:
         return "cut"
     return next((name for name, sign in _FILE_SIGNATURES if re.match(sign, head)), "unknown")
 
 
-def unpack_extract(file: IO[bytes], folder: Path) -> Path:
+def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
     """Unpack an OpenStreetMap extract into a folder, with the file extension of its format.
 
     Raises
@@ -84,10 +84,10 @@ def unpack_extract(file: IO[bytes], folder: Path) -> Path:
         It is no extract, is cut off, or unpacks to more than `MOST_BYTES`.
 
     """
-    kind = detect_format(file)
+    kind = detect_map_file_format(file)
     if kind not in READABLE_FORMATS:
         raise BadExtract("不是 OSM 数据")
-    path, source = folder / f"map.{kind}", _open_unpacked(file)
+    path, source = folder / f"map.{kind}", _open_decompressed_file(file)
     with path.open("wb") as out:
         while chunk := _read_chunk(source):
             # Check while unpacking: a small compressed file can expand to any size.
@@ -104,7 +104,7 @@ def _read_chunk(source: IO[bytes] | gzip.GzipFile) -> bytes:
         raise BadExtract("压缩文件读不完整") from error
 
 
-def read_settlements(path: Path) -> list[Settlement]:
+def read_town_and_village_names(path: Path) -> list[Settlement]:
     """Return an OSM extract's named towns and villages, once under the Chinese name and once under the local.
 
     Raises

@@ -14,9 +14,9 @@ from shapely.geometry.base import BaseGeometry
 
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs
 from mulin.engines.reach.errors import BadPlace
-from mulin.engines.reach.nearest import convert_limit_to_ms, find_network_entries
+from mulin.engines.reach.nearest import convert_limit_to_ms, find_network_entry_junctions
 from mulin.engines.reach.search import compute_junction_times
-from mulin.engines.reach.snap import Snap, compute_access_costs
+from mulin.engines.reach.snap import Snap, compute_times_to_edge_ends
 from mulin.engines.reach.ways import metres_per_degree
 
 Ints = NDArray[np.int64]
@@ -73,15 +73,15 @@ def isochrone(cost: Costs, origin: Snap, limits_s: Sequence[int], width_m: float
     """
     if len(origin) != 1 or origin.edge[0] < 0:
         raise BadPlace("起点没有接上路网，画不出能走到的范围")
-    foot = compute_access_costs(cost, origin)
-    _, node, ms = find_network_entries(cost, origin, foot, towards=False)
+    foot = compute_times_to_edge_ends(cost, origin)
+    _, node, ms = find_network_entry_junctions(cost, origin, foot, towards=False)
     longest = max(convert_limit_to_ms(limit) for limit in limits_s)
     time = compute_junction_times(cost, [(node, ms)], longest, towards=False)[0]
     return [_build_reachable_area(cost, origin, time, limit, width_m) for limit in limits_s]
 
 
 def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], limit_s: int, width_m: float) -> Area:
-    segment, low, high = _find_reached_stretches(cost, origin, time, limit_s * 1000)
+    segment, low, high = _find_reachable_segment_parts(cost, origin, time, limit_s * 1000)
     net = cost.net
     length = np.maximum(net.length_mm[segment], 1)[:, None]
     a, b = net.xy[net.seg_a[segment]], net.xy[net.seg_b[segment]]
@@ -99,7 +99,9 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     return Area(limit_s, shapely.transform(shape, metres_to_degrees), int((high - low).sum()) // 1000, int(shape.area))
 
 
-def _find_reached_stretches(cost: Costs, origin: Snap, time: NDArray[np.int32], limit: int) -> tuple[Ints, Ints, Ints]:
+def _find_reachable_segment_parts(
+    cost: Costs, origin: Snap, time: NDArray[np.int32], limit: int
+) -> tuple[Ints, Ints, Ints]:
     """Return the reached parts of segments as (segment, from mm, to mm), without overlap."""
     net = cost.net
     edge, size = net.seg_edge, len(net.seg_a)
@@ -117,7 +119,7 @@ def _find_reached_stretches(cost: Costs, origin: Snap, time: NDArray[np.int32], 
         (numbers, np.where(both, length, length - back), length),
     ]
     if origin.edge[0] >= 0:
-        pieces = _add_origin_edge_stretches(cost, origin, limit, pieces)
+        pieces = _add_reachable_parts_of_start_edge(cost, origin, limit, pieces)
     segment, low, high = (np.concatenate([piece[column] for piece in pieces]) for column in range(3))
     some = high > low
     return segment[some], low[some], high[some]
@@ -130,13 +132,13 @@ def _compute_distance_walked(left: Ints, whole: Ints, length: Ints) -> Ints:
     return np.where(passable, np.floor(length * share).astype(np.int64), 0)
 
 
-def _add_origin_edge_stretches(
+def _add_reachable_parts_of_start_edge(
     cost: Costs, origin: Snap, limit: int, pieces: list[tuple[Ints, Ints, Ints]]
 ) -> list[tuple[Ints, Ints, Ints]]:
     """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
     net, edge, at = cost.net, int(origin.edge[0]), int(origin.segment[0])
     run = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
-    offset = int(compute_access_costs(cost, origin).offset_ms[0])
+    offset = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
     own: list[tuple[int, int, int]] = []
     spent, place = offset, int(origin.along_mm[0])
     for seg in range(at, run.stop):

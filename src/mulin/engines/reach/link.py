@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.reach.costs import BLOCKED, Costs, compute_level_times
+from mulin.engines.reach.costs import BLOCKED, Costs, compute_flat_ground_walking_times
 from mulin.engines.reach.errors import BadPlace
 from mulin.engines.reach.network import MidEdgeJunction, Network, label_connected_components
 from mulin.engines.reach.snap import Snap
@@ -83,11 +83,11 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
     if length is None:
         length = int(compute_distance_mm(*(np.array([axis]) for axis in (lon7[0], lat7[0], lon7[1], lat7[1])))[0])
     one = np.array([max(length, 1)])
-    flat, blocked = compute_level_times(one, np.array([flags]), cost.walker)
+    flat, blocked = compute_flat_ground_walking_times(one, np.array([flags]), cost.walker)
     ms = np.where(blocked, BLOCKED, np.rint(flat).astype(np.int64))
     way = np.array([len(net.raw.flags)])
     growth.add_edge(net.size, net.size + 1, [np.array([nodes[0]]), np.array([nodes[1]]), way, one, ms, ms])
-    return _build_extended_costs(cost, growth, stations, (nodes, lon7, lat7), flags)
+    return _build_costs_with_added_edges(cost, growth, stations, (nodes, lon7, lat7), flags)
 
 
 def _connect_new_junction(
@@ -145,7 +145,7 @@ def _copy_segments_between(
     return [a, b, net.seg_way[run], high - low, ahead_high - ahead_low, back_high - back_low]
 
 
-def _build_extended_costs(
+def _build_costs_with_added_edges(
     cost: Costs,
     growth: _AddedEdges,
     stations: list[MidEdgeJunction],

@@ -15,8 +15,8 @@ from mulin.engines.reach.search import SearchStarts, compute_junction_times, sea
 from mulin.engines.reach.snap import (
     AccessCosts,
     Snap,
-    compute_access_costs,
     compute_same_edge_times,
+    compute_times_to_edge_ends,
     find_pairs_on_same_edge,
     snap_mid_edge_junctions,
 )
@@ -49,7 +49,9 @@ def convert_limit_to_ms(limit_s: int) -> int:
     return int(limit_s) * 1000
 
 
-def find_network_entries(cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool) -> tuple[Ints, Ints, Ints]:
+def find_network_entry_junctions(
+    cost: Costs, points: Snap, foot: AccessCosts, *, towards: bool
+) -> tuple[Ints, Ints, Ints]:
     """Return the junctions at which searches for snapped points enter the network, with the time to each.
 
     Returns
@@ -65,7 +67,7 @@ def find_network_entries(cost: Costs, points: Snap, foot: AccessCosts, *, toward
     who, node, ms = [on, on], [net.u[edge], net.v[edge]], [ends[0][on], ends[1][on]]
     if net.stations:
         stations = snap_mid_edge_junctions(net)
-        base = compute_access_costs(cost, stations)
+        base = compute_times_to_edge_ends(cost, stations)
         if towards:
             at, point = find_pairs_on_same_edge(stations, points)
             ms.append(compute_same_edge_times(stations, base, points, foot, (at, point)))
@@ -140,23 +142,24 @@ class Reach:
             `UNREACHED` and -1 where out of reach.
 
         """
-        foot = compute_access_costs(self.cost, doors)
+        foot = compute_times_to_edge_ends(self.cost, doors)
         time = np.empty((len(doors), len(self.needs)), np.int32)
         which = np.empty_like(time)
         for number in range(len(self.needs)):
-            time[:, number], which[:, number], _ = compute_door_times(self, number, doors, foot)
+            time[:, number], which[:, number], _ = compute_home_to_facility_times(self, number, doors, foot)
         return time, which
 
     def seconds(self, doors: Snap) -> Times:
         """Return the walking seconds for every home and facility type, shape (D, C); -1 is out of reach."""
-        foot = compute_access_costs(self.cost, doors)
+        foot = compute_times_to_edge_ends(self.cost, doors)
         columns = [
-            compute_door_times(self, number, doors, foot, facility=False)[0] for number in range(len(self.needs))
+            compute_home_to_facility_times(self, number, doors, foot, facility=False)[0]
+            for number in range(len(self.needs))
         ]
         return round_up_to_seconds(np.stack(columns, axis=1)) if columns else np.empty((len(doors), 0), np.int32)
 
 
-def compute_door_times(
+def compute_home_to_facility_times(
     reach: Reach, number: int, doors: Snap, foot: AccessCosts, *, facility: bool = True
 ) -> tuple[Times, Times, Ints]:
     """Return each home's milliseconds to one facility type, that facility, and the first junction (-1 if none).
@@ -167,12 +170,12 @@ def compute_door_times(
 
     """
     net, labels_ms = reach.cost.net, reach.time_ms[number]
-    who, node, ms = find_network_entries(reach.cost, doors, foot, towards=False)
+    who, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
     total = ms + np.where(labels_ms[node] < UNREACHED, labels_ms[node].astype(np.int64), BLOCKED)
     points = reach.places[number]
     pairs = find_pairs_on_same_edge(doors, points)
     # A facility on the home's own edge is reached without passing any junction, so the search misses it.
-    direct = compute_same_edge_times(doors, foot, points, compute_access_costs(reach.cost, points), pairs)
+    direct = compute_same_edge_times(doors, foot, points, compute_times_to_edge_ends(reach.cost, points), pairs)
     if facility:
         _, root = reach.tree(number)
         item = np.concatenate([root[node], pairs[1]])
@@ -198,7 +201,7 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
     # Slots ascend by row; assigned backwards, the lowest row is written last and stays.
     parent[topology.indices[tight][::-1]] = topology.rows[tight][::-1]
     parent[time == UNREACHED] = -1
-    who, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
+    who, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
     order = np.lexsort((who, ms, node))
     first = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
     first = first[ms[first] == wide[node[first]]]
@@ -240,7 +243,7 @@ def nearest(
     limit_ms = convert_limit_to_ms(limit_s)
     starts: list[SearchStarts] = []
     for points in sources.values():
-        _, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
+        _, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
         starts.append((node, ms))
     time = compute_junction_times(cost, starts, limit_ms) if starts else []
     return Reach(cost, limit_ms, tuple(sources), tuple(sources.values()), tuple(time))
@@ -285,12 +288,14 @@ class Several:
 
     def at(self, doors: Snap) -> tuple[Times, Times]:
         """Return each home's k nearest times (ms) and facilities, shape (D, k), padded with `UNREACHED` and -1."""
-        foot = compute_access_costs(self.cost, doors)
-        who, node, ms = find_network_entries(self.cost, doors, foot, towards=False)
+        foot = compute_times_to_edge_ends(self.cost, doors)
+        who, node, ms = find_network_entry_junctions(self.cost, doors, foot, towards=False)
         count = np.diff(self.indptr)[node]
         row = np.repeat(self.indptr[node] - (np.cumsum(count) - count), count) + np.arange(int(count.sum()))
         pairs = find_pairs_on_same_edge(doors, self.places)
-        direct = compute_same_edge_times(doors, foot, self.places, compute_access_costs(self.cost, self.places), pairs)
+        direct = compute_same_edge_times(
+            doors, foot, self.places, compute_times_to_edge_ends(self.cost, self.places), pairs
+        )
         door = np.concatenate([np.repeat(who, count), pairs[0]])
         total = np.concatenate([np.repeat(ms, count) + self.time_ms[row], direct])
         item = np.concatenate([self.facility[row], pairs[1]])
@@ -322,7 +327,7 @@ def several(
     if k < 1:
         raise BadQuestion(f"要找最近的 {k} 个设施，至少要一个")
     limit_ms = convert_limit_to_ms(limit_s)
-    starts = list_search_starts(cost, points, towards=True)
+    starts = list_search_start_junctions(cost, points, towards=True)
     rows: list[tuple[Ints, Ints, Ints]] = []
     for number, node, ms in search_from_each_start(cost, starts, limit_ms):
         rows.append((node, ms.astype(np.int64), np.full(len(node), number)))
@@ -335,9 +340,11 @@ def several(
     return Several(cost, limit_ms, k, points, indptr, ms_all[chosen], item[chosen])
 
 
-def list_search_starts(cost: Costs, points: Snap, *, towards: bool) -> list[SearchStarts]:
+def list_search_start_junctions(cost: Costs, points: Snap, *, towards: bool) -> list[SearchStarts]:
     """Return the starting junctions and times of one search for each snapped point."""
-    who, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=towards)
+    who, node, ms = find_network_entry_junctions(
+        cost, points, compute_times_to_edge_ends(cost, points), towards=towards
+    )
     order = np.argsort(who, kind="stable")
     cut = np.searchsorted(who[order], np.arange(1, len(points)))
     return list(zip(np.split(node[order], cut), np.split(ms[order], cut), strict=True)) if len(points) else []

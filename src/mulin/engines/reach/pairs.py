@@ -10,12 +10,12 @@ from numpy.typing import NDArray
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs
 from mulin.engines.reach.nearest import (
     convert_limit_to_ms,
-    find_network_entries,
-    list_search_starts,
+    find_network_entry_junctions,
+    list_search_start_junctions,
     round_up_to_seconds,
 )
 from mulin.engines.reach.search import search_from_each_start
-from mulin.engines.reach.snap import Snap, compute_access_costs, compute_same_edge_times, find_pairs_on_same_edge
+from mulin.engines.reach.snap import Snap, compute_same_edge_times, compute_times_to_edge_ends, find_pairs_on_same_edge
 
 Ints = NDArray[np.int64]
 
@@ -64,11 +64,11 @@ def many_to_many(
     limit_ms = convert_limit_to_ms(limit_s)
     along = len(a) <= len(b)
     few, many = (a, b) if along else (b, a)
-    who, node, ms = find_network_entries(cost, many, compute_access_costs(cost, many), towards=along)
+    who, node, ms = find_network_entry_junctions(cost, many, compute_times_to_edge_ends(cost, many), towards=along)
     row = np.full(cost.net.size, BLOCKED, np.int64)
     left, right, total = [], [], []
     for number, reached, time in search_from_each_start(
-        cost, list_search_starts(cost, few, towards=not along), limit_ms, towards=not along
+        cost, list_search_start_junctions(cost, few, towards=not along), limit_ms, towards=not along
     ):
         row[reached] = time
         sums = row[node] + ms
@@ -78,7 +78,7 @@ def many_to_many(
         total.append(sums[near])
         # Reset only what this search touched, so that one array serves all searches.
         row[reached] = BLOCKED
-    doors, goals = compute_access_costs(cost, a), compute_access_costs(cost, b)
+    doors, goals = compute_times_to_edge_ends(cost, a), compute_times_to_edge_ends(cost, b)
     pairs = find_pairs_on_same_edge(a, b)
     direct = compute_same_edge_times(a, doors, b, goals, pairs)
     sides = (left, right) if along else (right, left)

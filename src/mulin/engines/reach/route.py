@@ -8,8 +8,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import BLOCKED, UNREACHED, Costs, costs
-from mulin.engines.reach.nearest import MAX_LIMIT_S, Reach, compute_door_times, nearest
-from mulin.engines.reach.snap import Snap, compute_access_costs
+from mulin.engines.reach.nearest import MAX_LIMIT_S, Reach, compute_home_to_facility_times, nearest
+from mulin.engines.reach.snap import Snap, compute_times_to_edge_ends
 from mulin.engines.reach.ways import NO_HEIGHT, Spot, Way
 
 Ints = NDArray[np.int64]
@@ -93,7 +93,9 @@ def explain(reach: Reach, door: Snap, need: str, name: str = "", facility_name: 
     """
     number = reach.index(need)
     name = name or need
-    time, which, first = compute_door_times(reach, number, door, compute_access_costs(reach.cost, door))
+    time, which, first = compute_home_to_facility_times(
+        reach, number, door, compute_times_to_edge_ends(reach.cost, door)
+    )
     if time[0] == UNREACHED:
         return _explain_unreachable(reach, number, door, name)
     goal = reach.places[number].take([int(which[0])])
@@ -146,9 +148,9 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
     here = int(door.segment[0]), int(door.along_mm[0])
     there = int(goal.segment[0]), int(goal.along_mm[0])
     if first < 0:
-        return _list_spans_between(cost, here, there)
+        return _list_segment_spans_between(cost, here, there)
     parent, _ = reach.tree(number)
-    pieces = _trace_to_junction(cost, int(door.edge[0]), here, first)
+    pieces = _trace_route_to_junction(cost, int(door.edge[0]), here, first)
     node, topology, edges = first, net.topology, len(net.u)
     while parent[node] >= 0:
         ahead = int(parent[node])
@@ -161,11 +163,11 @@ def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, firs
         whole = [(seg, 0, int(net.length_mm[seg])) for seg in run]
         pieces += whole if arc < edges else [(seg, end, begin) for seg, begin, end in reversed(whole)]
         node = ahead
-    back = _trace_to_junction(cost, int(goal.edge[0]), there, node, towards=True)
+    back = _trace_route_to_junction(cost, int(goal.edge[0]), there, node, towards=True)
     return pieces + [(seg, end, begin) for seg, begin, end in reversed(back)]
 
 
-def _trace_to_junction(
+def _trace_route_to_junction(
     cost: Costs, edge: int, here: tuple[int, int], node: int, *, towards: bool = False
 ) -> list[SegmentSpan]:
     """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
@@ -176,7 +178,7 @@ def _trace_to_junction(
         (last - 1, int(net.length_mm[last - 1])) if net.v[edge] == node else None,
         *((s.segment, s.along_mm) for s in net.stations if s.node == node and s.edge == edge),
     ]
-    ways = [_list_spans_between(cost, here, end) for end in ends if end is not None]
+    ways = [_list_segment_spans_between(cost, here, end) for end in ends if end is not None]
     return min(ways, key=lambda pieces: sum_walking_ms(cost, pieces, towards=towards))
 
 
@@ -190,9 +192,9 @@ def sum_walking_ms(cost: Costs, pieces: list[SegmentSpan], *, towards: bool = Fa
     return total
 
 
-def _list_spans_between(cost: Costs, here: tuple[int, int], there: tuple[int, int]) -> list[SegmentSpan]:
+def _list_segment_spans_between(cost: Costs, here: tuple[int, int], there: tuple[int, int]) -> list[SegmentSpan]:
     if here > there:
-        return [(seg, end, begin) for seg, begin, end in reversed(_list_spans_between(cost, there, here))]
+        return [(seg, end, begin) for seg, begin, end in reversed(_list_segment_spans_between(cost, there, here))]
     run = range(here[0], there[0] + 1)
     length = cost.net.length_mm
     return [(seg, here[1] if seg == here[0] else 0, there[1] if seg == there[0] else int(length[seg])) for seg in run]
@@ -281,7 +283,7 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
     # Only a way that would fit into the limit makes an obstacle the reason.
     limit_s = min(max(reach.limit_ms // 1000, 1), MAX_LIMIT_S)
     easy = nearest(free, {"": reach.places[number]}, limit_s)
-    time, which, first = compute_door_times(easy, 0, door, compute_access_costs(free, door))
+    time, which, first = compute_home_to_facility_times(easy, 0, door, compute_times_to_edge_ends(free, door))
     if time[0] == UNREACHED:
         return None
     pieces = trace_route_segments(easy, 0, door, reach.places[number].take([int(which[0])]), int(first[0]))

@@ -194,7 +194,7 @@ class AccessCosts:
     back: Ints
 
 
-def compute_access_costs(cost: Costs, points: Snap) -> AccessCosts:
+def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     """Compute the times between snapped points and the ends of their edges; unattached points are blocked."""
     net = cost.net
     on = points.edge >= 0

@@ -276,7 +276,7 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
             raise BadTable(f"第 {number + 1} 条路的长度是负数")
         at = np.array([index[ref] for ref in listed])
         refs.extend(at.tolist())
-        lengths.extend(_distribute_way_length(lon7[at], lat7[at], total))
+        lengths.extend(_split_way_length_among_segments(lon7[at], lat7[at], total))
         start.append(len(refs))
         flags.append(int(way.get("flags", 0) or 0))  # type: ignore[call-overload]
         ids.append(int(way.get("id", number) or 0))  # type: ignore[call-overload]
@@ -325,7 +325,7 @@ def compute_distance_mm(lon7: Ints, lat7: Ints, lon7_to: Ints, lat7_to: Ints) ->
     return np.rint(np.hypot((lon7_to - lon7) * east, (lat7_to - lat7) * north) / 1e4).astype(np.int64)
 
 
-def _distribute_way_length(lon7: Ints, lat7: Ints, total: int) -> list[int]:
+def _split_way_length_among_segments(lon7: Ints, lat7: Ints, total: int) -> list[int]:
     if not total:
         return [0] * len(lon7)
     straight = compute_distance_mm(lon7[:-1], lat7[:-1], lon7[1:], lat7[1:]).astype(float)

@@ -11,9 +11,9 @@ from numpy.typing import NDArray
 
 from mulin.engines.reach.costs import UNREACHED, Costs
 from mulin.engines.reach.errors import BadQuestion
-from mulin.engines.reach.nearest import Reach, find_network_entries
+from mulin.engines.reach.nearest import Reach, find_network_entry_junctions
 from mulin.engines.reach.search import SearchStarts
-from mulin.engines.reach.snap import Snap, compute_access_costs
+from mulin.engines.reach.snap import Snap, compute_times_to_edge_ends
 
 Ints = NDArray[np.int64]
 Times = NDArray[np.int32]
@@ -95,30 +95,32 @@ def what_if(
         raise BadQuestion("前后不是同一张路网，不能这样比较")
     for key in {*(add or {}), *(remove or {})}:
         reach.index(key)
-    slower, faster = _find_changed_arcs(reach.cost, after) if after is not reach.cost else ([], [])
+    slower, faster = _find_slower_and_faster_arcs(reach.cost, after) if after is not reach.cost else ([], [])
     places, all_nodes, all_times = [], [], []
     for number, need in enumerate(reach.needs):
         fresh, gone = (add or {}).get(need), (remove or {}).get(need, ())
-        points = _update_facility_points(reach.places[number], fresh, gone)
+        points = _add_and_remove_facilities(reach.places[number], fresh, gone)
         places.append(points)
         if points is reach.places[number] and after is reach.cost:
             nodes, time = np.empty(0, np.int64), np.empty(0, np.int32)
         elif after is reach.cost:
             # With the same costs everything hangs on the facility it walks to.
             lost = np.flatnonzero(np.isin(reach.tree(number)[1], gone)) if len(gone) else np.empty(0, np.int64)
-            seeds = _find_facility_starts(after, points if fresh is None or len(gone) else fresh)
-            nodes, time = _recompute_changed_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
+            seeds = _find_facility_entry_junctions(after, points if fresh is None or len(gone) else fresh)
+            nodes, time = _recompute_changed_walking_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
         else:
-            seeds = _find_facility_starts(after, points)
-            lost = _find_invalidated_junctions(reach, number, seeds, slower)
-            seeds = _concatenate_starts(seeds, _seed_from_faster_arcs(reach.time_ms[number], after, lost, faster))
-            nodes, time = _recompute_changed_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
+            seeds = _find_facility_entry_junctions(after, points)
+            lost = _find_junctions_needing_new_route(reach, number, seeds, slower)
+            seeds = _concatenate_dijkstra_starts(
+                seeds, _find_dijkstra_starts_at_faster_arcs(reach.time_ms[number], after, lost, faster)
+            )
+            nodes, time = _recompute_changed_walking_times(after, reach.time_ms[number], lost, seeds, reach.limit_ms)
         all_nodes.append(nodes)
         all_times.append(time)
     return Delta(reach, after, tuple(places), tuple(all_nodes), tuple(all_times))
 
 
-def _update_facility_points(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
+def _add_and_remove_facilities(old: Snap, new: Snap | None, gone: Sequence[int]) -> Snap:
     if len(gone):
         wrong = [number for number in gone if not 0 <= number < len(old)]
         if wrong:
@@ -129,12 +131,12 @@ def _update_facility_points(old: Snap, new: Snap | None, gone: Sequence[int]) ->
     return old if new is None else old.joined(new)
 
 
-def _find_facility_starts(cost: Costs, points: Snap) -> SearchStarts:
-    _, node, ms = find_network_entries(cost, points, compute_access_costs(cost, points), towards=True)
+def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
+    _, node, ms = find_network_entry_junctions(cost, points, compute_times_to_edge_ends(cost, points), towards=True)
     return node, ms
 
 
-def _find_changed_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
+def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
     topology, size = after.net.topology, before.net.size
     old = after.to_goal * 0 + UNREACHED
@@ -148,7 +150,7 @@ def _find_changed_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int
     )
 
 
-def _find_invalidated_junctions(
+def _find_junctions_needing_new_route(
     reach: Reach, number: int, opened: SearchStarts, slower: Iterable[tuple[int, int]]
 ) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
@@ -157,7 +159,7 @@ def _find_invalidated_junctions(
     least = np.full(len(time), UNREACHED, np.int64)
     old = opened[0] < len(time)
     np.minimum.at(least, opened[0][old], opened[1][old])
-    node, ms = _find_facility_starts(reach.cost, reach.places[number])
+    node, ms = _find_facility_entry_junctions(reach.cost, reach.places[number])
     queue = node[(parent[node] < 0) & (ms == time[node]) & (least[node] > ms)].tolist()
     queue += [column for row, column in slower if column < len(parent) and parent[column] == row]
     lost: set[int] = set()
@@ -171,7 +173,9 @@ def _find_invalidated_junctions(
     return np.array(sorted(lost), np.int64)
 
 
-def _seed_from_faster_arcs(time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]) -> SearchStarts:
+def _find_dijkstra_starts_at_faster_arcs(
+    time: Times, after: Costs, lost: Ints, faster: Iterable[tuple[int, int]]
+) -> SearchStarts:
     """Return Dijkstra start points at the ends of faster arcs from junctions whose walking time still holds."""
     kept = np.concatenate([time < UNREACHED, np.zeros(after.net.size - len(time), bool)])
     kept[lost] = False
@@ -180,11 +184,11 @@ def _seed_from_faster_arcs(time: Times, after: Costs, lost: Ints, faster: Iterab
     return column, time[row].astype(np.int64) + after.to_goal[slot]
 
 
-def _concatenate_starts(one: SearchStarts, other: SearchStarts) -> SearchStarts:
+def _concatenate_dijkstra_starts(one: SearchStarts, other: SearchStarts) -> SearchStarts:
     return np.concatenate([one[0], other[0]]), np.concatenate([one[1], other[1]])
 
 
-def _seed_from_valid_neighbours(time: Times, after: Costs, lost: Ints) -> SearchStarts:
+def _find_dijkstra_starts_at_stale_border(time: Times, after: Costs, lost: Ints) -> SearchStarts:
     """Return as Dijkstra start points the junctions with a stale walking time that adjoin an up-to-date one."""
     topology = after.net.topology
     count = np.diff(topology.indptr)[lost]
@@ -194,14 +198,14 @@ def _seed_from_valid_neighbours(time: Times, after: Costs, lost: Ints) -> Search
     return np.repeat(lost, count), ms
 
 
-def _recompute_changed_times(
+def _recompute_changed_walking_times(
     after: Costs, before: Times, lost: Ints, seeds: SearchStarts, limit: int
 ) -> tuple[Ints, Times]:
     """Rerun Dijkstra from start points and the stale area's edge; return changed junctions and walking times."""
     old = np.concatenate([before, np.full(after.net.size - len(before), UNREACHED, np.int32)])
     time = old.copy()
     time[lost] = UNREACHED
-    node, ms = _concatenate_starts(seeds, _seed_from_valid_neighbours(time, after, lost))
+    node, ms = _concatenate_dijkstra_starts(seeds, _find_dijkstra_starts_at_stale_border(time, after, lost))
     near = ms <= limit
     node, ms = node[near], ms[near]
     _run_dijkstra_in_place(after, time, list(zip(ms.tolist(), node.tolist(), strict=True)), limit)

@@ -34,7 +34,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
         wanted = sum(sizes[name] for name in room) + left
         lack = {name: counts[name] * wanted - sizes[name] * whole for name in room}
         given = {name: min(room[name], max(0, lack[name] // whole)) for name in room}
-        given = _cap_allocations(given, left)
+        given = _cap_stratum_sample_sizes(given, left)
         if not any(given.values()):
             first = max(room, key=lambda name: (lack[name], counts[name], name))
             given = {first: 1}
@@ -44,7 +44,7 @@ def proportional(counts: Mapping[str, int], total: int, *, least: int = 2) -> di
     return sizes
 
 
-def _cap_allocations(given: Mapping[str, int], left: int) -> dict[str, int]:
+def _cap_stratum_sample_sizes(given: Mapping[str, int], left: int) -> dict[str, int]:
     """Trim the strata's sample sizes, serving the largest first, so that their sum is at most `left`."""
     kept = {}
     for name in sorted(given, key=lambda name: (-given[name], name)):

@@ -42,28 +42,30 @@ def cover_table(table: Sequence[Sequence[int]], k: int) -> list[list[bool]] | No
     """
     hidden = {(r, c) for r, row in enumerate(table) for c, count in enumerate(row) if 0 < count < k}
     while True:
-        loose = next(_iter_exposed_cells(table, hidden, k), None)
+        loose = next(_iter_cells_revealed_by_totals(table, hidden, k), None)
         if loose is None:
             break
-        more = _choose_complementary_cell(table, hidden, *loose)
+        more = _choose_next_cell_to_hide(table, hidden, *loose)
         if more is None:
             return None
         hidden.add(more)
     return [[(r, c) in hidden for c in range(len(row))] for r, row in enumerate(table)]
 
 
-def _iter_exposed_cells(table: Sequence[Sequence[int]], hidden: set[Cell], k: int) -> Iterator[tuple[Cell, str]]:
+def _iter_cells_revealed_by_totals(
+    table: Sequence[Sequence[int]], hidden: set[Cell], k: int
+) -> Iterator[tuple[Cell, str]]:
     """Yield each hidden table cell that the totals would reveal, with where a further cell must be hidden."""
     for r, c in sorted(hidden):
         if sum(table[r][other] for row, other in hidden if row == r) < k:
             yield (r, c), "row"
         elif sum(table[other][c] for other, column in hidden if column == c) < k:
             yield (r, c), "column"
-        elif not _is_on_suppressed_cycle(hidden, (r, c)):
+        elif not _is_in_cycle_of_hidden_cells(hidden, (r, c)):
             yield (r, c), "path"
 
 
-def _is_on_suppressed_cycle(hidden: set[Cell], cell: Cell) -> bool:
+def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether a chain of other hidden table cells connects a cell's row to its column."""
     rows, columns, grown = {cell[0]}, set[int](), True
     others = hidden - {cell}
@@ -75,7 +77,7 @@ def _is_on_suppressed_cycle(hidden: set[Cell], cell: Cell) -> bool:
     return cell[1] in columns
 
 
-def _choose_complementary_cell(
+def _choose_next_cell_to_hide(
     table: Sequence[Sequence[int]], hidden: set[Cell], loose: Cell, where: str
 ) -> Cell | None:
     """Return the next table cell to hide: the smallest non-zero in the row or column, or one closing a cycle."""

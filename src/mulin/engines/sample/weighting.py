@@ -63,7 +63,7 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
         return Weights((), 0, 0, 1000, 0)
     weights = np.asarray(base, dtype=np.float64)
     weights *= count / weights.sum()
-    known = [_compute_raking_targets(groups, people) for groups, people in margins]
+    known = [_compute_group_target_weights(groups, people) for groups, people in margins]
     for _round in range(ROUNDS):
         worst = 0.0
         for members, wanted in known:
@@ -83,7 +83,7 @@ def weigh(base: Sequence[int], margins: Sequence[tuple[Sequence[str], Mapping[st
     return Weights(tuple(int(part) for part in parts), trimmed, effective, design, round(float(off) * 1000))
 
 
-def _compute_raking_targets(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
+def _compute_group_target_weights(groups: Sequence[str], people: Mapping[str, int]) -> tuple[np.ndarray, np.ndarray]:
     """Return each answer's group number and the total weight that each group should have.
 
     Answers in a group of which nothing is known keep the weight they would have had without the margin.

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.certificate import Certificate, bound_branch_node
+from mulin.engines.siting.certificate import Certificate, compute_branch_node_bound
 from mulin.engines.siting.lagrange import FREE, IN, NODE_SETTINGS, OUT, AscentResult, SiteStatus, run_subgradient_ascent
 from mulin.engines.siting.local_search import run_local_search
 from mulin.engines.siting.problem import MedianProblem
-from mulin.engines.siting.relaxation import refine_prices_by_lp
+from mulin.engines.siting.relaxation import refine_dual_prices_by_lp
 
 Ints = NDArray[np.int64]
 SMALL_GAP_DIVISOR = 1000  # a thousandth is little
@@ -79,7 +79,7 @@ def run_branch_and_bound(
     upper, chosen, spent = root.upper, None, 0
     while True:
         try:
-            certificate, lower, nodes = _explore_branch_tree(
+            certificate, lower, nodes = _search_branch_and_bound_tree(
                 problem, root, upper, scale, (max_nodes - spent, deadline), kernel=kernel
             )
         except _CheaperChoiceFound as better:
@@ -90,7 +90,7 @@ def run_branch_and_bound(
         return BranchAndBoundResult(upper, chosen, lower, certificate, nodes)
 
 
-def _explore_branch_tree(
+def _search_branch_and_bound_tree(
     problem: MedianProblem,
     root: AscentResult,
     upper: int,
@@ -101,7 +101,7 @@ def _explore_branch_tree(
 ) -> tuple[Certificate, int, int]:
     max_nodes, deadline = limits
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
-    bound, status = bound_branch_node(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
+    bound, status = compute_branch_node_bound(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
     branches, prices = [-1], [root.price]
     if bound >= upper:
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
@@ -114,7 +114,7 @@ def _explore_branch_tree(
     # Where little is missing, prices that are a little better may close both halves at once.
     start, leaning = root.price, None
     if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
-        start, leaning = refine_prices_by_lp(small, status, root.price, scale)
+        start, leaning = refine_dual_prices_by_lp(small, status, root.price, scale)
     if leaning is not None and small.compute_total_cost(leaning) < upper:
         raise _CheaperChoiceFound(small.compute_total_cost(leaning), keep[leaning])
     stack = [(status, start, split, OUT), (status, start, split, IN)]
@@ -130,13 +130,15 @@ def _explore_branch_tree(
                 raise _CheaperChoiceFound(found.upper, keep[found.chosen])
             price = found.price
         earn = None if found is None else found.earn
-        bound, status = bound_branch_node(small.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn)
+        bound, status = compute_branch_node_bound(
+            small.cost, price, status, scale=scale, p=problem.p, upper=upper, earn=earn
+        )
         prices.append(price)
         if bound >= upper or found is None:
             branches.append(-1)
             lower = min(lower, bound)
-            if bound < upper and _has_one_choice_left(status, problem.p):
-                raise _CheaperChoiceFound(bound, keep[np.flatnonzero(_get_remaining_sites(status, problem.p))])
+            if bound < upper and _has_one_site_selection_left(status, problem.p):
+                raise _CheaperChoiceFound(bound, keep[np.flatnonzero(_get_sites_not_ruled_out(status, problem.p))])
             continue
         split = _choose_branching_site(status, found.often)
         branches.append(int(small.sites[split]))
@@ -144,11 +146,11 @@ def _explore_branch_tree(
     return Certificate(scale, np.array(branches), np.array(prices)), lower, len(branches)
 
 
-def _has_one_choice_left(status: SiteStatus, p: int) -> bool:
-    return int(_get_remaining_sites(status, p).sum()) == p
+def _has_one_site_selection_left(status: SiteStatus, p: int) -> bool:
+    return int(_get_sites_not_ruled_out(status, p).sum()) == p
 
 
-def _get_remaining_sites(status: SiteStatus, p: int) -> NDArray[np.bool_]:
+def _get_sites_not_ruled_out(status: SiteStatus, p: int) -> NDArray[np.bool_]:
     inside = status == IN
     left: NDArray[np.bool_] = inside if int(inside.sum()) >= p else status != OUT
     return left

@@ -165,7 +165,7 @@ class _CapacitatedProblem:
             raise BadCosts("成本乘人数太大，算不准；请换大一点的单位")
         self.p = p
         self.may, self.must = (
-            _get_sites_for_any_count(m, *sets) if p is None else get_allowed_and_fixed_sites(m, p, *sets)
+            _get_allowed_and_required_sites(m, *sets) if p is None else get_allowed_and_fixed_sites(m, p, *sets)
         )
         largest = self.capacity[self.must].sum()
         others = np.sort(self.capacity[np.setdiff1d(self.may, self.must)])[::-1]
@@ -292,7 +292,7 @@ class _CapacitatedProblem:
         )
 
 
-def _get_sites_for_any_count(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
+def _get_allowed_and_required_sites(m: int, fixed: Iterable[int], forbidden: Iterable[int]) -> tuple[Ints, Ints]:
     """Return the allowed and the required sites when any number of sites may be opened."""
     never = list(forbidden)
     return get_allowed_and_fixed_sites(m, max(1, m - len(set(never))), fixed, never)

@@ -9,9 +9,9 @@ import scipy
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.branch_and_bound import run_branch_and_bound
-from mulin.engines.siting.certificate import Certificate, compute_certified_bound
-from mulin.engines.siting.kernel import load_c_kernel
-from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, compute_root_prices
+from mulin.engines.siting.certificate import Certificate, compute_certified_lower_bound
+from mulin.engines.siting.kernel import load_siting_c_library
+from mulin.engines.siting.median import MAX_ALTERNATIVES, Alternative, Siting, compute_root_lagrange_multipliers
 from mulin.engines.siting.problem import MedianProblem, build_median_problem
 
 Ints = NDArray[np.int64]
@@ -58,7 +58,7 @@ def p_centre(
     question = build_median_problem(cost, p, None, fixed, forbidden)
     radii = np.unique(question.cost)
     radii = radii[radii >= question.cost.min(axis=1).max()]
-    chosen = _choose_farthest_first(question)
+    chosen = _choose_sites_farthest_first(question)
     high = int(np.searchsorted(radii, question.cost[:, chosen].min(axis=1).max()))
     low = 0
     while low < high:
@@ -70,8 +70,8 @@ def p_centre(
             chosen = found
             high = int(np.searchsorted(radii, question.cost[:, chosen].min(axis=1).max()))
     value = int(question.cost[:, chosen].min(axis=1).max())
-    certificate, nodes = _prove_radius_optimal(
-        question, value, max_nodes, kernel=kernel and load_c_kernel() is not None
+    certificate, nodes = _prove_covering_radius_minimal(
+        question, value, max_nodes, kernel=kernel and load_siting_c_library() is not None
     )
     nearest = np.argmin(question.cost[:, chosen], axis=1)
     floor = int(question.cost.min(axis=1).max())
@@ -83,13 +83,13 @@ def p_centre(
         proven=certificate is not None or value == floor,
         certificate=certificate,
         nodes=nodes,
-        alternatives=_list_centre_alternatives(question, chosen, value + value * within_permille // 1000),
+        alternatives=_list_alternative_p_centre_plans(question, chosen, value + value * within_permille // 1000),
         note="p-centre：最远的人走得最近",
         solver_bound=value,
     )
 
 
-def _list_centre_alternatives(question: MedianProblem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
+def _list_alternative_p_centre_plans(question: MedianProblem, chosen: Ints, longest: int) -> tuple[Alternative, ...]:
     """Return the plans that differ by one site and whose longest walk is at most `longest`."""
     found = []
     for place in np.flatnonzero(~question.fixed[chosen]):
@@ -120,26 +120,31 @@ def verify_centre(
         return True
     if siting.certificate is None:
         return False
-    return compute_certified_bound(_build_uncovered_problem(question, siting.lower_bound), siting.certificate, 1) >= 1
+    return (
+        compute_certified_lower_bound(
+            _build_radius_coverage_problem(question, siting.lower_bound), siting.certificate, 1
+        )
+        >= 1
+    )
 
 
-def _build_uncovered_problem(question: MedianProblem, value: int) -> MedianProblem:
+def _build_radius_coverage_problem(question: MedianProblem, value: int) -> MedianProblem:
     """Build a p-median problem counting demand points at least `value` away; cost 0 means a shorter radius."""
     return MedianProblem((question.cost >= value).astype(np.int64), question.sites, question.fixed, question.p)
 
 
-def _prove_radius_optimal(
+def _prove_covering_radius_minimal(
     question: MedianProblem, value: int, max_nodes: int, *, kernel: bool
 ) -> tuple[Certificate | None, int]:
     if value == int(question.cost.min(axis=1).max()):
         return None, 0
-    task = _build_uncovered_problem(question, value)
-    root = compute_root_prices(task, 1, 1024, kernel=kernel)
+    task = _build_radius_coverage_problem(question, value)
+    root = compute_root_lagrange_multipliers(task, 1, 1024, kernel=kernel)
     proof = run_branch_and_bound(task, root, 1024, max_nodes if kernel else 100, None, kernel=kernel)
     return (proof.certificate if proof.lower >= 1 else None), proof.nodes
 
 
-def _choose_farthest_first(question: MedianProblem) -> Ints:
+def _choose_sites_farthest_first(question: MedianProblem) -> Ints:
     """Choose the required sites, then repeatedly add the best site for the farthest demand point."""
     chosen = np.flatnonzero(question.fixed).tolist()
     near = question.cost[:, chosen].min(axis=1) if chosen else question.cost.max(axis=1) + 1
@@ -156,7 +161,7 @@ def _find_covering_sites(question: MedianProblem, radius: int) -> Ints | None:
     """Return p sites that cover every demand within the radius, or None if HiGHS finds no such choice."""
     within = question.cost <= radius
     # A demand whose sites include another one's is served with it.
-    within = within[_drop_dominated_rows(within)]
+    within = within[_drop_redundant_coverage_rows(within)]
     m = within.shape[1]
     answer = scipy.optimize.milp(
         np.ones(m),
@@ -171,7 +176,7 @@ def _find_covering_sites(question: MedianProblem, radius: int) -> Ints | None:
     return np.sort(np.concatenate([chosen, spare]))
 
 
-def _drop_dominated_rows(within: NDArray[np.bool_]) -> Ints:
+def _drop_redundant_coverage_rows(within: NDArray[np.bool_]) -> Ints:
     """Return the coverage rows that are not a superset of another row, keeping the first of equal rows."""
     _, first = np.unique(within, axis=0, return_index=True)
     rows = within[np.sort(first)].astype(np.float32)

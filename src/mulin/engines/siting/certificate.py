@@ -16,7 +16,7 @@ from mulin.engines.siting.lagrange import (
     OUT,
     SiteStatus,
     compute_lagrangian_bound,
-    compute_site_earnings,
+    compute_lagrangian_site_gains,
     fix_sites_by_reduced_cost,
 )
 from mulin.engines.siting.problem import MedianProblem
@@ -50,7 +50,7 @@ class Certificate:
         return len(self.branch)
 
 
-def compute_certified_bound(problem: MedianProblem, certificate: Certificate, upper: int) -> int:
+def compute_certified_lower_bound(problem: MedianProblem, certificate: Certificate, upper: int) -> int:
     """Return the lower bound that a certificate proves for any choice of sites, capped at `upper`.
 
     Parameters
@@ -82,7 +82,7 @@ def compute_certified_bound(problem: MedianProblem, certificate: Certificate, up
             if status[site] != FREE:
                 return 0
             status[site] = state
-        bound, status = bound_branch_node(
+        bound, status = compute_branch_node_bound(
             cost, certificate.price[case], status, scale=certificate.scale, p=problem.p, upper=upper
         )
         branch = int(certificate.branch[case])
@@ -100,7 +100,7 @@ def compute_certified_bound(problem: MedianProblem, certificate: Certificate, up
     return proven if not stack else 0
 
 
-def bound_branch_node(
+def compute_branch_node_bound(
     cost: Ints, price: Ints, status: SiteStatus, *, scale: int, p: int, upper: int, earn: Ints | None = None
 ) -> tuple[int, SiteStatus]:
     """Return a branch-and-bound node's lower bound (at most `upper`) and which sites are then forced in or out.
@@ -108,9 +108,9 @@ def bound_branch_node(
     `earn` is what every site earns at the prices, where that is known already.
     """
     price = price.astype(np.int64)
-    if _is_choice_determined(status, p):
-        return min(upper, compute_determined_cost(cost, status, p)), status
-    earn = compute_site_earnings(cost, price, scale) if earn is None else earn
+    if _is_site_selection_forced(status, p):
+        return min(upper, compute_forced_selection_cost(cost, status, p)), status
+    earn = compute_lagrangian_site_gains(cost, price, scale) if earn is None else earn
     bound = compute_lagrangian_bound(price, earn, status, p)
     # Costs are integers, so any bound above `upper - 1` rules out a cheaper choice.
     target = (upper - 1) * scale + 1
@@ -118,17 +118,17 @@ def bound_branch_node(
         return upper, status
     status = fix_sites_by_reduced_cost(bound, earn, status, p, target)
     # What was fixed away costs at least `upper`; if nothing is left to choose, only one choice remains to be looked at.
-    if _is_choice_determined(status, p):
-        return min(upper, compute_determined_cost(cost, status, p)), status
+    if _is_site_selection_forced(status, p):
+        return min(upper, compute_forced_selection_cost(cost, status, p)), status
     return min(upper, -(-bound // scale)), status
 
 
-def _is_choice_determined(status: SiteStatus, p: int) -> bool:
+def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:
     chosen, free = int((status == IN).sum()), int((status == FREE).sum())
     return chosen >= p or chosen + free <= p
 
 
-def compute_determined_cost(cost: Ints, status: SiteStatus, p: int) -> int:
+def compute_forced_selection_cost(cost: Ints, status: SiteStatus, p: int) -> int:
     """Return the cost of the only remaining choice of sites, or the largest int64 if there is none."""
     chosen = np.flatnonzero(status == IN)
     if len(chosen) < p:

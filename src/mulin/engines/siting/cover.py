@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.errors import BadCosts
-from mulin.engines.siting.median import Siting, is_valid_siting_plan, list_swap_alternatives, solve_p_median
+from mulin.engines.siting.median import Siting, is_valid_siting_plan, list_plans_with_one_site_swapped, solve_p_median
 from mulin.engines.siting.problem import MedianProblem, build_median_problem, validate_cost_table
 
 Ints = NDArray[np.int64]
@@ -74,18 +74,18 @@ def max_cover(
     ((1,), 7, 21)
 
     """
-    question = build_cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    question = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
     siting = solve_p_median(
         question, within_permille=0, max_nodes=max_nodes, kernel=kernel, note=f"覆盖最多：{radius} 以内算到得了"
     )
     total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
     covered = total - siting.value
     chosen = np.searchsorted(question.sites, np.array(siting.sites))
-    others = list_swap_alternatives(question, chosen, covered * within_permille // 1000)
+    others = list_plans_with_one_site_swapped(question, chosen, covered * within_permille // 1000)
     return Cover(replace(siting, alternatives=others), covered, total)
 
 
-def build_cover_problem(
+def build_max_coverage_problem(
     cost: ArrayLike,
     p: int,
     radius: int,
@@ -111,7 +111,7 @@ def verify_cover(
     forbidden: Iterable[int] = (),
 ) -> bool:
     """Check a plan of sites that should reach the most people (maximal covering), without a solver."""
-    question = build_cover_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
+    question = build_max_coverage_problem(cost, p, radius, weight=weight, fixed=fixed, forbidden=forbidden)
     total = len(question.cost) if weight is None else int(np.asarray(weight).sum())
     return (
         is_valid_siting_plan(question, plan.siting)

@@ -106,7 +106,7 @@ def equity(
     # A longer equivalent is a larger sum: exp(kappa * longer) times the one before.
     known_ede = (float(np.logaddexp.reduce(least)) - math.log(int(people.sum()))) / kappa
     siting = solve_p_median(
-        build_median_problem(compute_equity_costs(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
+        build_median_problem(compute_kolm_pollak_costs(seconds, people, kappa, log_unit), p, None, fixed, forbidden),
         within_permille=int(math.expm1(min(kappa * known_ede * within_permille / 1000, 14.0)) * 1000),
         max_nodes=max_nodes,
         kernel=kernel,
@@ -115,7 +115,7 @@ def equity(
     return Equity(siting, kappa, log_unit, *_summarise_walking_times(seconds, people, kappa, siting))
 
 
-def compute_equity_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
+def compute_kolm_pollak_costs(seconds: Ints, people: Ints, kappa: float, log_unit: float) -> Ints:
     """Return the (n, m) inequality-averse (Kolm-Pollak) exponential walking costs, rounded to whole units.
 
     A single demand that costs more than a whole known plan is in no best plan: such costs are cut there, exactly.
@@ -137,7 +137,7 @@ def verify_equity(
 ) -> bool:
     """Check an equitable siting plan without a solver: its costs, its certificate and its reported times."""
     seconds, people = _validate_times_and_weights(cost_s, weight)
-    cost = compute_equity_costs(seconds, people, plan.kappa, plan.log_unit)
+    cost = compute_kolm_pollak_costs(seconds, people, plan.kappa, plan.log_unit)
     told = _summarise_walking_times(seconds, people, plan.kappa, plan.siting)
     return is_valid_siting_plan(build_median_problem(cost, p, None, fixed, forbidden), plan.siting) and told == (
         plan.ede_s,

@@ -13,7 +13,7 @@ from mulin.compiled import load_c_library
 _SOURCE = Path(__file__).with_name("kernel.c")
 
 
-def load_c_kernel() -> Any | None:
+def load_siting_c_library() -> Any | None:
     """Return the compiled siting library, or None if it cannot be compiled."""
     loaded = load_c_library(_SOURCE)
     if loaded is not None:

@@ -13,7 +13,7 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.kernel import get_array_pointer, load_c_kernel
+from mulin.engines.siting.kernel import get_array_pointer, load_siting_c_library
 from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
@@ -60,7 +60,7 @@ class AscentResult:
     chosen: Ints | None
 
 
-def compute_site_earnings(cost: Ints, price: Ints, scale: int) -> Ints:
+def compute_lagrangian_site_gains(cost: Ints, price: Ints, scale: int) -> Ints:
     """Return each site's scaled gain in the Lagrangian relaxation at the given multipliers, shape (m,)."""
     earned: Ints = np.minimum(cost * scale - price[:, None], 0).sum(axis=0)
     return earned
@@ -127,7 +127,7 @@ def run_subgradient_ascent(
         False leaves the compiled loop aside.
 
     """
-    compiled = load_c_kernel() if kernel else None
+    compiled = load_siting_c_library() if kernel else None
     if compiled is None:
         return _run_subgradient_ascent_numpy(problem, status, price, steps, upper=upper, scale=scale)
     n, m = problem.cost.shape

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import numpy as np
 from numpy.typing import NDArray
 
-from mulin.engines.siting.kernel import get_array_pointer, load_c_kernel
+from mulin.engines.siting.kernel import get_array_pointer, load_siting_c_library
 from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
@@ -39,7 +39,7 @@ def run_local_search(
 
     """
     chosen = choose_initial_sites(problem) if start is None else np.array(start)
-    compiled = load_c_kernel() if kernel else None
+    compiled = load_siting_c_library() if kernel else None
     if compiled is None:
         return _run_local_search_numpy(problem, rounds, seed, chosen)
     best = chosen.astype(np.int32)
@@ -52,7 +52,7 @@ def run_local_search(
         get_array_pointer(cost),
         get_array_pointer(fixed),
         rounds,
-        ctypes.c_ulonglong(_spread_seed(seed)),
+        ctypes.c_ulonglong(_scramble_random_seed(seed)),
         get_array_pointer(best),
     )
     if value < 0:
@@ -66,13 +66,13 @@ def choose_initial_sites(problem: MedianProblem) -> Ints:
     return np.sort(rank[: problem.p])
 
 
-def _spread_seed(seed: int) -> int:
+def _scramble_random_seed(seed: int) -> int:
     return 0x9E3779B97F4A7C15 * seed % 2**63 | 1
 
 
 def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
     """Yield the same pseudo-random numbers as the C kernel, so that both searches make the same swaps."""
-    state = _spread_seed(seed)
+    state = _scramble_random_seed(seed)
     while True:
         state ^= state << 13 & 2**64 - 1
         state ^= state >> 7

@@ -10,8 +10,8 @@ import numpy as np
 from numpy.typing import ArrayLike, NDArray
 
 from mulin.engines.siting.branch_and_bound import BranchAndBoundResult, run_branch_and_bound
-from mulin.engines.siting.certificate import Certificate, compute_certified_bound
-from mulin.engines.siting.kernel import load_c_kernel
+from mulin.engines.siting.certificate import Certificate, compute_certified_lower_bound
+from mulin.engines.siting.kernel import load_siting_c_library
 from mulin.engines.siting.lagrange import (
     FREE,
     IN,
@@ -151,17 +151,17 @@ def solve_p_median(
     note: str = "",
 ) -> Siting:
     """Solve a validated p-median problem by local search, Lagrangian bounds and branch and bound."""
-    kernel = kernel and load_c_kernel() is not None
+    kernel = kernel and load_siting_c_library() is not None
     deadline = None if time_s is None else time.monotonic() + time_s
-    scale = choose_price_scale(question)
+    scale = choose_dual_price_scale(question)
     chosen = run_local_search(question, 60 if kernel or question.cost.size <= SMALL_CELLS else 8, kernel=kernel)
-    root = compute_root_prices(question, question.compute_total_cost(chosen), scale, kernel=kernel)
+    root = compute_root_lagrange_multipliers(question, question.compute_total_cost(chosen), scale, kernel=kernel)
     if root.chosen is not None:
         chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
     root.upper = question.compute_total_cost(chosen)
     # A proof takes longest where the plan is not yet the best: look again before proving.
     vain, seed = 0, 3
-    while not is_gap_closed(root, scale) and vain < (3 if kernel else 1):
+    while not is_optimality_gap_closed(root, scale) and vain < (3 if kernel else 1):
         chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
         vain = 0 if question.compute_total_cost(chosen) < root.upper else vain + 1
         root.upper, seed = question.compute_total_cost(chosen), seed + 1
@@ -197,18 +197,18 @@ def build_siting_result(
         proof.lower >= value,
         proof.certificate,
         proof.nodes,
-        list_swap_alternatives(question, chosen, value * within_permille // 1000),
+        list_plans_with_one_site_swapped(question, chosen, value * within_permille // 1000),
         note,
     )
 
 
-def choose_price_scale(question: MedianProblem) -> int:
+def choose_dual_price_scale(question: MedianProblem) -> int:
     """Return the integer scale for Lagrange multipliers: as fine as 64 bits allow, and at most 1024."""
     most = float(question.cost.max(axis=1).astype(float).sum()) * max(question.p, 1) + 1.0
     return max(1, min(1024, int(2.0**61 / most)))
 
 
-def compute_root_prices(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
+def compute_root_lagrange_multipliers(question: MedianProblem, upper: int, scale: int, *, kernel: bool) -> AscentResult:
     """Run the subgradient ascent at the root node, before any branching."""
     status = np.where(question.fixed, IN, FREE).astype(np.int8)
     depth = min(question.cost.shape[1] - 1, 1)
@@ -217,12 +217,12 @@ def compute_root_prices(question: MedianProblem, upper: int, scale: int, *, kern
     return run_subgradient_ascent(question, status, start, steps, upper=upper, scale=scale, kernel=kernel)
 
 
-def is_gap_closed(root: AscentResult, scale: int) -> bool:
+def is_optimality_gap_closed(root: AscentResult, scale: int) -> bool:
     """Return whether the Lagrangian bound, before any branching, proves the best known sites optimal."""
     return root.bound >= (root.upper - 1) * scale + 1
 
 
-def list_swap_alternatives(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
+def list_plans_with_one_site_swapped(question: MedianProblem, chosen: Ints, margin: int) -> tuple[Alternative, ...]:
     """Return up to `MAX_ALTERNATIVES` plans that differ by one site and cost at most `margin` more, cheapest first."""
     value = question.compute_total_cost(chosen)
     profit = compute_swap_savings(question, chosen)
@@ -281,4 +281,4 @@ def is_valid_siting_plan(question: MedianProblem, siting: Siting) -> bool:
     ):
         return False
     claimed = siting.value if siting.proven else siting.lower_bound
-    return compute_certified_bound(question, siting.certificate, siting.value) >= claimed
+    return compute_certified_lower_bound(question, siting.certificate, siting.value) >= claimed

@@ -164,7 +164,7 @@ class _ProgrammeModel:
     high: list[float] = field(default_factory=list)
 
     def __post_init__(self) -> None:
-        _validate_programme_input(self.sites, self.rooms, self.wishes, self.p)
+        _validate_room_planning_input(self.sites, self.rooms, self.wishes, self.p)
         self.slots = sorted({wish.slot for wish in self.wishes})
         self.near = {
             wish.who: set(self.sites) if self.reach is None else set(self.reach.get(wish.who, ())) & set(self.sites)
@@ -297,8 +297,8 @@ def check_programme(
     """List the errors in a floor-area plan for rooms; empty if all constraints hold and its figures are right."""
     kinds = {room.code: room for room in rooms}
     found = [] if len(plan.sites) <= (len(sites) if p is None else p) else ["用的地点比允许的多"]
-    found += _list_area_violations(sites, kinds, plan)
-    found += _list_attendance_violations(kinds, wishes, plan, reach)
+    found += _list_floor_area_violations(sites, kinds, plan)
+    found += _list_room_attendance_violations(kinds, wishes, plan, reach)
     found += [
         f"{room.name}开放的场次少于 {room.sessions}"
         for room in rooms
@@ -309,7 +309,7 @@ def check_programme(
     return found if plan.unmet == wanted - met else [*found, "没有满足的人数算错了"]
 
 
-def _list_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
+def _list_floor_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], plan: Programme) -> list[str]:
     found = []
     for site in {key[0] for key in (*plan.area, *plan.offered)}:
         built = sum(area for (where, _), area in plan.area.items() if where == site)
@@ -325,7 +325,7 @@ def _list_area_violations(sites: Mapping[str, int], kinds: Mapping[str, Room], p
     return found
 
 
-def _list_attendance_violations(
+def _list_room_attendance_violations(
     kinds: Mapping[str, Room], wishes: Sequence[Wish], plan: Programme, reach: Mapping[str, Iterable[str]] | None
 ) -> list[str]:
     found = []
@@ -345,7 +345,9 @@ def _list_attendance_violations(
     return found
 
 
-def _validate_programme_input(sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], p: int) -> None:
+def _validate_room_planning_input(
+    sites: Mapping[str, int], rooms: Sequence[Room], wishes: Sequence[Wish], p: int
+) -> None:
     if not sites or not rooms or not wishes or p < 1:
         raise BadCosts("至少要有一个地点、一种房间和一项需求")
     if min(sites.values()) < 1:
@@ -358,10 +360,10 @@ def _validate_programme_input(sites: Mapping[str, int], rooms: Sequence[Room], w
             raise BadCosts(f"需求里的房间 {wish.room} 不存在")
         if wish.people < 0:
             raise BadCosts(f"{wish.who}的人数是负数")
-    _validate_rooms(sites, rooms, len({wish.slot for wish in wishes}), p)
+    _validate_room_definitions(sites, rooms, len({wish.slot for wish in wishes}), p)
 
 
-def _validate_rooms(sites: Mapping[str, int], rooms: Sequence[Room], slots: int, p: int) -> None:
+def _validate_room_definitions(sites: Mapping[str, int], rooms: Sequence[Room], slots: int, p: int) -> None:
     for room in rooms:
         if not 0 < room.least_m2 <= room.most_m2 or room.dm2_per_person < 1 or min(room.sessions, room.priority) < 0:
             raise BadCosts(f"{room.name}的面积、人均面积、场次或优先程度不对")

@@ -18,7 +18,7 @@ MAX_PAIRS = 20_000  # of doors and sites: a second of HiGHS
 ROUNDS = 4
 
 
-def refine_prices_by_lp(
+def refine_dual_prices_by_lp(
     problem: MedianProblem, status: SiteStatus, price: Ints, scale: int
 ) -> tuple[Ints, Ints | None]:
     """Return better scaled dual prices (n,) from the linear relaxation, and the p sites that it favours.

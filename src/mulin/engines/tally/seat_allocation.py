@@ -192,7 +192,7 @@ def _rank_candidates(post: Post, sums: Sums, higher: Counter[str]) -> list[Outco
     return sorted(found, key=lambda one: -one.votes)
 
 
-def _find_exclusion_reason(
+def _find_candidate_exclusion_reason(
     one: Outcome, ballot: Ballot, body: _ElectedBody, needed: int, ineligible: Collection[str]
 ) -> Outcome | None:
     """Return the outcome of a candidate who cannot compete for a seat at all, or None if the candidate can."""
@@ -259,7 +259,7 @@ def decide(
             out = {
                 one.name: why
                 for one in standing
-                if (why := _find_exclusion_reason(one, ballot, body, needed, ineligible))
+                if (why := _find_candidate_exclusion_reason(one, ballot, body, needed, ineligible))
             }
             below = [name for lower in ballot.posts[rank + 1 :] for name in lower.held]
             lacking = rules.women - sum(name in women for name in {*body.posts, *below}) if rank == lowest else 0

@@ -80,11 +80,11 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         ranked = sorted(found.items(), key=lambda item: (-item[1], item[0]))[:reasons]
         evidence = tuple(Term(words, weight) for words, weight in ranked)
         suggestions.append(Suggestion(model.labels[at], float(values[at]), evidence))
-    quality = model.qualities.get(get_message_kind(title, detail))
+    quality = model.qualities.get(classify_message_by_parts(title, detail))
     sure = quality is not None and margin >= quality.margin and bool(suggestions and suggestions[0].evidence)
     return Ranking(tuple(suggestions), margin, sure)
 
 
-def get_message_kind(title: str, detail: str) -> str:
+def classify_message_by_parts(title: str, detail: str) -> str:
     """Return whether a message has a `title`, a `detail` or `both`; each case has its own confidence threshold."""
     return ("both" if detail else "title") if title else "detail"

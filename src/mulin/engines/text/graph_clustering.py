@@ -18,7 +18,7 @@ _ROUNDS = 20
 _GAIN = 1e-9
 
 
-def detect_communities(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
+def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -> npt.NDArray[np.int64]:
     """Partition a weighted graph's nodes into groups whose edge density exceeds the resolution gamma.
 
     Parameters
@@ -38,14 +38,14 @@ def detect_communities(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -
     Examples
     --------
     >>> pairs = scipy.sparse.csr_matrix(np.kron(np.eye(2), np.ones((2, 2))) - np.eye(4))
-    >>> detect_communities(pairs, 0.1, 10).tolist()
+    >>> cluster_graph_nodes(pairs, 0.1, 10).tolist()
     [0, 0, 1, 1]
 
     """
     member = np.arange(graph.shape[0])
     sizes = np.ones(graph.shape[0], np.int64)
     while True:
-        group = np.array(_move_nodes_greedily(graph, sizes.tolist(), gamma, cap), np.int64)
+        group = np.array(_move_nodes_to_best_clusters(graph, sizes.tolist(), gamma, cap), np.int64)
         groups, first, group = np.unique(group, return_index=True, return_inverse=True)
         rank = np.empty(len(groups), np.int64)
         rank[np.argsort(first, kind="stable")] = np.arange(len(groups))
@@ -62,7 +62,7 @@ def detect_communities(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) -
         graph.eliminate_zeros()
 
 
-def _move_nodes_greedily(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
+def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
     """Move nodes between groups one at a time while that improves the partition; return each node's group."""
     starts, ends, weights = graph.indptr.tolist(), graph.indices.tolist(), graph.data.tolist()
     group, group_size = list(range(len(sizes))), list(sizes)

@@ -129,7 +129,7 @@ class NgramClassifier:
         least = 2 if len(texts) >= _ENOUGH_FOR_RARE else 1
         vocabulary = Vocabulary.learn(texts, settings.sizes, least)
         counts = vocabulary.build_count_matrix(texts)
-        scale = compute_smoothed_idf(counts) * np.sqrt(_compute_log_odds_spread(counts, classes, count))
+        scale = compute_smoothed_idf(counts) * np.sqrt(_compute_ngram_log_odds_spread(counts, classes, count))
         weights = svm.fit_linear_svm(
             _build_feature_vectors(counts, scale, settings.reach), classes, count, shares * np.float32(settings.cost)
         )
@@ -184,7 +184,7 @@ def _round_to_float16(weights: Floats) -> Floats:
     return rounded
 
 
-def _compute_log_odds_spread(
+def _compute_ngram_log_odds_spread(
     counts: scipy.sparse.csr_matrix, classes: npt.NDArray[np.int64], count: int
 ) -> npt.NDArray[np.float64]:
     """Return the standard deviation over the classes of each n-gram's add-one smoothed log-odds."""

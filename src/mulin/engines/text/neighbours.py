@@ -39,14 +39,14 @@ def build_neighbour_graph(vectors: scipy.sparse.csr_matrix, most: int, least: fl
     [[0.0, 0.800000011920929, 0.0], [0.800000011920929, 0.0, 0.6000000238418579], [0.0, 0.6000000238418579, 0.0]]
 
     """
-    narrow = _drop_unused_columns(vectors)
-    rows, columns, values = _find_nearest_rows(narrow, most, least)
+    narrow = _drop_unused_matrix_columns(vectors)
+    rows, columns, values = _find_nearest_rows_by_cosine(narrow, most, least)
     shape = (vectors.shape[0], vectors.shape[0])
     directed = scipy.sparse.csr_matrix((values.clip(max=1), (rows, columns)), shape, dtype=np.float32)
     return directed.maximum(directed.T).tocsr()
 
 
-def _drop_unused_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
+def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_matrix:
     """Return the matrix with only its used columns, the most frequent first."""
     _used, column, frequency = np.unique(vectors.indices, return_inverse=True, return_counts=True)
     rank = np.empty(len(frequency), np.int32)
@@ -59,7 +59,7 @@ def _drop_unused_columns(vectors: scipy.sparse.csr_matrix) -> scipy.sparse.csr_m
     return narrow
 
 
-def _find_nearest_rows(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
+def _find_nearest_rows_by_cosine(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
     """Return each row's nearest neighbours as arrays of row, column and cosine."""
     across = narrow.T.tocsr()
     rows, columns, values = [np.zeros(0, np.int64)], [np.zeros(0, np.int64)], [np.zeros(0, np.float32)]

@@ -41,7 +41,7 @@ class Gazetteer:
         found: dict[str, dict[str, None]] = {}
         for place, own in names.items():
             for name in own:
-                folded = "".join(map(_fold_width_and_case, name.strip()))
+                folded = "".join(map(_normalize_char_width_and_case, name.strip()))
                 if not folded:
                     raise ValueError(f"an empty name for {place}")
                 found.setdefault(folded, {})[place] = None
@@ -84,7 +84,7 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
     folded: list[str] = []
     origin: list[int] = []
     for at, character in enumerate(text):
-        letters = _fold_width_and_case(character)
+        letters = _normalize_char_width_and_case(character)
         folded.append(letters)
         origin.extend([at] * len(letters))
     plain = "".join(folded)
@@ -100,7 +100,7 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
     return spans
 
 
-def _fold_width_and_case(character: str) -> str:
+def _normalize_char_width_and_case(character: str) -> str:
     return unicodedata.normalize("NFKC", character).casefold()
 
 

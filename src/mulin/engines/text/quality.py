@@ -45,7 +45,7 @@ class Quality:
     table: tuple[tuple[int, ...], ...]
 
 
-def measure_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
+def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) -> Quality:
     """Measure a categoriser by comparing held-out decision values, shape (n, k), with the true classes."""
     order = np.argsort(-values, axis=1, kind="stable")
     right = order[:, 0] == classes

@@ -92,7 +92,7 @@ def _list_number_spellings(typed: str, number: str, what: str) -> Spellings:
     return tuple(dict.fromkeys((typed, *ways)))
 
 
-def build_number_pattern(spellings: Spellings) -> str:
+def build_numbered_word_regex(spellings: Spellings) -> str:
     """Build a regular expression for a numbered word such as 7号楼 that does not match inside a longer number.
 
     Parameters
@@ -107,10 +107,10 @@ def build_number_pattern(spellings: Spellings) -> str:
 
     Examples
     --------
-    >>> pattern = build_number_pattern(parse_search_question("7号楼")[0])
+    >>> pattern = build_numbered_word_regex(parse_search_question("7号楼")[0])
     >>> [bool(re.search(pattern, text)) for text in ("7幢", "17幢", "二十七号楼", "周一7号楼", "十七号楼和七号楼")]
     [True, False, False, True, True]
-    >>> build_number_pattern(("电梯",))
+    >>> build_numbered_word_regex(("电梯",))
     ''
 
     """

@@ -15,7 +15,7 @@ from mulin.engines.text.tfidf import (
     compute_idf_weights,
     count_hashed_ngrams,
     hash_ngrams,
-    keep_heaviest_ngrams,
+    keep_top_weighted_ngrams,
 )
 
 _COMMON_BIGRAM_SHARE = 0.1  # a pair of characters in a larger share of the messages is no reason
@@ -182,5 +182,5 @@ class Index:
 
     def _build_tfidf_vector(self, columns: Columns, damped: Floats) -> tuple[list[int], list[float]]:
         weights = damped * compute_idf_weights(self._frequency[columns], len(self._keys) + self._others)
-        vector = keep_heaviest_ngrams(np.zeros(len(columns), np.int64), columns, weights, 1)
+        vector = keep_top_weighted_ngrams(np.zeros(len(columns), np.int64), columns, weights, 1)
         return vector.indices.tolist(), vector.data.tolist()

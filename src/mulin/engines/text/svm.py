@@ -65,13 +65,13 @@ def fit_linear_svm(
         slack = 1 - signs * values
         inside = slack > 0
         gradient = weights - 2 * (across @ (cost * signs * np.where(inside, slack, 0)))
-        length = np.sqrt(_dot_per_column(gradient, gradient))
+        length = np.sqrt(_compute_columnwise_dot_products(gradient, gradient))
         start = length if start is None else start
         if (length <= tolerance * start).all():
             break
         step = _solve_newton_step(rows, across, gradient, np.where(inside, 2 * cost, np.float32(0)))
         moved = rows @ step
-        slope, now = _dot_per_column(gradient, step), _squared_hinge_loss(weights, values, signs, cost)
+        slope, now = _compute_columnwise_dot_products(gradient, step), _squared_hinge_loss(weights, values, signs, cost)
         share = np.ones(count, np.float32)
         for _ in range(_HALVINGS):
             too_far = (
@@ -86,16 +86,16 @@ def fit_linear_svm(
     return weights
 
 
-def _dot_per_column(a: Floats, b: Floats) -> npt.NDArray[np.float64]:
+def _compute_columnwise_dot_products(a: Floats, b: Floats) -> npt.NDArray[np.float64]:
     products: npt.NDArray[np.float64] = np.einsum("dk,dk->k", a, b, dtype=np.float64)
     return products
 
 
 def _squared_hinge_loss(weights: Floats, values: Floats, signs: Floats, cost: Floats) -> npt.NDArray[np.float64]:
     slack = np.maximum(0, 1 - signs * values)
-    total: npt.NDArray[np.float64] = _dot_per_column(weights, weights) / 2 + (cost * slack * slack).sum(
-        axis=0, dtype=np.float64
-    )
+    total: npt.NDArray[np.float64] = _compute_columnwise_dot_products(weights, weights) / 2 + (
+        cost * slack * slack
+    ).sum(axis=0, dtype=np.float64)
     return total
 
 
@@ -106,14 +106,16 @@ def _solve_newton_step(
     step = np.zeros_like(gradient)
     residual = -gradient
     direction = residual.copy()
-    length = first = _dot_per_column(residual, residual)
+    length = first = _compute_columnwise_dot_products(residual, residual)
     for _ in range(_INNER):
         bent = direction + across @ (curvature * (rows @ direction))
         going = length > 0.01 * first
-        along = np.where(going, length / np.maximum(_dot_per_column(direction, bent), 1e-30), 0).astype(np.float32)
+        along = np.where(
+            going, length / np.maximum(_compute_columnwise_dot_products(direction, bent), 1e-30), 0
+        ).astype(np.float32)
         step += along * direction
         residual -= along * bent
-        after = _dot_per_column(residual, residual)
+        after = _compute_columnwise_dot_products(residual, residual)
         if (after <= 0.01 * first).all():
             break
         direction = residual + np.where(going, after / np.maximum(length, 1e-30), 0).astype(np.float32) * direction

@@ -66,7 +66,7 @@ def compute_idf_weights(frequency: npt.NDArray[np.integer[Any]], messages: int) 
     return weight
 
 
-def keep_heaviest_ngrams(rows: Columns, columns: Columns, weights: Floats, count: int) -> scipy.sparse.csr_matrix:
+def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, count: int) -> scipy.sparse.csr_matrix:
     """Keep the `NGRAMS_PER_MESSAGE` heaviest n-grams in each of `count` <= 4096 rows and scale the rows to unit length.
 
     Returns
@@ -106,7 +106,9 @@ def build_message_vectors(titles: Sequence[str], details: Sequence[str]) -> scip
     found = []
     for part, (row, column, value) in zip(_iter_batch_slices(len(titles)), batches, strict=True):
         count = min(part.stop, len(titles)) - part.start
-        found.append(keep_heaviest_ngrams(row.astype(np.int64), column.astype(np.int64), value * weight[column], count))
+        found.append(
+            keep_top_weighted_ngrams(row.astype(np.int64), column.astype(np.int64), value * weight[column], count)
+        )
     return (
         scipy.sparse.vstack(found, format="csr") if found else scipy.sparse.csr_matrix((0, COLUMNS), dtype=np.float32)
     )

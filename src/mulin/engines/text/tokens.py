@@ -67,14 +67,14 @@ class _CleanedCharacters(dict[int, str]):
     """A lazily filled `str.translate` table that drops or replaces invisible and invalid characters."""
 
     def __missing__(self, code: int) -> str:
-        self[code] = seen = _clean_character(chr(code))
+        self[code] = seen = _replace_unprintable_character(chr(code))
         return seen
 
 
 _CLEANED_CHARACTERS = _CleanedCharacters()
 
 
-def _clean_character(character: str) -> str:
+def _replace_unprintable_character(character: str) -> str:
     if character.isalnum():
         return character
     if "\ufe00" <= character <= "\ufe0f" or "\U000e0100" <= character <= "\U000e01ef":
@@ -233,10 +233,10 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
     spellings = tuple(dict.fromkeys(tuple(ways) for ways in words))
     fts5, phrases, sets = [], [], []
     for ways in spellings:
-        forms = [_format_query_terms(way) for way in ways]
-        fts5.append(_join_alternatives([form[0] for form in forms], " OR "))
-        phrases.append(_join_alternatives([form[1] for form in forms], " | "))
-        sets.append(_join_alternatives([form[2] for form in forms], " | "))
+        forms = [_format_full_text_phrases(way) for way in ways]
+        fts5.append(_join_search_terms_with_or([form[0] for form in forms], " OR "))
+        phrases.append(_join_search_terms_with_or([form[1] for form in forms], " | "))
+        sets.append(_join_search_terms_with_or([form[2] for form in forms], " | "))
     return Query(
         words=tuple(ways[0] for ways in spellings),
         fts5=" AND ".join(fts5),
@@ -247,7 +247,7 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
     )
 
 
-def _format_query_terms(spelling: str) -> tuple[str, str, str]:
+def _format_full_text_phrases(spelling: str) -> tuple[str, str, str]:
     """Return a search word as an SQLite FTS5 phrase, a PostgreSQL tsquery phrase, and an unordered tsquery."""
     terms = index_terms(spelling).split()
     is_prefix = len(spelling.rsplit(maxsplit=1)[-1]) == 1
@@ -258,7 +258,7 @@ def _format_query_terms(spelling: str) -> tuple[str, str, str]:
     return f'"{" ".join(terms)}"' + "*" * is_prefix, phrase, " & ".join(dict.fromkeys(quoted))
 
 
-def _join_alternatives(parts: list[str], sign: str) -> str:
+def _join_search_terms_with_or(parts: list[str], sign: str) -> str:
     return parts[0] if len(parts) == 1 else f"({sign.join(parts)})"
 
 

@@ -51,11 +51,11 @@ def find_shared_phrases(
         Pieces of two to eight characters, the weightiest first, none inside an earlier one.
 
     """
-    felt = [_compute_character_weights(text, columns, centre) for text in texts]
+    felt = [_weigh_characters_by_topic_relevance(text, columns, centre) for text in texts]
     left = list(texts)
     chosen: list[str] = []
     while len(chosen) < most:
-        piece = _pick_best_phrase(left, felt, lone=not chosen)
+        piece = _pick_best_topic_phrase(left, felt, lone=not chosen)
         if not piece:
             break
         if not any(piece in other for other in chosen):
@@ -64,7 +64,7 @@ def find_shared_phrases(
     return chosen
 
 
-def _pick_best_phrase(texts: Sequence[str], felt: Sequence[npt.NDArray[np.float64]], *, lone: bool) -> str:
+def _pick_best_topic_phrase(texts: Sequence[str], felt: Sequence[npt.NDArray[np.float64]], *, lone: bool) -> str:
     """Return the phrase scoring highest by weight times log(variety of adjacent characters), or an empty one.
 
     Where no piece has any variety all are fragments of one sentence: one of them is a name only if there is no other.
@@ -121,7 +121,7 @@ def guess_place_name(piece: str) -> str:
     return found[0] if found else ""
 
 
-def _compute_character_weights(
+def _weigh_characters_by_topic_relevance(
     text: str, columns: npt.NDArray[np.int64], centre: npt.NDArray[np.float64]
 ) -> npt.NDArray[np.float64]:
     felt: npt.NDArray[np.float64] = np.zeros(max(len(text), 1), np.float64)

@@ -16,7 +16,7 @@ import numpy as np
 import numpy.typing as npt
 import scipy
 
-from mulin.engines.text.graph_clustering import detect_communities
+from mulin.engines.text.graph_clustering import cluster_graph_nodes
 from mulin.engines.text.neighbours import build_neighbour_graph
 from mulin.engines.text.ngrams import normalize_without_spaces, weight_and_normalize_rows
 from mulin.engines.text.places import Gazetteer, places
@@ -127,17 +127,17 @@ def topics(
     hot: list[tuple[float, list[int], int]] = []
     for part in np.split(order, np.flatnonzero(np.diff(group[order])) + 1):
         members = part.tolist()
-        heat, people = _compute_topic_heat([messages[at] for at in members], now, half_life)
+        heat, people = _compute_topic_trending_score([messages[at] for at in members], now, half_life)
         if people >= fewest:
             hot.append((heat, members, people))
     hot.sort(key=lambda found: (-found[0], found[1]))
     return [
-        _build_topic(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
+        _summarise_message_cluster(messages, vectors, members, heat=heat, people=people, gazetteer=gazetteer)
         for heat, members, people in hot[:most]
     ]
 
 
-def _compute_topic_heat(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
+def _compute_topic_trending_score(said: Sequence[Message], now: datetime, half_life: timedelta) -> tuple[float, int]:
     """Return how many people wrote on a topic, both time-decayed and plain; future times count as now."""
     latest: dict[str, datetime] = {}
     for message in said:
@@ -149,7 +149,7 @@ def _compute_topic_heat(said: Sequence[Message], now: datetime, half_life: timed
 def _cluster_messages(vectors: scipy.sparse.csr_matrix) -> npt.NDArray[np.int64]:
     """Return the cluster number of each message vector."""
     return _merge_similar_clusters(
-        vectors, detect_communities(build_neighbour_graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, MAX_TOPIC_SIZE)
+        vectors, cluster_graph_nodes(build_neighbour_graph(vectors, NEIGHBOURS, LEAST_COSINE), GAMMA, MAX_TOPIC_SIZE)
     )
 
 
@@ -177,7 +177,7 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, group: npt.NDArray
     return leader[group]
 
 
-def _build_topic(
+def _summarise_message_cluster(
     messages: Sequence[Message],
     vectors: scipy.sparse.csr_matrix,
     members: list[int],
@@ -192,12 +192,12 @@ def _build_topic(
     owner = np.repeat(np.arange(len(members)), np.diff(rows.indptr))
     likeness = np.bincount(owner, rows.data * centre[at], len(members))
     nearest = [members[i] for i in np.argsort(-likeness.round(9), kind="stable").tolist()]
-    place, words = _find_place_and_keywords([messages[i] for i in nearest[:_READ]], columns, centre, gazetteer)
+    place, words = _find_topic_place_and_keywords([messages[i] for i in nearest[:_READ]], columns, centre, gazetteer)
     times = [messages[i].time for i in members]
     return Topic(tuple(members), nearest[0], place, words, people, min(times), max(times), heat)
 
 
-def _find_place_and_keywords(
+def _find_topic_place_and_keywords(
     said: Sequence[Message],
     columns: npt.NDArray[np.int64],
     centre: npt.NDArray[np.float64],

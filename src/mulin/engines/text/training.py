@@ -11,7 +11,7 @@ import numpy as np
 import numpy.typing as npt
 
 from mulin.engines.text.linear import ClassifierSettings, NgramClassifier
-from mulin.engines.text.quality import Quality, measure_quality
+from mulin.engines.text.quality import Quality, measure_categoriser_quality
 
 TITLE = ClassifierSettings(sizes=(1, 2), cost=1.0, reach=1.0, say=0.6)
 DETAIL = ClassifierSettings(sizes=(1, 2, 3), cost=0.5, reach=1.4)
@@ -78,7 +78,7 @@ class TrainingSet:
         found = {}
         for kind, at, rows in (("title", 0, titled), ("detail", 1, detailed), ("both", 2, titled & detailed)):
             if rows.sum() >= MIN_EXAMPLES_TO_MEASURE:
-                quality = measure_quality(values[at, rows], self.classes[rows])
+                quality = measure_categoriser_quality(values[at, rows], self.classes[rows])
                 unsure = replace(quality, margin=math.inf, filed=0.0, filed_right=0.0)
                 found[kind] = quality if rows.sum() >= MIN_EXAMPLES_FOR_MARGIN else unsure
         return found

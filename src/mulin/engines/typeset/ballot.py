@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 
 LONGEST_MOTION = 240
 OPTIONS = (2, 6)
@@ -51,7 +51,7 @@ class Ballot:
         document.validate_text("社区", self.community)
         document.validate_text("票的名称", self.title, 24)
         document.validate_text("会议", self.meeting)
-        document.validate_code("编号", self.number)
+        document.validate_alphanumeric_code("编号", self.number)
         document.validate_text("表决的话", self.motion, LONGEST_MOTION)
         document.validate_text("怎么填", self.rule, 80)
         document.validate_text("盖章处", self.seal, 12, needed=False)
@@ -65,18 +65,18 @@ class Ballot:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return f"{flatten_text(self.title)} {self.number}"
+        return f"{join_lines_with_spaces(self.title)} {self.number}"
 
     def content(self) -> TemplateData:
         """Return the ballot's data for the typst template."""
         return {
-            "community": flatten_text(self.community),
-            "title": flatten_text(self.title),
-            "meeting": flatten_text(self.meeting),
+            "community": join_lines_with_spaces(self.community),
+            "title": join_lines_with_spaces(self.title),
+            "meeting": join_lines_with_spaces(self.meeting),
             "number": self.number,
-            "motion": flatten_text(self.motion),
-            "options": [flatten_text(option) for option in self.options],
-            "rule": flatten_text(self.rule),
-            "seal": flatten_text(self.seal),
+            "motion": join_lines_with_spaces(self.motion),
+            "options": [join_lines_with_spaces(option) for option in self.options],
+            "rule": join_lines_with_spaces(self.rule),
+            "seal": join_lines_with_spaces(self.seal),
             "phone": self.phone,
         }

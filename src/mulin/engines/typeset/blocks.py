@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from typing import Literal
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.large_print import Heading, Paragraph
-from mulin.engines.typeset.list_sheet import Column, check_table
+from mulin.engines.typeset.list_sheet import Column, validate_table_columns_and_rows
 
 MAX_TEXT_LENGTH = 20_000
 TABLE_WIDTH_CHARS = 26  # characters of the largest print in the full width of a table
@@ -72,7 +72,7 @@ class Table:
     def __post_init__(self) -> None:
         if not self.rows:
             raise BadSheet("行", "不能一行也没有")
-        check_table(self.columns, self.rows)
+        validate_table_columns_and_rows(self.columns, self.rows)
         if not 0 <= self.row_mm <= HIGHEST_MM:
             raise BadSheet("行高", f"要在 0 到 {HIGHEST_MM} 毫米之间")
 
@@ -161,7 +161,7 @@ class Code:
 Block = Code | Heading | Paragraph | Facts | Points | Table | Bars | Framed | Signing | Faces
 
 
-def validate_blocks(blocks: Sequence[Block]) -> None:
+def validate_content_blocks(blocks: Sequence[Block]) -> None:
     """Validate a list of content blocks; only headings and paragraphs have not already validated themselves.
 
     Raises
@@ -181,43 +181,49 @@ def validate_blocks(blocks: Sequence[Block]) -> None:
             raise BadSheet("内容", "只能由小标题、段落、名目、条目、表、图、框、签名和人组成")
 
 
-def serialize_blocks(blocks: Sequence[Block], across: int = TABLE_WIDTH_CHARS) -> list[TemplateData]:
+def serialize_content_blocks(blocks: Sequence[Block], across: int = TABLE_WIDTH_CHARS) -> list[TemplateData]:
     """Convert content blocks to template data; `across` is a table's full width in characters.
 
     Examples
     --------
-    >>> serialize_blocks([Heading("议题"), Points([Point("停车")])])[1]
+    >>> serialize_content_blocks([Heading("议题"), Points([Point("停车")])])[1]
     {'kind': 'points', 'points': [{'text': '停车', 'note': []}]}
 
     """
-    return [part for block in blocks for part in _serialize_block(block, across)]
+    return [part for block in blocks for part in _serialize_content_block(block, across)]
 
 
-def _serialize_block(block: Block, across: int) -> list[TemplateData]:  # noqa: C901 - one case for each kind of block
+def _serialize_content_block(block: Block, across: int) -> list[TemplateData]:  # noqa: C901 - one case for each kind of block
     made: TemplateData
     match block:
         case Heading(text):
-            made = {"kind": "heading", "text": flatten_text(text)}
+            made = {"kind": "heading", "text": join_lines_with_spaces(text)}
         case Paragraph(text):
             return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Facts(rows, large):
-            facts = [[flatten_text(name), split_paragraphs([value])] for name, value in rows]
+            facts = [[join_lines_with_spaces(name), split_paragraphs([value])] for name, value in rows]
             made = {"kind": "facts", "rows": facts, "large": large}
         case Points(points):
             made = {
                 "kind": "points",
-                "points": [{"text": flatten_text(p.text), "note": split_paragraphs([p.note])} for p in points],
+                "points": [
+                    {"text": join_lines_with_spaces(p.text), "note": split_paragraphs([p.note])} for p in points
+                ],
             }
         case Bars(rows, note):
             bars = [
-                [NarrowText(flatten_text(name), TABLE_WIDTH_CHARS // 3), percent, flatten_text(says)]
+                [
+                    NarrowText(join_lines_with_spaces(name), TABLE_WIDTH_CHARS // 3),
+                    percent,
+                    join_lines_with_spaces(says),
+                ]
                 for name, percent, says in rows
             ]
-            made = {"kind": "bars", "rows": bars, "note": flatten_text(note)}
+            made = {"kind": "bars", "rows": bars, "note": join_lines_with_spaces(note)}
         case Framed(text, note, tone):
             made = {"kind": "framed", "text": split_paragraphs([text]), "note": split_paragraphs([note]), "tone": tone}
         case Signing(who):
-            made = {"kind": "signing", "who": [flatten_text(each) for each in who]}
+            made = {"kind": "signing", "who": [join_lines_with_spaces(each) for each in who]}
         case Faces(people):
             made = {"kind": "faces", "people": [_serialize_contact(one) for one in people]}
         case Code(text):
@@ -228,8 +234,13 @@ def _serialize_block(block: Block, across: int) -> list[TemplateData]:  # noqa: 
 
 
 def _serialize_contact(one: Face) -> TemplateData:
-    lines = [flatten_text(line) for line in one.lines if line]
-    return {"name": flatten_text(one.name), "role": flatten_text(one.role), "lines": lines, "photo": list(one.photo)}
+    lines = [join_lines_with_spaces(line) for line in one.lines if line]
+    return {
+        "name": join_lines_with_spaces(one.name),
+        "role": join_lines_with_spaces(one.role),
+        "lines": lines,
+        "photo": list(one.photo),
+    }
 
 
 def _serialize_table(table: Table, across: int) -> TemplateData:
@@ -237,7 +248,7 @@ def _serialize_table(table: Table, across: int) -> TemplateData:
     rooms = [max(MIN_COLUMN_CHARS, across * column.share // total) for column in table.columns]
 
     def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
-        return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
+        return [NarrowText(join_lines_with_spaces(text), room) for text, room in zip(row, rooms, strict=True)]
 
     heads = serialize_row_cells([column.title for column in table.columns])
     return {

@@ -9,7 +9,7 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 CELLS_PER_ROW = {"figures": 2, "bars": 2, "events": 2, "tried": 2, "quotes": 2, "matters": 4}  # cells of a row
@@ -67,11 +67,12 @@ class Section:
         most = max((int(row[1]) for row in self.rows), default=0) if self.way == "bars" else 0
         room = FIRST_CELL_WIDTHS[self.way]
         return {
-            "title": flatten_text(self.title),
+            "title": join_lines_with_spaces(self.title),
             "way": self.way,
-            "note": flatten_text(self.note),
+            "note": join_lines_with_spaces(self.note),
             "rows": [
-                [NarrowText(flatten_text(row[0]), room), *(flatten_text(text) for text in row[1:])] for row in self.rows
+                [NarrowText(join_lines_with_spaces(row[0]), room), *(join_lines_with_spaces(text) for text in row[1:])]
+                for row in self.rows
             ],
             "shares": [int(row[1]) * 100 // most if most else 0 for row in self.rows] if self.way == "bars" else [],
         }
@@ -128,7 +129,7 @@ class Brief:
 
     def __post_init__(self) -> None:
         document.validate_text("类别", self.kind, 40)
-        document.validate_code("编号", self.number)
+        document.validate_alphanumeric_code("编号", self.number)
         document.validate_text("标题", self.title)
         document.validate_text("情况", self.standing, 200)
         document.validate_text("请谁办", self.asked)
@@ -139,28 +140,28 @@ class Brief:
         document.validate_text("核对", self.proof, 400, needed=False)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
-        document.validate_link(self.link)
+        document.validate_url_for_qr_code(self.link)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the brief's data for the typst template."""
         return {
-            "kind": flatten_text(self.kind),
+            "kind": join_lines_with_spaces(self.kind),
             "number": self.number,
-            "title": flatten_text(self.title),
-            "standing": flatten_text(self.standing),
-            "asked": flatten_text(self.asked),
+            "title": join_lines_with_spaces(self.title),
+            "standing": join_lines_with_spaces(self.standing),
+            "asked": join_lines_with_spaces(self.asked),
             "ask": split_paragraphs([self.ask]),
-            "answered": flatten_text(self.answered),
+            "answered": join_lines_with_spaces(self.answered),
             "answer": split_paragraphs([self.answer]),
             "sections": [section.content() for section in self.sections],
-            "scan": flatten_text(self.scan),
-            "proof": flatten_text(self.proof),
-            "community": flatten_text(self.community),
+            "scan": join_lines_with_spaces(self.scan),
+            "proof": join_lines_with_spaces(self.proof),
+            "community": join_lines_with_spaces(self.community),
             "phone": self.phone,
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "link": self.link,

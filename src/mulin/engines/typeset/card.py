@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import TemplateData, flatten_text
+from mulin.engines.typeset.document import TemplateData, join_lines_with_spaces
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -53,7 +53,7 @@ class Card:
         document.validate_text("姓名", self.name, 60)
         document.validate_text("社区", self.community, 90)
         document.validate_text("卡片令牌", self.token, 200)
-        document.validate_code("卡号", self.number)
+        document.validate_alphanumeric_code("卡号", self.number)
         document.validate_phone(self.phone)
         document.validate_text("有效期", self.valid_to, 20, needed=False)
         document.validate_text("卡名", self.title, 20, needed=False)
@@ -61,17 +61,17 @@ class Card:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title) or ("Neighbour card" if self.english else "邻里卡")
+        return join_lines_with_spaces(self.title) or ("Neighbour card" if self.english else "邻里卡")
 
     def content(self) -> TemplateData:
         """Return the card's data for the typst template."""
         return {
             "title": self.heading,
-            "name": flatten_text(self.name),
-            "community": flatten_text(self.community),
+            "name": join_lines_with_spaces(self.name),
+            "community": join_lines_with_spaces(self.community),
             "qr": draw_qr_code(self.token),
             "number": self.number,
             "phone": self.phone,
-            "valid_to": flatten_text(self.valid_to),
+            "valid_to": join_lines_with_spaces(self.valid_to),
             "english": self.english,
         }

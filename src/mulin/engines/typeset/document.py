@@ -85,7 +85,9 @@ def validate_text_list(
         validate_text(field, text, most, needed=False)
 
 
-def validate_pattern(field: str, text: str, shape: re.Pattern[str], why: str, *, needed: bool = True) -> None:
+def validate_field_against_regex(
+    field: str, text: str, shape: re.Pattern[str], why: str, *, needed: bool = True
+) -> None:
     """Raise BadSheet if a non-empty field does not match its regular expression, or a needed one is blank."""
     validate_text(field, text, 200, needed=needed)
     if text and not shape.fullmatch(text):
@@ -94,18 +96,20 @@ def validate_pattern(field: str, text: str, shape: re.Pattern[str], why: str, *,
 
 def validate_phone(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a telephone number has only digits and the usual separators."""
-    validate_pattern("电话", text, PHONE, "只能有数字和 + - ( ) 空格", needed=needed)
+    validate_field_against_regex("电话", text, PHONE, "只能有数字和 + - ( ) 空格", needed=needed)
 
 
-def validate_link(text: str, *, needed: bool = True) -> None:
+def validate_url_for_qr_code(text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a web address is short and plain enough for a QR code."""
-    validate_pattern("网址", text, LINK, "要以 http:// 或 https:// 开头，不带空格，最多 190 个字符", needed=needed)
+    validate_field_against_regex(
+        "网址", text, LINK, "要以 http:// 或 https:// 开头，不带空格，最多 190 个字符", needed=needed
+    )
 
 
-def validate_code(field: str, text: str, *, needed: bool = True) -> None:
+def validate_alphanumeric_code(field: str, text: str, *, needed: bool = True) -> None:
     """Raise BadSheet unless a field is a short code of Latin letters and digits, optionally in groups."""
     validate_text(field, text, 32, needed=needed)
-    validate_pattern(field, text, CODE, "只能是字母和数字，可用 - 或空格分组", needed=needed)
+    validate_field_against_regex(field, text, CODE, "只能是字母和数字，可用 - 或空格分组", needed=needed)
 
 
 def validate_choice(field: str, value: str, known: Sequence[str]) -> None:
@@ -128,6 +132,6 @@ def split_paragraphs(texts: Sequence[str]) -> list[str]:
     ]
 
 
-def flatten_text(text: str) -> str:
+def join_lines_with_spaces(text: str) -> str:
     """Join a text's lines into one, separated by spaces."""
     return " ".join(split_paragraphs([text]))

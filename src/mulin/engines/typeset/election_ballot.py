@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 
 MOST_LINES = 100
 
@@ -62,23 +62,24 @@ class ElectionBallot:
         for words in (self.election, self.title, self.vote, self.write_in, self.seal, self.stub, self.tear):
             document.validate_text("选票上的字", words, 160)
         document.validate_text("怎么填", self.rule, 400)
-        document.validate_code("编号", self.number)
+        document.validate_alphanumeric_code("编号", self.number)
         if not 0 < sum(len(one.names) + one.blanks for one in self.contests) <= MOST_LINES:
             raise BadSheet("候选人", f"要有 1 到 {MOST_LINES} 行")
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return f"{flatten_text(self.election)} {flatten_text(self.title)}"
+        return f"{join_lines_with_spaces(self.election)} {join_lines_with_spaces(self.title)}"
 
     def content(self) -> TemplateData:
         """Return the election ballot's data for the typst template."""
         contests, before = [], 0
         for one in self.contests:
             names = [
-                [before + n, flatten_text(name), flatten_text(note)] for n, (name, note) in enumerate(one.names, 1)
+                [before + n, join_lines_with_spaces(name), join_lines_with_spaces(note)]
+                for n, (name, note) in enumerate(one.names, 1)
             ]
-            contests.append({"title": flatten_text(one.title), "names": names, "blanks": one.blanks})
+            contests.append({"title": join_lines_with_spaces(one.title), "names": names, "blanks": one.blanks})
             before += len(names)
         words = ("election", "title", "vote", "rule", "write_in", "seal", "stub", "tear", "number")
-        return {"contests": contests, **{name: flatten_text(getattr(self, name)) for name in words}}
+        return {"contests": contests, **{name: join_lines_with_spaces(getattr(self, name)) for name in words}}

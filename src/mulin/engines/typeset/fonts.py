@@ -137,12 +137,12 @@ class FontBook:
                 faces = self._faces[family]
                 used = {min(faces, key=lambda face: abs(face[0] - weight)) for weight in (400, 700)}
                 self._known[family] = np.logical_and.reduce(
-                    [_read_font_coverage(path, index) for _, path, index in used]
+                    [_read_font_glyph_coverage(path, index) for _, path, index in used]
                 )
             return self._known[family]
 
 
-def _read_font_coverage(path: str, index: int) -> npt.NDArray[np.bool_]:
+def _read_font_glyph_coverage(path: str, index: int) -> npt.NDArray[np.bool_]:
     glyphs = np.zeros(CODE_POINTS, dtype=bool)
     with TTFont(path, fontNumber=index, lazy=True) as font:
         glyphs[list(font.getBestCmap() or ())] = True

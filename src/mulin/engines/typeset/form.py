@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -87,8 +87,8 @@ class Form:
         document.validate_phone(self.phone)
         document.validate_text("交到哪里", self.hand_in, 200)
         document.validate_text("送到", self.to, needed=False)
-        document.validate_link(self.link)
-        document.validate_code("编号", self.code)
+        document.validate_url_for_qr_code(self.link)
+        document.validate_alphanumeric_code("编号", self.code)
         document.validate_text_list("说明", self.intro, 2_000, at_most=20)
         if not self.fields or len(self.fields) > 200:
             raise BadSheet("栏目", "要有 1 到 200 栏")
@@ -98,21 +98,21 @@ class Form:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the form's data for the typst template."""
         return {
-            "title": flatten_text(self.title),
-            "community": flatten_text(self.community),
+            "title": join_lines_with_spaces(self.title),
+            "community": join_lines_with_spaces(self.community),
             "phone": self.phone,
-            "hand_in": flatten_text(self.hand_in),
+            "hand_in": join_lines_with_spaces(self.hand_in),
             "link": self.link,
             "qr": draw_qr_code(self.link),
             "code": self.code,
             "intro": split_paragraphs(self.intro),
             "numbered": self.numbered,
-            "to": flatten_text(self.to),
+            "to": join_lines_with_spaces(self.to),
             "english": self.english,
             "fields": [serialize_form_field(item) for item in self.fields],
         }
@@ -144,13 +144,23 @@ def serialize_form_field(item: Field) -> TemplateData:
     """Convert one paper form field to template data."""
     match item:
         case Blank(label, lines, hint):
-            return {"kind": "blank", "label": flatten_text(label), "lines": lines, "hint": flatten_text(hint)}
+            return {
+                "kind": "blank",
+                "label": join_lines_with_spaces(label),
+                "lines": lines,
+                "hint": join_lines_with_spaces(hint),
+            }
         case Choice(label, options, many):
             return {
                 "kind": "choice",
-                "label": flatten_text(label),
-                "options": [flatten_text(o) for o in options],
+                "label": join_lines_with_spaces(label),
+                "options": [join_lines_with_spaces(o) for o in options],
                 "many": many,
             }
         case Space(label, mm, hint):
-            return {"kind": "space", "label": flatten_text(label), "mm": mm, "hint": flatten_text(hint)}
+            return {
+                "kind": "space",
+                "label": join_lines_with_spaces(label),
+                "mm": mm,
+                "hint": join_lines_with_spaces(hint),
+            }

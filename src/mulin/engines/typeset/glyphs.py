@@ -71,7 +71,7 @@ class TextSanitizer:
         text = LINE_BREAKS.sub("\n", text).replace("\t", "    ")
         # Drop invisible controls such as direction overrides, which could reverse a telephone number.
         text = "".join(char for char in text if char in ALLOWED_INVISIBLE or unicodedata.category(char) != "Cf")
-        return _insert_break_points(self._replace_undrawable_characters(text), room or self._room)
+        return _insert_line_break_points(self._replace_undrawable_characters(text), room or self._room)
 
     def _replace_undrawable_characters(self, text: str) -> str:
         parts = []
@@ -93,7 +93,7 @@ def _estimate_text_width(run: str) -> float:
     return len(run) - len(NARROW_CHARACTERS.findall(run)) / 3
 
 
-def _insert_break_points(text: str, room: int) -> str:
+def _insert_line_break_points(text: str, room: int) -> str:
     """Insert zero-width spaces into unbroken runs wider than `room`, so that a line can end anywhere in them."""
     position, parts = 0, []
     for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:

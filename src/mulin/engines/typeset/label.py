@@ -9,7 +9,7 @@ from typing import ClassVar
 import zxingcpp
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 from mulin.engines.typeset.qr import SvgImage
 
 
@@ -67,15 +67,15 @@ class Label:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.owner)
+        return join_lines_with_spaces(self.owner)
 
     def content(self) -> TemplateData:
         """Return the label's data for the typst template."""
-        title = flatten_text(self.title)
+        title = join_lines_with_spaces(self.title)
         return {
             "title": title if len(title) <= 24 else f"{title[:23]}…",
-            "owner": flatten_text(self.owner),
+            "owner": join_lines_with_spaces(self.owner),
             "code": self.code,
             "bars": draw_barcode(self.code),
-            "spine": [part for part in flatten_text(self.spine).split("/") if part],
+            "spine": [part for part in join_lines_with_spaces(self.spine).split("/") if part],
         }

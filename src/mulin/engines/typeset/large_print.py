@@ -9,7 +9,7 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 LEAST_POINTS = 20
@@ -105,41 +105,41 @@ class LargePrint:
         document.validate_text("标题", self.title)
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
-        document.validate_code("编号", self.number, needed=False)
-        document.validate_code("编号", self.code, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
+        document.validate_alphanumeric_code("编号", self.code, needed=False)
         document.validate_text("送到", self.to, needed=False)
         if self.link:
-            document.validate_link(self.link)
+            document.validate_url_for_qr_code(self.link)
         if not LEAST_POINTS <= self.points <= MOST_POINTS:
             raise BadSheet("字号", f"要在 {LEAST_POINTS} 到 {MOST_POINTS} 磅之间")
         if not self.blocks:
             raise BadSheet("正文", "不能空着")
         for block in self.blocks:
-            _validate_block(block)
+            _validate_large_print_block(block)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the large-print document's data for the typst template."""
         return {
-            "title": flatten_text(self.title),
+            "title": join_lines_with_spaces(self.title),
             "number": self.number,
             "qr": draw_qr_code(self.link) if self.link else None,
             "code": self.code,
-            "community": flatten_text(self.community),
+            "community": join_lines_with_spaces(self.community),
             "phone": self.phone,
             "printed": format_english_date(self.printed) if self.english else format_chinese_date(self.printed),
             "english": self.english,
             "points": self.points,
-            "to": flatten_text(self.to),
-            "blocks": [item for block in self.blocks for item in _serialize_block(block)],
+            "to": join_lines_with_spaces(self.to),
+            "blocks": [item for block in self.blocks for item in _serialize_large_print_block(block)],
         }
 
 
-def _validate_block(block: Block) -> None:
+def _validate_large_print_block(block: Block) -> None:
     match block:
         case Heading(text):
             document.validate_text("小标题", text)
@@ -161,17 +161,17 @@ def _validate_block(block: Block) -> None:
             raise BadSheet("正文", "只能由小标题、段落、问题和步骤组成")
 
 
-def _serialize_block(block: Block) -> list[TemplateData]:
+def _serialize_large_print_block(block: Block) -> list[TemplateData]:
     match block:
         case Heading(text):
-            return [{"kind": "heading", "text": flatten_text(text)}]
+            return [{"kind": "heading", "text": join_lines_with_spaces(text)}]
         case Paragraph(text):
             return [{"kind": "paragraph", "text": part} for part in split_paragraphs([text])]
         case Question(text, hint, options, lines):
             asked = {
-                "text": flatten_text(text),
-                "hint": flatten_text(hint),
-                "options": [flatten_text(one) for one in options],
+                "text": join_lines_with_spaces(text),
+                "hint": join_lines_with_spaces(hint),
+                "options": [join_lines_with_spaces(one) for one in options],
                 "lines": lines,
             }
             return [{"kind": "question", **asked}]
@@ -180,7 +180,12 @@ def _serialize_block(block: Block) -> list[TemplateData]:
                 {
                     "kind": "steps",
                     "steps": [
-                        {"text": flatten_text(s.text), "when": flatten_text(s.when), "state": s.state} for s in steps
+                        {
+                            "text": join_lines_with_spaces(s.text),
+                            "when": join_lines_with_spaces(s.when),
+                            "state": s.state,
+                        }
+                        for s in steps
                     ],
                 }
             ]

@@ -9,7 +9,7 @@ from typing import ClassVar
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces, split_paragraphs
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -70,29 +70,31 @@ class Letter:
         document.validate_text_list("落款", self.signature, at_most=4, needed=True)
         document.validate_text("标题", self.subject, needed=False)
         document.validate_text("代码名称", self.code_label, 20, needed=False)
-        document.validate_code("代码", self.code, needed=False)
+        document.validate_alphanumeric_code("代码", self.code, needed=False)
         if bool(self.code) != bool(self.code_label):
             raise BadSheet("代码", "代码和代码名称要么都有，要么都没有")
 
     @property
     def heading(self) -> str:
         """Return the document's title, which never names the recipient."""
-        return flatten_text(self.subject) or (
-            f"A letter from {flatten_text(self.sender)}" if self.english else f"{flatten_text(self.sender)}来信"
+        return join_lines_with_spaces(self.subject) or (
+            f"A letter from {join_lines_with_spaces(self.sender)}"
+            if self.english
+            else f"{join_lines_with_spaces(self.sender)}来信"
         )
 
     def content(self) -> TemplateData:
         """Return the letter's data for the typst template."""
         return {
-            "sender": flatten_text(self.sender),
+            "sender": join_lines_with_spaces(self.sender),
             "phone": self.phone,
             "recipient": split_paragraphs(self.recipient),
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
-            "greeting": flatten_text(self.greeting),
+            "greeting": join_lines_with_spaces(self.greeting),
             "paragraphs": split_paragraphs(self.paragraphs),
             "signature": split_paragraphs(self.signature),
-            "subject": flatten_text(self.subject),
-            "code_label": flatten_text(self.code_label),
+            "subject": join_lines_with_spaces(self.subject),
+            "code_label": join_lines_with_spaces(self.code_label),
             "code": self.code,
             "english": self.english,
             "large": self.large,

@@ -9,7 +9,7 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 PRINTABLE_MM = {False: 174, True: 261}  # upright, lying
@@ -27,7 +27,7 @@ class Column:
     align: Literal["left", "center", "right"] = "left"
 
 
-def check_table(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> None:
+def validate_table_columns_and_rows(columns: Sequence[Column], rows: Sequence[Sequence[str]]) -> None:
     """Validate a table's columns, and that every row has one cell per column.
 
     Raises
@@ -104,13 +104,13 @@ class ListSheet:
         document.validate_text("社区", self.community)
         document.validate_phone(self.phone)
         document.validate_text_list("说明", self.intro, 1_000, at_most=20)
-        check_table(self.columns, [*self.rows, *([self.total] if self.total else [])])
+        validate_table_columns_and_rows(self.columns, [*self.rows, *([self.total] if self.total else [])])
         if len(self.rows) > 20_000 or not 0 <= self.blank_rows <= 1_000:
             raise BadSheet("行", "太多了，请分成几份")
         if not self.rows and not self.blank_rows:
             raise BadSheet("行", "不能一行也没有")
         if self.link:
-            document.validate_link(self.link)
+            document.validate_url_for_qr_code(self.link)
         document.validate_text("扫码", self.scan, 60, needed=False)
         document.validate_text("序号", self.number_head, 4, needed=False)
         if not 6 <= self.row_mm <= 60:
@@ -119,7 +119,7 @@ class ListSheet:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def widths_mm(self) -> list[float]:
         """Return each column's width in millimetres; together they fill the page beside the row numbers."""
@@ -132,11 +132,11 @@ class ListSheet:
         rooms = [max(1, int((mm - CELL_INSET_MM) / EM_MM)) for mm in widths]
 
         def serialize_row_cells(row: Sequence[str]) -> list[NarrowText]:
-            return [NarrowText(flatten_text(text), room) for text, room in zip(row, rooms, strict=True)]
+            return [NarrowText(join_lines_with_spaces(text), room) for text, room in zip(row, rooms, strict=True)]
 
         return {
-            "title": flatten_text(self.title),
-            "community": flatten_text(self.community),
+            "title": join_lines_with_spaces(self.title),
+            "community": join_lines_with_spaces(self.community),
             "phone": self.phone,
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "intro": split_paragraphs(self.intro),
@@ -153,7 +153,7 @@ class ListSheet:
             "row_mm": self.row_mm,
             "lying": self.lying,
             "qr": draw_qr_code(self.link) if self.link else None,
-            "scan": flatten_text(self.scan),
+            "scan": join_lines_with_spaces(self.scan),
             "english": self.english,
-            "number_head": flatten_text(self.number_head) or ("No." if self.english else "序号"),
+            "number_head": join_lines_with_spaces(self.number_head) or ("No." if self.english else "序号"),
         }

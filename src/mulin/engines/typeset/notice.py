@@ -9,7 +9,7 @@ from typing import ClassVar, Literal
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import format_chinese_date
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -64,9 +64,9 @@ class Notice:
         document.validate_text("落款", self.signed, needed=False)
         document.validate_text("类别", self.kind, 24)
         document.validate_phone(self.phone)
-        document.validate_link(self.link)
-        document.validate_code("校验码", self.day_code, needed=False)
-        document.validate_code("编号", self.number, needed=False)
+        document.validate_url_for_qr_code(self.link)
+        document.validate_alphanumeric_code("校验码", self.day_code, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_choice("纸张", self.paper, ("A4", "A3"))
         if not split_paragraphs(self.paragraphs):
             raise BadSheet("正文", "不能空着")
@@ -74,21 +74,21 @@ class Notice:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the notice's data for the typst template."""
         return {
-            "community": flatten_text(self.community),
+            "community": join_lines_with_spaces(self.community),
             "title": split_paragraphs([self.title]),
             "paragraphs": split_paragraphs(self.paragraphs),
-            "signed": flatten_text(self.signed) or flatten_text(self.community),
+            "signed": join_lines_with_spaces(self.signed) or join_lines_with_spaces(self.community),
             "day": format_chinese_date(self.day),
             "phone": self.phone,
             "link": self.link,
             "qr": draw_qr_code(self.link),
             "day_code": self.day_code,
             "number": self.number,
-            "kind": flatten_text(self.kind),
+            "kind": join_lines_with_spaces(self.kind),
             "paper": self.paper,
         }

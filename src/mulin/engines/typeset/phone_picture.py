@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 PPI = 270  # the page is four inches wide, so this gives 1,080 pixels
@@ -54,21 +54,21 @@ class PhonePicture:
         document.validate_text("扫码", self.scan)
         document.validate_text_list("内容", [text for fact in self.facts for text in fact], document.MANY, at_most=80)
         document.validate_text_list("落款", self.foot, at_most=4)
-        document.validate_link(self.link)
+        document.validate_url_for_qr_code(self.link)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the picture's data for the typst template."""
         return {
-            "community": flatten_text(self.community),
-            "kind": flatten_text(self.kind),
-            "title": flatten_text(self.title),
+            "community": join_lines_with_spaces(self.community),
+            "kind": join_lines_with_spaces(self.kind),
+            "title": join_lines_with_spaces(self.title),
             "text": split_paragraphs([self.text]),
-            "facts": [[flatten_text(label), split_paragraphs([value])] for label, value in self.facts],
+            "facts": [[join_lines_with_spaces(label), split_paragraphs([value])] for label, value in self.facts],
             "scan": split_paragraphs([self.scan]),
             "foot": split_paragraphs(self.foot),
             "qr": draw_qr_code(self.link),

@@ -10,7 +10,7 @@ from typing import ClassVar, Literal
 from mulin.engines.typeset import blocks, document
 from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 
@@ -69,29 +69,29 @@ class Poster:
         document.validate_text("落款", self.signed, needed=False)
         document.validate_text("扫码", self.scan, 60, needed=False)
         document.validate_phone(self.phone)
-        document.validate_link(self.link)
-        document.validate_code("校验码", self.day_code, needed=False)
-        document.validate_code("编号", self.number, needed=False)
+        document.validate_url_for_qr_code(self.link)
+        document.validate_alphanumeric_code("校验码", self.day_code, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_choice("纸张", self.paper, ("A4", "A3"))
-        blocks.validate_blocks(self.blocks)
+        blocks.validate_content_blocks(self.blocks)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the poster's data for the typst template."""
         return {
-            "community": flatten_text(self.community),
-            "kind": flatten_text(self.kind),
+            "community": join_lines_with_spaces(self.community),
+            "kind": join_lines_with_spaces(self.kind),
             "title": split_paragraphs([self.title]),
-            "blocks": blocks.serialize_blocks(self.blocks),
-            "signed": flatten_text(self.signed) or flatten_text(self.community),
+            "blocks": blocks.serialize_content_blocks(self.blocks),
+            "signed": join_lines_with_spaces(self.signed) or join_lines_with_spaces(self.community),
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "phone": self.phone,
             "link": self.link,
-            "scan": flatten_text(self.scan),
+            "scan": join_lines_with_spaces(self.scan),
             "qr": draw_qr_code(self.link),
             "day_code": self.day_code,
             "number": self.number,

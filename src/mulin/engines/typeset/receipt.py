@@ -13,7 +13,7 @@ from mulin.engines.typeset.dates import (
     format_english_date,
     format_short_chinese_date,
 )
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 from mulin.engines.typeset.qr import draw_qr_code
 
 SECRET_LENGTH = 8
@@ -83,8 +83,8 @@ class Slip:
     english: bool = False
 
     def __post_init__(self) -> None:
-        document.validate_code("编号", self.number)
-        document.validate_code("密码", self.secret)
+        document.validate_alphanumeric_code("编号", self.number)
+        document.validate_alphanumeric_code("密码", self.secret)
         if len(self.secret) != SECRET_LENGTH or not self.secret.isalnum():
             raise BadSheet("密码", "要正好 8 个字母或数字")
         document.validate_text("社区", self.community)
@@ -94,7 +94,7 @@ class Slip:
         document.validate_text("接听时间", self.hours, 60, needed=False)
         document.validate_text("交给", self.handed_to, 120, needed=False)
         document.validate_phone(self.phone)
-        document.validate_link(self.link)
+        document.validate_url_for_qr_code(self.link)
         document.validate_choice("纸张", self.paper, ("roll", "A5"))
         if self.heard > self.recorded:
             raise BadSheet("登记日期", "不能早于听到的日期")
@@ -114,18 +114,18 @@ class Slip:
         return {
             "number": self.number,
             "secret": [self.secret[:4], self.secret[4:]],
-            "community": flatten_text(self.community),
+            "community": join_lines_with_spaces(self.community),
             "said": said,
             "answer_by": format_short_chinese_date(self.answer_by, self.recorded),
             "answer_weekday": format_chinese_weekday(self.answer_by),
-            "next_step": flatten_text(self.next_step),
-            "about": flatten_text(self.about),
-            "door": flatten_text(self.door),
+            "next_step": join_lines_with_spaces(self.next_step),
+            "about": join_lines_with_spaces(self.about),
+            "door": join_lines_with_spaces(self.door),
             "phone": self.phone,
-            "hours": flatten_text(self.hours),
+            "hours": join_lines_with_spaces(self.hours),
             "link": self.link,
             "qr": draw_qr_code(self.link),
-            "handed_to": flatten_text(self.handed_to),
+            "handed_to": join_lines_with_spaces(self.handed_to),
             "reissued": self.reissued,
             "paper": self.paper,
             "english": format_english_date(self.answer_by) if self.english else "",

@@ -10,7 +10,7 @@ from typing import ClassVar, Literal
 from mulin.engines.typeset import blocks, document
 from mulin.engines.typeset.blocks import Block
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
-from mulin.engines.typeset.document import TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import TemplateData, join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.qr import draw_qr_code
 
 TABLE_WIDTH_CHARS = 36  # characters in the full width of a table, less the insets of its cells
@@ -64,33 +64,33 @@ class Record:
     def __post_init__(self) -> None:
         document.validate_text("社区", self.community)
         document.validate_text("标题", self.title)
-        document.validate_code("编号", self.number, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_text("情况", self.standing, 200, needed=False)
         document.validate_text("核对", self.proof, 400, needed=False)
         document.validate_text("扫码", self.scan, 60, needed=False)
         document.validate_phone(self.phone)
         if self.link:
-            document.validate_link(self.link)
-        blocks.validate_blocks(self.blocks)
+            document.validate_url_for_qr_code(self.link)
+        blocks.validate_content_blocks(self.blocks)
 
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the meeting document's data for the typst template."""
         return {
-            "community": flatten_text(self.community),
+            "community": join_lines_with_spaces(self.community),
             "title": split_paragraphs([self.title]),
             "number": self.number,
-            "standing": flatten_text(self.standing),
-            "blocks": blocks.serialize_blocks(self.blocks, TABLE_WIDTH_CHARS * 12 // self.size),
+            "standing": join_lines_with_spaces(self.standing),
+            "blocks": blocks.serialize_content_blocks(self.blocks, TABLE_WIDTH_CHARS * 12 // self.size),
             "size": self.size,
-            "proof": flatten_text(self.proof),
+            "proof": join_lines_with_spaces(self.proof),
             "phone": self.phone,
             "day": format_english_date(self.day) if self.english else format_chinese_date(self.day),
             "qr": draw_qr_code(self.link) if self.link else None,
-            "scan": flatten_text(self.scan),
+            "scan": join_lines_with_spaces(self.scan),
             "english": self.english,
         }

@@ -196,7 +196,7 @@ def _build_typst_compiler(
         "fonts": book.chains,
         "look": asdict(look) if look else {},
         "title": ink.make_printable(first.heading),
-        "pieces": [_sanitize_content(each.content(), ink) for each in pieces],
+        "pieces": [_make_template_data_printable(each.content(), ink) for each in pieces],
     }
     compiler = typst.Compiler(
         str(TEMPLATES / f"{first.template}.typ"),
@@ -224,7 +224,7 @@ def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[P
     return pieces
 
 
-def _sanitize_content(value: Any, ink: TextSanitizer) -> Any:
+def _make_template_data_printable(value: Any, ink: TextSanitizer) -> Any:
     """Make every string in the template data printable, leaving drawings as they are."""
     if isinstance(value, str):
         return ink.make_printable(value)
@@ -233,7 +233,7 @@ def _sanitize_content(value: Any, ink: TextSanitizer) -> Any:
     if isinstance(value, SvgImage):
         return value._asdict()
     if isinstance(value, list):
-        return [_sanitize_content(each, ink) for each in value]
+        return [_make_template_data_printable(each, ink) for each in value]
     if isinstance(value, dict):
-        return {key: _sanitize_content(each, ink) for key, each in value.items()}
+        return {key: _make_template_data_printable(each, ink) for key, each in value.items()}
     return value

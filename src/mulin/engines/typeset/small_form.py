@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import ClassVar
 
 from mulin.engines.typeset import document, form
-from mulin.engines.typeset.document import BadSheet, TemplateData, flatten_text
+from mulin.engines.typeset.document import BadSheet, TemplateData, join_lines_with_spaces
 from mulin.engines.typeset.form import Blank, Choice
 
 MOST_LINES = 9  # what a quarter of a page holds beside its head and foot
@@ -52,8 +52,8 @@ class SmallForm:
         document.validate_text("社区", self.community)
         document.validate_text("会议", self.meeting)
         document.validate_text("须知", self.rule, 100)
-        document.validate_code("序号", self.serial, needed=False)
-        document.validate_code("编号", self.number, needed=False)
+        document.validate_alphanumeric_code("序号", self.serial, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
         document.validate_phone(self.phone)
         for field in self.fields:
             if not isinstance(field, Blank | Choice):
@@ -68,17 +68,17 @@ class SmallForm:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(self.title)
+        return join_lines_with_spaces(self.title)
 
     def content(self) -> TemplateData:
         """Return the small form's data for the typst template."""
         return {
-            "title": flatten_text(self.title),
-            "community": flatten_text(self.community),
-            "meeting": flatten_text(self.meeting),
+            "title": join_lines_with_spaces(self.title),
+            "community": join_lines_with_spaces(self.community),
+            "meeting": join_lines_with_spaces(self.meeting),
             "number": self.number,
             "serial": self.serial,
             "fields": [form.serialize_form_field(field) for field in self.fields],
-            "rule": flatten_text(self.rule),
+            "rule": join_lines_with_spaces(self.rule),
             "phone": self.phone,
         }

@@ -11,7 +11,7 @@ from typing import ClassVar
 
 from mulin.engines.typeset import document
 from mulin.engines.typeset.dates import MONTHS, format_chinese_weekday, format_english_date
-from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, flatten_text, split_paragraphs
+from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, join_lines_with_spaces, split_paragraphs
 
 MAX_NOTES = 20_000  # entries
 MARGIN_ROOM = 10  # characters of the margin's 9 points
@@ -105,23 +105,25 @@ class Volume:
     @property
     def heading(self) -> str:
         """Return the document's title."""
-        return flatten_text(f"{self.title} {self.period}")
+        return join_lines_with_spaces(f"{self.title} {self.period}")
 
     def content(self) -> TemplateData:
         """Return the diary's data for the typst template."""
         return {
-            "title": flatten_text(self.title),
-            "writer": flatten_text(self.writer),
-            "community": flatten_text(self.community),
-            "period": flatten_text(self.period),
+            "title": join_lines_with_spaces(self.title),
+            "writer": join_lines_with_spaces(self.writer),
+            "community": join_lines_with_spaces(self.community),
+            "period": join_lines_with_spaces(self.period),
             "phone": self.phone,
             "about": split_paragraphs(self.about),
-            "found": flatten_text(self.found),
+            "found": join_lines_with_spaces(self.found),
             "english": self.english,
             "months": [
                 {
                     "name": self._format_month(month),
-                    "days": [self._serialize_diary_day(day, notes) for day, notes in groupby(part, _get_note_day)],
+                    "days": [
+                        self._serialize_diary_day(day, notes) for day, notes in groupby(part, _get_diary_note_date)
+                    ],
                 }
                 for month, part in groupby(self.notes, lambda note: note.day.replace(day=1))
             ],
@@ -133,17 +135,17 @@ class Volume:
 
     def _serialize_diary_day(self, day: date, notes: Iterable[Noted]) -> TemplateData:
         name = format_english_date(day) if self.english else f"{day.month}月{day.day}日　{format_chinese_weekday(day)}"
-        return {"name": name, "notes": [_serialize_note(note) for note in notes]}
+        return {"name": name, "notes": [_serialize_diary_note(note) for note in notes]}
 
     def _build_diary_place_index(self) -> list[TemplateData]:
         """Return each place with the numbers of its notes, in natural order: 2-101 before 12-101."""
         at: dict[str, list[int]] = {}
         for number, note in enumerate(self.notes):
-            at.setdefault(flatten_text(note.place), []).append(number)
+            at.setdefault(join_lines_with_spaces(note.place), []).append(number)
         return [{"name": name, "notes": at[name]} for name in sorted(at, key=natural_sort_key)]
 
 
-def _get_note_day(note: Noted) -> date:
+def _get_diary_note_date(note: Noted) -> date:
     return note.day
 
 
@@ -152,13 +154,13 @@ def _estimate_line_count(texts: Iterable[str], room: int) -> int:
     return sum(1 + len(line) // room for text in texts for line in text.splitlines())
 
 
-def _serialize_note(note: Noted) -> TemplateData:
+def _serialize_diary_note(note: Noted) -> TemplateData:
     body = [note.text, *(part for added in note.later for part in added)]
     return {
         "whole": max(_estimate_line_count(body, TEXT_ROOM), _estimate_line_count(note.margin, MARGIN_ROOM)) <= TOGETHER,
         "time": note.time,
-        "place": NarrowText(flatten_text(note.place), MARGIN_ROOM),
-        "margin": [NarrowText(flatten_text(line), MARGIN_ROOM) for line in note.margin],
+        "place": NarrowText(join_lines_with_spaces(note.place), MARGIN_ROOM),
+        "margin": [NarrowText(join_lines_with_spaces(line), MARGIN_ROOM) for line in note.margin],
         "text": split_paragraphs([note.text]),
         "later": [{"when": when, "text": split_paragraphs([text])} for when, text in note.later],
     }

@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader, count_known_headings, list_heading_candidates
 from mulin.engines.workbook.hints import remove_spaces_nfkc
-from mulin.engines.workbook.references import REFERENCE, parse_area
+from mulin.engines.workbook.references import REFERENCE, parse_cell_range
 from mulin.engines.workbook.sheet import Value
 from mulin.engines.workbook.slots import is_placeholder_text
 
@@ -97,7 +97,7 @@ class _RowClassifier:
         for column in self.columns:
             if self.grid.sheet.has_formula(row, column):
                 found = re.fullmatch(rf"SUM\({REFERENCE}\)", self.grid.sheet.read_cell(row, column).formula)
-                if found and not found["sheet"] and parse_area(found["range"]).bottom < row:
+                if found and not found["sheet"] and parse_cell_range(found["range"]).bottom < row:
                     return True
         return False
 
@@ -228,7 +228,7 @@ def _is_instruction_row(grid: SheetView, row: int, text: str) -> bool:
     )
 
 
-def read_table_body(
+def classify_table_body_rows(
     grid: SheetView,
     heads: TableHeader,
     columns: Sequence[int],
@@ -240,7 +240,7 @@ def read_table_body(
     body, end = scanner.body, scanner.classify_rows_from(heads.bottom + 1)
     below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
     while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
-        names = [row for row in below if row < page and _is_second_table_title(grid, row, heads)]
+        names = [row for row in below if row < page and _is_title_of_second_table(grid, row, heads)]
         if names:
             bands = {row: _read_section_heading(grid, row) for row in (heads.top - 1, names[-1])}
             if not all(bands.values()):
@@ -274,7 +274,7 @@ def _read_section_heading(grid: SheetView, row: int) -> str:
     )
 
 
-def _is_second_table_title(grid: SheetView, row: int, heads: TableHeader) -> bool:
+def _is_title_of_second_table(grid: SheetView, row: int, heads: TableHeader) -> bool:
     """Return whether a row between two tables with the same header gives the second its own title."""
     texts = [remove_spaces_nfkc(text) for text in grid.list_texts(row).values()]
     above = {remove_spaces_nfkc(text) for one in range(1, heads.top) for text in grid.list_texts(one).values()}

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from lxml import etree
 
-from mulin.engines.workbook.calculation import iter_stored_cells, recompute_all_formulas
+from mulin.engines.workbook.calculation import iter_existing_cells_in_range, recompute_all_formulas
 from mulin.engines.workbook.insertion import EXCEL_2006, apply_row_insertion
 from mulin.engines.workbook.package import (
     ADDED_ROWS_MARKER,
@@ -27,10 +27,10 @@ from mulin.engines.workbook.references import (
     Area,
     RowInsertion,
     format_cell_reference,
-    parse_area,
+    parse_cell_range,
     unquote_sheet_name,
 )
-from mulin.engines.workbook.sheet import CellRefusedError, SharedParts, Sheet, read_string_element
+from mulin.engines.workbook.sheet import CellRefusedError, SharedParts, Sheet, read_xlsx_string_text
 from mulin.engines.workbook.styles import StyleTable, read_bool_attribute
 
 BEFORE_CALCULATION = ("sheets", "functionGroups", "externalReferences", "definedNames")  # the schema's order
@@ -69,7 +69,7 @@ class Workbook:
     def _read_worksheets(self) -> Iterator[Sheet]:
         package, related = self.package, partial(self.package.list_related, self._part)
         strings = [
-            read_string_element(one)
+            read_xlsx_string_text(one)
             for part in related("sharedStrings").values()
             for one in package.parse(part).iterchildren("*")
         ]
@@ -82,7 +82,7 @@ class Workbook:
             if part := parts.get(listed.get(RELATIONSHIP_ID)):
                 hidden = listed.get("state", "visible") != "visible"
                 sheet = Sheet(listed.get("name"), part, package.parse(part), shared, hidden=hidden)
-                _validate_sheet_values(sheet)
+                _validate_worksheet_cell_values(sheet)
                 yield sheet
 
     def find_sheet(self, name: str) -> Sheet | None:
@@ -94,7 +94,7 @@ class Workbook:
         if sheet not in self._rules:
             parts = sheet.root.iterchildren(f"{MAIN}dataValidations", f"{MAIN}extLst")
             self._rules[sheet] = [
-                (rule, parse_area(area))
+                (rule, parse_cell_range(area))
                 for part in parts
                 for rule in part.iter("{*}dataValidation")
                 for area in (rule.get("sqref") or rule.findtext(f"{EXCEL_2006}sqref", "")).split()
@@ -116,7 +116,9 @@ class Workbook:
         holder = found and (self.find_sheet(unquote_sheet_name(found["sheet"])) if found["sheet"] else sheet)
         if not found or not holder:
             return []
-        values = (holder.read_raw(*cell) for cell in iter_stored_cells(holder, parse_area(found["range"])))
+        values = (
+            holder.read_raw(*cell) for cell in iter_existing_cells_in_range(holder, parse_cell_range(found["range"]))
+        )
         return [f"{one:f}" if isinstance(one, Decimal) else str(one) for one in values if one not in {None, ""}]
 
     def insert_rows(self, sheet: Sheet, *, after: int, count: int) -> None:
@@ -172,7 +174,7 @@ class Workbook:
                     string[:] = [etree.Element(f"{MAIN}t")]
 
 
-def _validate_sheet_values(sheet: Sheet) -> None:
+def _validate_worksheet_cell_values(sheet: Sheet) -> None:
     """Read every value and format once, so that a damaged file is refused when it is opened."""
     try:
         for row, cells in sheet.cells.items():

@@ -16,7 +16,7 @@ MOST_CELLS_READ = 5_000_000  # by all formulas together; a running total in ever
 Result = str | Decimal | bool
 
 
-def iter_stored_cells(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
+def iter_existing_cells_in_range(sheet: Sheet, area: Area) -> Iterator[tuple[int, int]]:
     """Yield the cells of an area that exist in the file, without walking a whole empty column."""
     copied, columns = (sheet.copies.values, sheet.copies.styles) if sheet.copies else ({}, {})
     small = area.bottom - area.top < len(sheet.cells) + len(copied)
@@ -61,7 +61,7 @@ class _Calculation:
     def read_all(self, sheet: str, area: Area) -> Iterator[RawValue]:
         """Yield the values of an area's cells that exist in the file."""
         holder = self.get_sheet_calculation(sheet) if sheet else self
-        for row, column in iter_stored_cells(holder.sheet, area):
+        for row, column in iter_existing_cells_in_range(holder.sheet, area):
             self.budget[0] -= 1
             if self.budget[0] < 0:
                 raise NoResultError

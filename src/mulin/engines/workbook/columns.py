@@ -15,8 +15,8 @@ from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.layout import Column
 from mulin.engines.workbook.package import MAIN
 from mulin.engines.workbook.references import format_cell_reference
-from mulin.engines.workbook.sheet import read_string_element
-from mulin.engines.workbook.slots import find_text_slots
+from mulin.engines.workbook.sheet import read_xlsx_string_text
+from mulin.engines.workbook.slots import find_fillable_text_spans
 
 _SERIAL = re.compile(r"序号?|顺序号|行号|NO\.?", re.IGNORECASE)
 _SIGNED = re.compile(r"签字|签名|签章|盖章|手印|捺印|照片|签收$")
@@ -47,7 +47,7 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
         if (lowest and grid.find_area(lowest, number).left < number) or (not lowest and number > heads.left):
             continue
         texts = list(dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows))))
-        parts = [hints.split_heading(text) for text in texts]
+        parts = [hints.split_column_heading_and_notes(text) for text in texts]
         asides = [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
         names = tuple(name for name, _, _ in parts if not re.fullmatch(r"\(.*\)", name) or len(parts) == 1)
         asides += [name.strip("()") for name, _, _ in parts if name not in names]
@@ -67,16 +67,16 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
     return columns
 
 
-def _read_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
+def _read_cell_comments(book: Workbook, grid: SheetView) -> dict[str, str]:
     parts = book.package.list_related(grid.sheet.part, "comments").values()
     return {
-        one.get("ref"): read_string_element(one)
+        one.get("ref"): read_xlsx_string_text(one)
         for part in parts
         for one in book.package.parse(part).iter(f"{MAIN}comment")
     }
 
 
-def _read_code_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ...]]:
+def _read_allowed_value_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ...]]:
     """Return the lists of allowed values on a workbook's lookup sheets, keyed by the heading above each."""
     lists = {}
     for sheet in book.sheets:
@@ -84,7 +84,7 @@ def _read_code_lists(book: Workbook, grid: SheetView) -> dict[str, tuple[str, ..
             other = SheetView(sheet)
             for column, head in other.read_row(1).items():
                 entries = (other.read_text(row, column).strip() for row in range(2, min(other.last, 500) + 1))
-                lists[hints.split_heading(str(head))[0]] = tuple(dict.fromkeys(filter(None, entries)))
+                lists[hints.split_column_heading_and_notes(str(head))[0]] = tuple(dict.fromkeys(filter(None, entries)))
     return lists
 
 
@@ -105,7 +105,7 @@ class _ColumnDescriber:
         self, book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, notes: Sequence[str]
     ) -> None:
         self.book, self.grid, self.heads, self.body = book, grid, heads, body
-        self.comments, self.code_lists = _read_comments(book, grid), _read_code_lists(book, grid)
+        self.comments, self.code_lists = _read_cell_comments(book, grid), _read_allowed_value_lists(book, grid)
         self.sentences = hints.split_sentences(notes)
         self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]] or [max([heads.bottom, *body.examples]) + 1]
         if not body.entries and not body.free and not body.open_ended and body.examples:
@@ -116,7 +116,7 @@ class _ColumnDescriber:
             return ""
         general = [one for one in self.sentences if _GENERAL_DATE_RULE.search(one)]
         told = [one[found.start() :] for one in (*said, *general) if (found := _FORMAT_INSTRUCTION.search(one))]
-        told = [one for one in told if not hints.find_reference_date([one])]
+        told = [one for one in told if not hints.find_form_as_of_date([one])]
         samples = [
             self.grid.read_row(row).get(column.number)
             for row in (*self.body.examples, *self.body.entries[:SAMPLED_ROWS])
@@ -137,7 +137,7 @@ class _ColumnDescriber:
         plain, said = ";".join(hints.split_sentences([hint])), _find_notes_about_column(column, others, self.sentences)
         example = next((grid.read_row(one).get(number) for one in self.body.examples), None)
         printed = self.body.printed.get(number)
-        boxes = [word for slot in find_text_slots(str(printed or "")) for word, _ in slot.boxes]
+        boxes = [word for slot in find_fillable_text_spans(str(printed or "")) for word, _ in slot.boxes]
         listed = (
             boxes
             or self.book.list_choices(grid.sheet, row, number)
@@ -145,7 +145,7 @@ class _ColumnDescriber:
         )
         choices, codes = (tuple(listed or self.code_lists.get(column.heading, ())), {})
         spoken = [
-            hints.parse_hint_choices(one)
+            hints.parse_choices_from_column_hint(one)
             for one in (plain, *(one for one in said if re.match('[”"]?栏?(?::|请?填|请?选)', one)))
         ]
         for words, coded in spoken:
@@ -182,7 +182,7 @@ def _hint_says_required(said: str) -> bool:
     return bool(_REQUIRED.search(re.split("[,;]", said)[0]))
 
 
-def describe_columns(
+def add_hints_and_choices_to_columns(
     book: Workbook,
     grid: SheetView,
     heads: TableHeader,

@@ -76,11 +76,11 @@ class CopiedRows:
                 value = values.get(column)
                 if column in formulas:
                     formula = self._serialize_formula(row, column, formulas[column](row - self.after))
-                    yield f'<c r="{letter}{number}{style}{_serialize_result(value, formula)}</c>'
+                    yield f'<c r="{letter}{number}{style}{_serialize_formula_result_xml(value, formula)}</c>'
                 elif value is None:
                     yield f'<c r="{letter}{number}{style}/>'
                 elif not isinstance(value, str):
-                    yield f'<c r="{letter}{number}{style}{_serialize_result(value, "")}</c>'
+                    yield f'<c r="{letter}{number}{style}{_serialize_formula_result_xml(value, "")}</c>'
                 elif is_special(value):
                     text = f'<t xml:space="preserve">{escape(escape_cell_text(value))}</t>'
                     yield f'<c r="{letter}{number}{style} t="inlineStr"><is>{text}</is></c>'
@@ -94,7 +94,7 @@ class CopiedRows:
         return f"<f>{escape(text)}</f>"
 
 
-def _serialize_result(value: RawValue, formula: str) -> str:
+def _serialize_formula_result_xml(value: RawValue, formula: str) -> str:
     if value is None:
         return f">{formula}"
     kind, text = serialize_cell_value(value)

@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from mulin.engines.workbook import hints, parts
-from mulin.engines.workbook.body import TableBody, is_placeholder_value, read_table_body
+from mulin.engines.workbook.body import TableBody, classify_table_body_rows, is_placeholder_value
 from mulin.engines.workbook.book import Workbook
-from mulin.engines.workbook.columns import build_columns_from_headers, describe_columns
-from mulin.engines.workbook.grid import SheetView, looks_like_data
+from mulin.engines.workbook.columns import add_hints_and_choices_to_columns, build_columns_from_headers
+from mulin.engines.workbook.grid import SheetView, looks_like_data_not_heading
 from mulin.engines.workbook.headers import (
     MAX_HEADER_ROW,
     UNIT,
@@ -19,7 +19,7 @@ from mulin.engines.workbook.headers import (
     build_table_header,
     find_table_header,
 )
-from mulin.engines.workbook.labels import BlankLocation, FormCell, find_form_blanks
+from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields
 from mulin.engines.workbook.layout import Column, Document, Layout, LayoutDoubt, Row, TableKind
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
 from mulin.engines.workbook.word import W, WordFile
@@ -38,7 +38,7 @@ _SUBTOTAL_PREFIX = re.compile(r"^其中\s*:?")
 LONGEST_DOCUMENT = 200  # rows of a sheet for one person
 
 
-def _find_title(fields: Sequence[FormCell]) -> str:
+def _find_form_title(fields: Sequence[FormCell]) -> str:
     texts = [" ".join(one.text.split()) for one in fields if not one.framed or one is fields[0]]
     texts = [re.sub(r"^附[件表]?\s*[\d一二三四五六七八九十-]*\s*[:：]?\s*", "", text) for text in texts]
     named = [text for text in texts if text and len(text) <= 60 and not re.search("[:：。]", text)]
@@ -47,19 +47,19 @@ def _find_title(fields: Sequence[FormCell]) -> str:
 
 
 def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Document:
-    blanks, title = tuple(place.blank for place in find_form_blanks(fields)), _find_title(fields)
+    blanks, title = tuple(place.blank for place in find_fillable_form_fields(fields)), _find_form_title(fields)
     notes = tuple(one.text.strip() for one in fields if "。" in one.text)
-    return Document(title, blanks, notes, hints.find_reference_date(notes), sheet)
+    return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet)
 
 
-def list_document_fields(grid: SheetView) -> list[FormCell]:
+def list_single_person_form_cells(grid: SheetView) -> list[FormCell]:
     """Return the cells of a sheet that is a form for one person rather than a table."""
     return grid.list_fields(range(1, min(grid.last, LONGEST_DOCUMENT) + 1))
 
 
 def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     """Return whether a sheet is a form for one person: labels such as 姓名, each beside an empty cell."""
-    places = find_form_blanks(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
+    places = find_fillable_form_fields(grid.list_fields(range(1, min(grid.last, MAX_HEADER_ROW) + 1)))
     own = [one for one in places if not one.blank.line and one.fields[0].framed and len(one.blank.heads) == 1]
     personal = [one.fields[0].area for one in own if _PERSONAL.fullmatch(one.blank.heading)]
     if heads is None:
@@ -71,9 +71,9 @@ def _is_single_person_form(grid: SheetView, heads: TableHeader | None) -> bool:
     return len({area.top for area in beside}) > 1 and beside[0].top <= heads.bottom + 1
 
 
-def list_blanks_around_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
+def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
     """Return the blanks to fill in above and below a table."""
-    return find_form_blanks(grid.list_fields(_list_rows_outside_table(grid, layout)))
+    return find_fillable_form_fields(grid.list_fields(_list_rows_outside_table(grid, layout)))
 
 
 def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
@@ -83,7 +83,7 @@ def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
     return [row for row in rows if grid.read_row(row)][:MAX_HEADER_ROW]
 
 
-def _read_row(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
+def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
     values, empty = {}, []
     for column in columns:
         area = grid.find_area(number, column.number)
@@ -96,7 +96,7 @@ def _read_row(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
     return Row(number, values, tuple(taking))
 
 
-def _find_label_columns(
+def _find_row_label_columns(
     grid: SheetView, heads: TableHeader, body: TableBody, columns: Sequence[Column]
 ) -> tuple[list[int], int]:
     """Return the leading columns that label the rows of a statistics table, and the units-of-measure column."""
@@ -110,7 +110,7 @@ def _find_label_columns(
             unit = number
         elif column and (column.serial or re.search(rf"[代编]码|编号|{_STAFF.pattern}", column.heading)):
             continue
-        elif any(not looks_like_data(text) and re.search(r"\w", text) for text in texts) or (
+        elif any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts) or (
             texts and column and column.heading in _NUMBERED and not labels
         ):
             labels.append(number)
@@ -119,7 +119,7 @@ def _find_label_columns(
     return labels, unit
 
 
-def _label_count_rows(
+def _label_statistics_table_rows(
     grid: SheetView, body: TableBody, rows: Sequence[Row], labels: Sequence[int], unit: int
 ) -> list[Row]:
     """Label a statistics table's rows; one that is indented or says 其中 (of which) nests under the one above."""
@@ -127,7 +127,7 @@ def _label_count_rows(
     above: list[tuple[int, tuple[str, ...]]] = []  # the rows that a further one may stand under, with their depth
     for row in rows:
         texts = list(dict.fromkeys(filter(None, (grid.read_text(row.number, column) for column in labels))))
-        split = [hints.split_heading(text) for text in texts]
+        split = [hints.split_column_heading_and_notes(text) for text in texts]
         own = tuple(filter(None, (_SUBTOTAL_PREFIX.sub("", name) for name, _, _ in split)))
         first = next((column for column in labels if grid.read_text(row.number, column)), 0)
         among = bool(split and _SUBTOTAL_PREFIX.match(split[0][0]))
@@ -147,13 +147,13 @@ def _label_count_rows(
             ),
             "",
         )
-        heads = (*(hints.split_heading(text)[0] for text in section), *heads)
+        heads = (*(hints.split_column_heading_and_notes(text)[0] for text in section), *heads)
         figures = tuple(one for one in row.open if one > max(labels))
         named.append(replace(row, heads=heads, unit=measure, label=" / ".join(texts), open=figures))
     return named
 
 
-def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[Row]:
+def _treat_all_zero_table_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[Row]:
     """Treat a statistics table's figures as empty cells if all of them are 0."""
     figures = [{c: one for c, one in row.values.items() if c > edge and not isinstance(one, str)} for row in rows]
     if any(one != 0 for found in figures for one in found.values()):
@@ -168,12 +168,12 @@ def _treat_zeros_as_empty(grid: SheetView, rows: list[Row], edge: int) -> list[R
     ]
 
 
-def _read_count_table(
+def _read_statistics_table(
     grid: SheetView, body: TableBody, columns: Sequence[Column], labels: Sequence[int], unit: int
 ) -> tuple[list[Row], list[Row], list[Column]]:
     """Return a statistics table's labelled rows, totals and columns; side-by-side halves get separate rows."""
     edge = max([*labels, unit])
-    halves = parts.find_count_table_offsets(grid, body, columns, labels, edge)
+    halves = parts.find_statistics_table_repeat_offsets(grid, body, columns, labels, edge)
     ends = [*(columns[0].number + half for half in halves[1:]), columns[-1].number + 1]
     numbering = next((_NUMBERED.get(one.heading) for one in columns if one.number == labels[0]), None)
     # Of two halves only one may be a total, so such a row is named like any other.
@@ -181,33 +181,35 @@ def _read_count_table(
     rows: list[Row] = []
     for half, end in zip(halves, ends, strict=True):
         span = range(max(labels) + half + 1 if half else 1, end)
-        own = _treat_zeros_as_empty(
-            grid, [parts.slice_row_columns(_read_row(grid, one, columns), span) for one in numbers], max(labels)
+        own = _treat_all_zero_table_as_empty(
+            grid,
+            [parts.copy_row_with_selected_columns(_read_table_row_values(grid, one, columns), span) for one in numbers],
+            max(labels),
         )
-        named = _label_count_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
+        named = _label_statistics_table_rows(grid, body, own, [label + half for label in labels], unit and unit + half)
         rows += [one for one in named if len(halves) == 1 or grid.read_text(one.number, labels[0] + half)]
     if numbering:
         rows = [replace(one, heads=tuple(numbering.format(x) if x.isdigit() else x for x in one.heads)) for one in rows]
-    totals = [_read_row(grid, number, columns) for number in summing]
+    totals = [_read_table_row_values(grid, number, columns) for number in summing]
     totals = [replace(one, heads=("合计",), open=tuple(c for c in one.open if c > edge)) for one in totals]
     further = {label + half for label in labels for half in halves[1:]}
     return rows, totals, [column for column in columns if column.number not in further]
 
 
-def _read_table(
+def _read_table_layout(
     book: Workbook, grid: SheetView, heads: TableHeader, examples: Sequence[int] | None, kind: TableKind | None
 ) -> Layout:
     named = build_columns_from_headers(grid, heads)
     if not named:
         raise BadWorkbookError("no-table")
     bare, lists = parts.split_side_by_side_lists(named)
-    body = read_table_body(
+    body = classify_table_body_rows(
         grid, heads, [one.number for one in bare], {one.number for one in bare if one.serial}, examples
     )
     named, lists = (named, ()) if body.entries else (bare, lists)
-    rows = [_read_row(grid, number, named) for number in body.entries]
-    totals = [_read_row(grid, number, named) for number in body.totals]
-    labels, unit = _find_label_columns(grid, heads, body, named)
+    rows = [_read_table_row_values(grid, number, named) for number in body.entries]
+    totals = [_read_table_row_values(grid, number, named) for number in body.totals]
+    labels, unit = _find_row_label_columns(grid, heads, body, named)
     paths = ["".join(column.heads) for column in named]
     identifying = any(
         _IDENTIFYING.search(one) and not _STAFF.search(one) and not re.search("[数量率]$", one) for one in paths
@@ -217,7 +219,7 @@ def _read_table(
     elif not labels or (kind or ("rows" if identifying else "counts")) != "counts":
         kind = "rows"
     else:
-        kind, (rows, totals, named) = "counts", _read_count_table(grid, body, named, labels, unit)
+        kind, (rows, totals, named) = "counts", _read_statistics_table(grid, body, named, labels, unit)
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
         "example": body.unsure_example,
@@ -235,20 +237,22 @@ def _read_table(
         label_columns=tuple(labels) if kind == "counts" else (),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
-        panels=(0,) if rows else parts.find_panel_offsets(named),
+        panels=(0,) if rows else parts.find_repeated_column_group_offsets(named),
         parts=() if kind == "counts" else lists or parts.find_table_sections(body),
         doubts=tuple(doubt for doubt, holds in doubts.items() if holds),
     )
     around = grid.list_fields(_list_rows_outside_table(grid, layout))
-    title = _find_title([one for one in around if one.area.top < heads.top])
+    title = _find_form_title([one for one in around if one.area.top < heads.top])
     texts = [one.text.strip() for one in around if one.area.top not in body.repeated_heads]
     notes = tuple(
         dict.fromkeys(
             text for text in texts if text and hints.remove_spaces_nfkc(text) != hints.remove_spaces_nfkc(title)
         )
     )
-    told = [*notes, *_read_instructions(book, grid)]
-    columns = describe_columns(book, grid, heads, body, columns=named[: len(named) // len(layout.panels)], notes=told)
+    told = [*notes, *_read_instruction_worksheets(book, grid)]
+    columns = add_hints_and_choices_to_columns(
+        book, grid, heads, body, columns=named[: len(named) // len(layout.panels)], notes=told
+    )
     return replace(
         layout,
         title=title,
@@ -256,14 +260,14 @@ def _read_table(
         notes=notes,
         blanks=tuple(
             replace(one.blank, reserved=True) if grid.is_locked(*one.fields[0].area[:2]) else one.blank
-            for one in find_form_blanks(around)
+            for one in find_fillable_form_fields(around)
         ),
-        day=hints.find_reference_date([*told, title, *(column.label for column in columns)]),
-        nothing=hints.find_no_value_marker(told),
+        day=hints.find_form_as_of_date([*told, title, *(column.label for column in columns)]),
+        nothing=hints.find_nothing_to_report_symbol(told),
     )
 
 
-def _read_instructions(book: Workbook, grid: SheetView) -> list[str]:
+def _read_instruction_worksheets(book: Workbook, grid: SheetView) -> list[str]:
     """Return the rows of the workbook's instruction sheets, each joined into one text."""
     others = [
         SheetView(sheet) for sheet in book.sheets if sheet is not grid.sheet and re.search("说明|须知", sheet.name)
@@ -293,8 +297,8 @@ def detect_sheet_layout(
             raise BadWorkbookError("no-table")
         heads = build_table_header(grid, *head_rows)
     elif heads is None or (kind is None and _is_single_person_form(grid, heads)):
-        return _build_single_person_form(list_document_fields(grid), grid.sheet.name)
-    layout = _read_table(book, grid, heads, example_rows, kind)
+        return _build_single_person_form(list_single_person_form_cells(grid), grid.sheet.name)
+    layout = _read_table_layout(book, grid, heads, example_rows, kind)
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(found) > 1 else layout
 
 

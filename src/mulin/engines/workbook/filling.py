@@ -10,14 +10,14 @@ from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.copies import NOT_XML
 from mulin.engines.workbook.detection import (
     detect_sheet_layout,
-    list_blanks_around_table,
-    list_document_fields,
+    list_fillable_fields_outside_table,
+    list_single_person_form_cells,
     read_form,
 )
-from mulin.engines.workbook.labels import find_form_blanks, plan_blank_edits
+from mulin.engines.workbook.labels import find_fillable_form_fields, plan_edits_to_fill_form
 from mulin.engines.workbook.layout import Column, Document, Filled, Layout, Problem, ReadBackError
 from mulin.engines.workbook.package import MAIN, BadWorkbookError, OfficePackage
-from mulin.engines.workbook.references import LAST_ROW, format_cell_reference, parse_area
+from mulin.engines.workbook.references import LAST_ROW, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.slots import Answer, apply_text_edits
 from mulin.engines.workbook.word import WordFile
@@ -152,7 +152,8 @@ class _TableWriter(FormWriter):
         first = self.layout.head_rows[1] + 1
         areas = [area for column in writable for _, area in self.book.list_rules(sheet, first, column)]
         areas += [
-            parse_area(package.parse(part).get("ref")) for part in package.list_related(sheet.part, "table").values()
+            parse_cell_range(package.parse(part).get("ref"))
+            for part in package.list_related(sheet.part, "table").values()
         ]
         end = min((area.bottom for area in areas if area.bottom >= last), default=LAST_ROW)
         if end < last + count and not sheet.protected:
@@ -254,7 +255,7 @@ def fill_sheet(
     # A protected form cannot grow, so the rows that do not fit go into further copies of the file.
     while not files or done < len(rows):
         copy = _TableWriter(data, layout)
-        copy.fill_blanks(list_blanks_around_table(copy.grid, layout) if blanks else [], blanks or {})
+        copy.fill_blanks(list_fillable_fields_outside_table(copy.grid, layout) if blanks else [], blanks or {})
         if replace or (files and layout.kind == "rows"):
             copy.clear_existing_rows()
         copy.clear_placeholder_zeros()
@@ -296,7 +297,7 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
     package, entries = copy.book.package, set(copy.kept)
     comments = [package.parse(part) for part in package.list_related(copy.sheet.part, "comments").values()]
     for comment in (one for root in comments for one in root.iter(f"{MAIN}comment")):
-        for text in comment.iter(f"{MAIN}t") if parse_area(comment.get("ref")).top in entries else ():
+        for text in comment.iter(f"{MAIN}t") if parse_cell_range(comment.get("ref")).top in entries else ():
             text.text = ""
     copy.clear_existing_rows(forced=True)
     return copy.save().data
@@ -328,11 +329,11 @@ def fill_document(data: bytes, values: Mapping[str, Answer]) -> Filled:
         raise BadWorkbookError("no-table")
     if form.sheet:
         writer = FormWriter(data, form.sheet)
-        writer.fill_blanks(find_form_blanks(list_document_fields(writer.grid)), values)
+        writer.fill_blanks(find_fillable_form_fields(list_single_person_form_cells(writer.grid)), values)
         saved = writer.save()
         return Filled([saved.data], writer.problems, saved.uncomputed)
     file = WordFile(OfficePackage(data))
-    edits, problems = plan_blank_edits(find_form_blanks(file.fields), values)
+    edits, problems = plan_edits_to_fill_form(find_fillable_form_fields(file.fields), values)
     if file.protected:
         return Filled([data], [Problem("locked", key, 0, None, str(one)) for key, one in values.items() if one])
     meant = {key: apply_text_edits(passage.plain, edits.get(key, [])) for key, passage in file.passages.items()}

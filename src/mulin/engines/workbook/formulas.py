@@ -13,7 +13,13 @@ from decimal import ROUND_HALF_UP, Decimal
 from typing import Any, NamedTuple, Protocol
 
 from mulin.engines.workbook.copies import RawValue
-from mulin.engines.workbook.references import REFERENCE, Area, find_relative_range_ends, parse_area, unquote_sheet_name
+from mulin.engines.workbook.references import (
+    REFERENCE,
+    Area,
+    detect_relative_rows_in_range,
+    parse_cell_range,
+    unquote_sheet_name,
+)
 
 _TOKEN = re.compile(
     rf'\s*(?:(?P<text>"(?:[^"]|"")*")|(?P<reference>{REFERENCE})|(?P<number>\d+(?:\.\d+)?)'
@@ -91,8 +97,8 @@ class _FormulaParser:
         if token["reference"]:
             return CellReference(
                 unquote_sheet_name(token["sheet"] or ""),
-                parse_area(token["range"]),
-                find_relative_range_ends(token["range"]),
+                parse_cell_range(token["range"]),
+                detect_relative_rows_in_range(token["range"]),
             )
         if token["number"]:
             return Decimal(token["number"])
@@ -108,19 +114,19 @@ class _FormulaParser:
         return FormulaCall(token["call"] or "(", arguments)
 
 
-def _as_number(value: RawValue) -> Decimal:
+def _coerce_cell_value_to_number(value: RawValue) -> Decimal:
     if isinstance(value, str) and not _PLAIN_NUMBER.fullmatch(value):
         raise NoResultError
     return Decimal(value or 0)
 
 
-def _as_text(value: RawValue) -> str:
+def _coerce_cell_value_to_text(value: RawValue) -> str:
     if isinstance(value, bool) or (isinstance(value, Decimal) and value % 1):
         raise NoResultError
     return str(int(value)) if isinstance(value, Decimal) else value or ""
 
 
-def _compare_values(sign: str, left: RawValue, right: RawValue) -> bool:
+def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> bool:
     if isinstance(left, Decimal) and isinstance(right, Decimal):
         return bool(COMPARISONS[sign](left, right))
     texts = isinstance(left, str) or isinstance(right, str)
@@ -135,28 +141,33 @@ def _compare_values(sign: str, left: RawValue, right: RawValue) -> bool:
     return bool(COMPARISONS[sign](*sides))
 
 
-def _evaluate_mid(text: RawValue, start: RawValue, length: RawValue) -> str:
-    first, count = int(_as_number(start)) - 1, int(_as_number(length))
+def _evaluate_excel_mid_function(text: RawValue, start: RawValue, length: RawValue) -> str:
+    first, count = int(_coerce_cell_value_to_number(start)) - 1, int(_coerce_cell_value_to_number(length))
     if min(first, count) < 0:
         raise NoResultError
-    return _as_text(text)[first : first + count]
+    return _coerce_cell_value_to_text(text)[first : first + count]
 
 
-def _evaluate_mod(number: RawValue, divisor: RawValue) -> Decimal:
-    return (_as_number(number) % _as_number(divisor) + _as_number(divisor)) % _as_number(divisor)
+def _evaluate_excel_mod_function(number: RawValue, divisor: RawValue) -> Decimal:
+    return (
+        _coerce_cell_value_to_number(number) % _coerce_cell_value_to_number(divisor)
+        + _coerce_cell_value_to_number(divisor)
+    ) % _coerce_cell_value_to_number(divisor)
 
 
-def _evaluate_round(number: RawValue, places: RawValue) -> Decimal:
-    return _as_number(number).quantize(Decimal(1).scaleb(-int(_as_number(places))), ROUND_HALF_UP)
+def _evaluate_excel_round_function(number: RawValue, places: RawValue) -> Decimal:
+    return _coerce_cell_value_to_number(number).quantize(
+        Decimal(1).scaleb(-int(_coerce_cell_value_to_number(places))), ROUND_HALF_UP
+    )
 
 
 SCALAR_FUNCTIONS: dict[tuple[str, int], Callable[..., RawValue]] = {
     ("(", 1): lambda value: value,
-    ("&", 2): lambda left, right: _as_text(left) + _as_text(right),
-    ("MID", 3): _evaluate_mid,
-    ("MOD", 2): _evaluate_mod,
-    ("ROUND", 2): _evaluate_round,
-    ("LEN", 1): lambda text: Decimal(len(_as_text(text))),
+    ("&", 2): lambda left, right: _coerce_cell_value_to_text(left) + _coerce_cell_value_to_text(right),
+    ("MID", 3): _evaluate_excel_mid_function,
+    ("MOD", 2): _evaluate_excel_mod_function,
+    ("ROUND", 2): _evaluate_excel_round_function,
+    ("LEN", 1): lambda text: Decimal(len(_coerce_cell_value_to_text(text))),
 }
 RANGE_FUNCTIONS: dict[str, Callable[[Iterator[RawValue]], RawValue]] = {
     "SUM": lambda values: sum((value for value in values if isinstance(value, Decimal)), Decimal(0)),
@@ -168,7 +179,7 @@ RANGE_FUNCTIONS: dict[str, Callable[[Iterator[RawValue]], RawValue]] = {
 CompiledExpression = Callable[[int], RawValue]  # gives a value for the formula copied so many rows down
 
 
-def _raise_no_result(_down: int) -> RawValue:
+def _raise_formula_not_computable(_down: int) -> RawValue:
     raise NoResultError
 
 
@@ -182,14 +193,14 @@ class _FormulaCompiler:
         if isinstance(node, CellReference):
             read, (top, left, bottom, right), moves = self.reader.read_one, node.area, node.moving[0]
             if (top, left, moves) != (bottom, right, node.moving[1]):
-                return _raise_no_result
+                return _raise_formula_not_computable
             return lambda down: read(node.sheet, top + down * moves, left)
         return self.compile_call(node.name, node.arguments) if isinstance(node, FormulaCall) else lambda _down: node
 
     def compile_range_argument(self, node: Any) -> Callable[[int], Iterator[RawValue]]:
         if not isinstance(node, CellReference):
             step = self.compile(node)
-            return lambda down: iter([_as_number(step(down))])
+            return lambda down: iter([_coerce_cell_value_to_number(step(down))])
 
         def read_range_values(down: int) -> Iterator[RawValue]:
             top, bottom = sorted((node.area.top + down * node.moving[0], node.area.bottom + down * node.moving[1]))
@@ -209,16 +220,20 @@ class _FormulaCompiler:
             return steps[1 if condition else 2](down)
 
         if name in COMPARISONS:
-            return lambda down: _compare_values(name, steps[0](down), steps[1](down))
+            return lambda down: _evaluate_formula_comparison(name, steps[0](down), steps[1](down))
         if name in ARITHMETIC:
-            return lambda down: Decimal(ARITHMETIC[name](_as_number(steps[0](down)), _as_number(steps[1](down))))
+            return lambda down: Decimal(
+                ARITHMETIC[name](
+                    _coerce_cell_value_to_number(steps[0](down)), _coerce_cell_value_to_number(steps[1](down))
+                )
+            )
         if function := SCALAR_FUNCTIONS.get((name, len(steps))):
             return lambda down: function(*[step(down) for step in steps])
         others: dict[tuple[str, int], CompiledExpression] = {
             ("IF", 3): evaluate_excel_if_function,
             ("ROW", 0): lambda down: Decimal(self.row + down),
         }
-        return others.get((name, len(steps)), _raise_no_result)
+        return others.get((name, len(steps)), _raise_formula_not_computable)
 
 
 def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int], str | Decimal | bool]:
@@ -238,9 +253,9 @@ def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int
     parser = _FormulaParser(formula)
     try:
         tree = parser.parse_expression()
-        step = _raise_no_result if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
+        step = _raise_formula_not_computable if parser.tokens else _FormulaCompiler(row, reader).compile(tree)
     except (NoResultError, RecursionError):
-        step = _raise_no_result
+        step = _raise_formula_not_computable
 
     def evaluate_formula_at_row_offset(down: int) -> str | Decimal | bool:
         try:

@@ -97,6 +97,6 @@ class SheetView:
         return fields
 
 
-def looks_like_data(text: str) -> bool:
+def looks_like_data_not_heading(text: str) -> bool:
     """Return whether a text looks like a figure, date, telephone or identity number rather than a heading."""
     return bool(re.fullmatch(r"[\d\s.:/-]+|.*\d{6}.*", text, re.DOTALL))

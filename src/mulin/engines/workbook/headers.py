@@ -6,10 +6,10 @@ import re
 from collections.abc import Callable
 from typing import NamedTuple
 
-from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView, looks_like_data
-from mulin.engines.workbook.hints import remove_spaces_nfkc, split_heading
+from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView, looks_like_data_not_heading
+from mulin.engines.workbook.hints import remove_spaces_nfkc, split_column_heading_and_notes
 from mulin.engines.workbook.references import Area
-from mulin.engines.workbook.slots import find_text_slots
+from mulin.engines.workbook.slots import find_fillable_text_spans
 
 MAX_HEADER_ROW = 40  # the heads begin within so many rows
 _COMMON_HEADING = re.compile(
@@ -40,9 +40,11 @@ class TableHeader(NamedTuple):
 
 
 def _can_be_heading(text: str) -> bool:
-    bare = split_heading(text)[0]
-    worded = not looks_like_data(bare) or bool(re.fullmatch(r"20\d\d", bare))  # a year heads a column of figures
-    return worded and len(bare) <= 30 and not re.search(r"(?<!其中):", bare) and not find_text_slots(text)
+    bare = split_column_heading_and_notes(text)[0]
+    worded = not looks_like_data_not_heading(bare) or bool(
+        re.fullmatch(r"20\d\d", bare)
+    )  # a year heads a column of figures
+    return worded and len(bare) <= 30 and not re.search(r"(?<!其中):", bare) and not find_fillable_text_spans(text)
 
 
 def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
@@ -56,7 +58,7 @@ def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
 
 def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | None) -> int:
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
-    bare = [split_heading(text)[0] for text in list_heading_candidates(grid, row).values()]
+    bare = [split_column_heading_and_notes(text)[0] for text in list_heading_candidates(grid, row).values()]
     return sum(
         bool(_COMMON_HEADING.fullmatch(one) or (knows and knows(one))) and not _SURROUNDING_LABEL.fullmatch(one)
         for one in bare
@@ -73,13 +75,13 @@ def _is_column_number_row(grid: SheetView, row: int) -> bool:
     return len(numbers) == len(found) >= 2 and len(texts) >= 3 and numbers == list(range(1, len(numbers) + 1))
 
 
-def _is_import_key_row(grid: SheetView, row: int) -> bool:
+def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
     """Return whether a row holds the field names by which an importing program knows the columns."""
     texts = list(grid.list_texts(row).values())
     return len(texts) > 1 and all(_KEY.fullmatch(text.strip()) for text in texts)
 
 
-def _is_hint_row(grid: SheetView, row: int) -> bool:
+def _is_column_hint_row(grid: SheetView, row: int) -> bool:
     texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
     units = sum(bool(UNIT.fullmatch(text)) for text in texts)
     hints = sum(bool(_EXPLAINS.search(text)) for text in texts)
@@ -88,12 +90,14 @@ def _is_hint_row(grid: SheetView, row: int) -> bool:
 
 def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
     labels, texts = list_heading_candidates(grid, row), grid.list_texts(row)
-    around = sum(bool(_SURROUNDING_LABEL.fullmatch(split_heading(text)[0])) for text in labels.values())
-    if len(labels) - around < 2 or _is_hint_row(grid, row):
+    around = sum(
+        bool(_SURROUNDING_LABEL.fullmatch(split_column_heading_and_notes(text)[0])) for text in labels.values()
+    )
+    if len(labels) - around < 2 or _is_column_hint_row(grid, row):
         return 0
     ruled = grid.is_ruled(row, [area.left for area in labels])
     score = len(labels) - around + 2 * count_known_headings(grid, row, knows) - (len(texts) - len(labels)) + 2 * ruled
-    return max(score, 1) / (4 if _is_import_key_row(grid, row) or grid.is_hidden(row) else 1)
+    return max(score, 1) / (4 if _is_machine_field_name_row(grid, row) or grid.is_hidden(row) else 1)
 
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
@@ -110,7 +114,9 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
         or any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(one)) for one in upper.values())
     ):
         return False
-    if any(looks_like_data(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()):
+    if any(
+        looks_like_data_not_heading(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()
+    ):
         return False
     left, right = min(area.left for area in lower), max(area.right for area in lower)
     if len(upper) == 1 and (
@@ -128,12 +134,16 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     """Build the header from the given rows, adding the rows of numbers, keys and hints that follow them."""
 
     def is_explanatory_row(row: int) -> bool:
-        return _is_column_number_row(grid, row) or _is_import_key_row(grid, row) or _is_hint_row(grid, row)
+        return (
+            _is_column_number_row(grid, row) or _is_machine_field_name_row(grid, row) or _is_column_hint_row(grid, row)
+        )
 
     rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
     while is_explanatory_row(bottom + 1):
         bottom += 1
-    hint_rows = tuple(row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_hint_row(grid, row))
+    hint_rows = tuple(
+        row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_column_hint_row(grid, row)
+    )
     areas = [area for row in rows for area in grid.list_texts(row)]
     left, right = min((area.left for area in areas), default=1), max((area.right for area in areas), default=0)
     while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(bottom + 1, left - 1):

@@ -47,14 +47,14 @@ def measure_text_width(text: str) -> int:
     return (len(text) + len(text.encode(errors="replace"))) // 2
 
 
-def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
+def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
     """Split a column heading into its bare text, its bracketed notes and whether it is starred.
 
     With `asides`, the brackets stay in place.
 
     Examples
     --------
-    >>> split_heading("*出生 日期（YYYYMMDD）"), split_heading("人数（80岁以上）")
+    >>> split_column_heading_and_notes("*出生 日期（YYYYMMDD）"), split_column_heading_and_notes("人数（80岁以上）")
     (('出生日期', 'YYYYMMDD', True), ('人数80岁以上', '', False))
 
     """
@@ -71,14 +71,14 @@ def split_heading(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
 
     plain = unicodedata.normalize("NFKC", text).strip()
     bare = _BRACKETS.sub(extract_bracketed_note, plain)
-    if (code := _CODE.search(bare)) and code.start() and parse_code_list(bare[code.start() :]):
+    if (code := _CODE.search(bare)) and code.start() and parse_numbered_choice_list(bare[code.start() :]):
         bare, hints = bare[: code.start()], [*hints, " ".join(bare[code.start() :].split())]
     bare = _NUMBERING.sub("", remove_spaces_nfkc(bare).strip(f"{_STARS}:"))
     starred = any(star in plain[:2] + plain[-2:] or f"{star}(" in remove_spaces_nfkc(plain) for star in _STARS)
     return bare or remove_spaces_nfkc(plain).strip(_STARS), " ".join(hints), starred
 
 
-def parse_code_list(text: str) -> list[tuple[str, str, str]]:
+def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:
     """Parse a list such as "1.男 2.女" into (code, separator, word); empty unless it has at least two items."""
     if len(backwards := _WORD_FIRST.findall(text)) > 1:
         return [(code, "=", word) for word, code in backwards]
@@ -89,16 +89,16 @@ def parse_code_list(text: str) -> list[tuple[str, str, str]]:
     return found if len(found) > 1 and len({one[1] for one in found}) == 1 else []
 
 
-def parse_hint_choices(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
+def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str, str]]:
     """Return the choices that a column's filling hint lists, and each one's code if the hint asks for codes.
 
     Examples
     --------
-    >>> parse_hint_choices("是/否"), parse_hint_choices("1.男 2.女"), parse_hint_choices("元/月")
+    >>> parse_choices_from_column_hint("是/否"), parse_choices_from_column_hint("1.男 2.女"), parse_choices_from_column_hint("元/月")
     ((('是', '否'), {}), (('男', '女'), {'男': '1', '女': '2'}), ((), {}))
 
     """
-    if codes := parse_code_list(hint):
+    if codes := parse_numbered_choice_list(hint):
         if codes[0][1] == "-" and not re.search("代码|编码|数字|序号", hint):
             return tuple(f"{code}-{word}" for code, _, word in codes), {}
         return tuple(word for _, _, word in codes), {word: code for code, _, word in codes}
@@ -156,7 +156,7 @@ def split_sentences(notes: Iterable[str]) -> list[str]:
     ]
 
 
-def find_reference_date(texts: Iterable[str]) -> date | None:
+def find_form_as_of_date(texts: Iterable[str]) -> date | None:
     """Return the date as of which a form counts ages and figures, ignoring submission deadlines."""
     for text in map(remove_spaces_nfkc, texts):
         for found in _COUNTED_TO.finditer(text):
@@ -169,6 +169,6 @@ def find_reference_date(texts: Iterable[str]) -> date | None:
     return None
 
 
-def find_no_value_marker(texts: Iterable[str]) -> str:
+def find_nothing_to_report_symbol(texts: Iterable[str]) -> str:
     """Return the marker, such as "/", that a form's notes ask for in cells with nothing to report."""
     return next((found[1] for text in texts if (found := _NOTHING.search(remove_spaces_nfkc(text)))), "")

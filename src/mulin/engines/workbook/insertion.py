@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from lxml import etree
 
 from mulin.engines.workbook.package import MAIN, Element, OfficePackage
-from mulin.engines.workbook.references import RowInsertion, format_cell_reference, parse_area
+from mulin.engines.workbook.references import RowInsertion, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CELL, Sheet
 
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/spreadsheetDrawing}"
@@ -31,13 +31,13 @@ def apply_row_insertion(
         name.text = insertion.move_formula(name.text or "", sheet="")
     _shift_rows_down(sheet, insertion)
     _shift_merged_areas(sheet, insertion)
-    _shift_range_attributes(sheet.root, insertion)
+    _shift_cell_range_attributes(sheet.root, insertion)
     _shift_drawing_anchors(sheet.root, insertion)
     for page_break in sheet.root.iterfind(f"{MAIN}rowBreaks/{MAIN}brk"):  # it stands below the row that it names
         page_break.set("id", str(insertion.move_row(int(page_break.get("id", 0)) + 1) - 1))
     for kind in ("table", "comments", "threadedComment"):
         for part in package.list_related(sheet.part, kind).values():
-            _shift_range_attributes(package.parse(part), insertion)
+            _shift_cell_range_attributes(package.parse(part), insertion)
     for part in package.list_related(sheet.part, "drawing").values():
         _shift_drawing_anchors(package.parse(part), insertion)
     for part in package.list_related(sheet.part, "vmlDrawing").values():
@@ -70,7 +70,7 @@ def _shift_rows_down(sheet: Sheet, insertion: RowInsertion) -> None:
             _renumber_row(row, sorted(sheet.cells[number]), insertion.move_row(number))
     for _row, _column, formula in sheet.list_formulas():
         if formula.get("ref"):  # the cells of an array formula
-            formula.set("ref", str(insertion.move_area(parse_area(formula.get("ref")), stretch=False)))
+            formula.set("ref", str(insertion.move_area(parse_cell_range(formula.get("ref")), stretch=False)))
 
 
 def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
@@ -78,7 +78,7 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
     if merges is None:
         return
     for merge in list(merges):
-        area = parse_area(merge.get("ref"))
+        area = parse_cell_range(merge.get("ref"))
         merge.set("ref", str(insertion.move_area(area, stretch=False)))
         if area.top == area.bottom == insertion.after:
             for row in range(area.top + 1, area.top + insertion.count + 1):
@@ -86,11 +86,11 @@ def _shift_merged_areas(sheet: Sheet, insertion: RowInsertion) -> None:
     merges.set("count", str(len(merges)))
 
 
-def _shift_range_attributes(root: Element, insertion: RowInsertion) -> None:
+def _shift_cell_range_attributes(root: Element, insertion: RowInsertion) -> None:
     """Shift drop-downs, conditional formats, filters, tables, links and comments; the first four also grow."""
 
     def shift_cell_range_list(areas: str, *, stretch: bool) -> str:
-        return " ".join(str(insertion.move_area(parse_area(one), stretch=stretch)) for one in areas.split())
+        return " ".join(str(insertion.move_area(parse_cell_range(one), stretch=stretch)) for one in areas.split())
 
     parts = (part for part in root.iterchildren("*") if part.tag not in {f"{MAIN}sheetData", f"{MAIN}mergeCells"})
     for element in (root, *(one for part in parts for one in part.iter("*"))):

@@ -6,15 +6,20 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from mulin.engines.workbook.hints import DATE_HEADING, infer_date_pattern, remove_spaces_nfkc, split_heading
+from mulin.engines.workbook.hints import (
+    DATE_HEADING,
+    infer_date_pattern,
+    remove_spaces_nfkc,
+    split_column_heading_and_notes,
+)
 from mulin.engines.workbook.layout import Blank, Problem
 from mulin.engines.workbook.references import Area
 from mulin.engines.workbook.slots import (
     Answer,
     TextEdit,
     TextSlot,
-    build_slot_edits,
-    find_text_slots,
+    build_edits_to_fill_span,
+    find_fillable_text_spans,
     format_answer_text,
 )
 
@@ -46,17 +51,17 @@ class BlankLocation(NamedTuple):
     slot: TextSlot
 
 
-def _is_label(field: FormCell) -> bool:
+def _is_form_field_label(field: FormCell) -> bool:
     text = remove_spaces_nfkc(field.text)
-    slots = find_text_slots(field.text)
+    slots = find_fillable_text_spans(field.text)
     alone = len(slots) == 1 and text.endswith(":") and text.count(":") == 1
     return 0 < len(text) <= 40 and (alone or not slots) and not _UNIT_OR_HINT_ONLY.fullmatch(text)
 
 
-def _build_blank_location(
+def _build_fillable_field_location(
     fields: tuple[FormCell, ...], slot: TextSlot, labels: Sequence[str], line: int = 0
 ) -> BlankLocation:
-    parts = [split_heading(label) for label in labels if label.strip()]
+    parts = [split_column_heading_and_notes(label) for label in labels if label.strip()]
     heads = [heading for heading, _, _ in parts] or ["日期" if slot.kind == "date" else ""]
     heads = [head for head in heads[:-1] if not _OWN.fullmatch(head)] + heads[-1:]
     text, hint = fields[0].text, " ".join(hint for _, hint, _ in parts if hint)
@@ -85,7 +90,7 @@ class _BlankFinder:
         for field in sorted(fields, key=lambda one: one.area.left):
             for row in range(field.area.top, field.area.bottom + 1):
                 self.rows.setdefault(row, []).append(field)
-        self.labels = {field.key for field in fields if _is_label(field)}
+        self.labels = {field.key for field in fields if _is_form_field_label(field)}
         self.section, self.person = "", ""
         self.heads: dict[tuple[int, int], str] = {}
         self.line = 0
@@ -129,12 +134,12 @@ class _BlankFinder:
         first = self.rows[row][0]
         group = first.text if first.area.top < row else self.section
         several = self.line > 1 or self.is_empty_table_row(row + 1)
-        if several and _OWN.fullmatch(split_heading(group)[0]):
+        if several and _OWN.fullmatch(split_column_heading_and_notes(group)[0]):
             group = "其他人员"
         for field in own:
             if (head := self.heads.get((field.area.left, field.area.right))) and not field.text.strip():
                 slot = TextSlot(0, len(field.text), "", "text")
-                yield _build_blank_location((field,), slot, [group, head], self.line if several else 0)
+                yield _build_fillable_field_location((field,), slot, [group, head], self.line if several else 0)
 
     def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
         field, following = fields[position], fields[position + 1 :]
@@ -146,7 +151,7 @@ class _BlankFinder:
         groups = [self.section if field.framed or _OTHER_PERSON.search(self.section) else "", fields[0].text * grouped]
         if field.key in self.labels and following and following[0].framed and following[0].key not in self.labels:
             return
-        slots, cells = find_text_slots(field.text), (field,)
+        slots, cells = find_fillable_text_spans(field.text), (field,)
         if (
             label
             and not slots
@@ -159,22 +164,22 @@ class _BlankFinder:
             if re.search(f"{RESERVED.pattern}|{_SEAL.pattern}", field.text):
                 label += "（签字）"
         for slot in slots:
-            heading = split_heading(slot.label or label)[0]
+            heading = split_column_heading_and_notes(slot.label or label)[0]
             person = self.person if _DETAIL.fullmatch(heading) else ""
             if other := _OTHER_PERSON.search(heading):
                 self.person = other[0]
-            place = _build_blank_location(cells, slot, [*groups, person, label, slot.label])
+            place = _build_fillable_field_location(cells, slot, [*groups, person, label, slot.label])
             if place.blank.heading or slot.kind == "boxes":
                 yield place
 
 
-def find_form_blanks(fields: Sequence[FormCell]) -> list[BlankLocation]:
+def find_fillable_form_fields(fields: Sequence[FormCell]) -> list[BlankLocation]:
     """Return the fields to be filled in (blanks) of a form, in reading order."""
     reader = _BlankFinder(fields)
     return [place for row in sorted(reader.rows) for place in reader.find_blanks_in_row(row)]
 
 
-def plan_blank_edits(
+def plan_edits_to_fill_form(
     places: Sequence[BlankLocation], values: Mapping[str, Answer]
 ) -> tuple[dict[str, list[TextEdit]], list[Problem]]:
     """Return the text edits that fill a form's blanks, by cell, and the values that cannot be written.
@@ -199,7 +204,7 @@ def plan_blank_edits(
             problems.append(Problem("too-long", key, 0, None, text))
         elif not fields[0].text.strip():
             edits[fields[0].key] = [TextEdit(slot.start, slot.end, format_answer_text(value, blank.date_pattern))]
-        elif (made := build_slot_edits(fields[0].text, slot, value, blank.date_pattern)) is None:
+        elif (made := build_edits_to_fill_span(fields[0].text, slot, value, blank.date_pattern)) is None:
             problems.append(Problem("not-a-choice", key, 0, None, text))
         else:
             edits.setdefault(fields[0].key, []).extend(made)

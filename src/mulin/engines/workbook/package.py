@@ -72,11 +72,11 @@ class OfficePackage:
     def list_related(self, name: str, kind: str = "") -> dict[str, str]:
         """Return the ZIP parts that a part links to, by relationship id; `kind` is the last word of their type."""
         folder = posixpath.dirname(name)
-        if _get_relationships_path(name) not in self.parts:
+        if _get_ooxml_relationships_path(name) not in self.parts:
             return {}
         found = {
             one.get("Id"): posixpath.normpath(posixpath.join("/", folder, one.get("Target", ""))).lstrip("/")
-            for one in self.parse(_get_relationships_path(name))
+            for one in self.parse(_get_ooxml_relationships_path(name))
             if one.get("Type", "").endswith(f"/{kind}" if kind else "") and one.get("TargetMode") != "External"
         }
         return {key: target for key, target in found.items() if target in self.parts}
@@ -86,7 +86,7 @@ class OfficePackage:
         for key, target in self.list_related(name, kind).items():
             del self.parts[target]
             for root, attribute, value in (
-                (self.parse(_get_relationships_path(name)), "Id", key),
+                (self.parse(_get_ooxml_relationships_path(name)), "Id", key),
                 (self.parse(CONTENT_TYPES), "PartName", f"/{target}"),
             ):
                 root[:] = [one for one in root if one.get(attribute) != value]
@@ -115,5 +115,5 @@ def _detect_non_zip_format(data: bytes) -> RefusalReason:
     return "xls" if any(sign in start for sign in (b"office:spreadsheet", b"office:excel", b"<table")) else "not-xlsx"
 
 
-def _get_relationships_path(name: str) -> str:
+def _get_ooxml_relationships_path(name: str) -> str:
     return posixpath.join(posixpath.dirname(name), "_rels", f"{posixpath.basename(name)}.rels")

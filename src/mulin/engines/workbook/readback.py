@@ -12,7 +12,7 @@ from lxml import etree
 from mulin.engines.workbook.copies import NOT_XML, unescape_cell_text
 from mulin.engines.workbook.layout import ReadBackError
 from mulin.engines.workbook.package import MAIN, BadWorkbookError, Element, OfficePackage
-from mulin.engines.workbook.references import format_column_letters, parse_area
+from mulin.engines.workbook.references import format_column_letters, parse_cell_range
 from mulin.engines.workbook.sheet import (
     CELL,
     FORMULA,
@@ -22,18 +22,18 @@ from mulin.engines.workbook.sheet import (
     Sheet,
     Value,
     format_date_as_text,
-    read_string_element,
+    read_xlsx_string_text,
 )
 
 ExpectedCells = Mapping[int, Mapping[int, Value]]
 
 
-def _read_stored_value(cell: Element, strings: list[str]) -> str | Decimal | None:
+def _read_saved_cell_value(cell: Element, strings: list[str]) -> str | Decimal | None:
     """Return a cell's typed text or number, or None for an empty cell or a formula."""
     if not len(cell) or (first := cell[0]).tag == FORMULA:
         return None
     if first.tag == INLINE:
-        return unescape_cell_text(first[0].text) if len(first) == 1 and first[0].text else read_string_element(first)
+        return unescape_cell_text(first[0].text) if len(first) == 1 and first[0].text else read_xlsx_string_text(first)
     if first.tag != VALUE or not first.text:
         return None
     kind = cell.get("t", "n")
@@ -53,7 +53,7 @@ def _matches_expected_value(stored: str | Decimal | None, meant: Value, epoch: d
     )
 
 
-def check_saved_sheet(data: bytes, sheet: Sheet, meant: ExpectedCells) -> None:
+def check_saved_worksheet_values(data: bytes, sheet: Sheet, meant: ExpectedCells) -> None:
     """Check that a saved sheet shows the expected values, each in its cell and none hidden by a merge.
 
     Raises
@@ -65,13 +65,13 @@ def check_saved_sheet(data: bytes, sheet: Sheet, meant: ExpectedCells) -> None:
     try:
         package = OfficePackage(data)
         parts = package.list_related(package.main, "sharedStrings").values()
-        strings = [read_string_element(one) for part in parts for one in package.parse(part).iterchildren("*")]
-        _compare_sheet_xml(package.parts[sheet.part], strings, sheet.shared.epoch, meant)
+        strings = [read_xlsx_string_text(one) for part in parts for one in package.parse(part).iterchildren("*")]
+        _check_worksheet_xml_values(package.parts[sheet.part], strings, sheet.shared.epoch, meant)
     except (BadWorkbookError, InvalidOperation, LookupError, etree.LxmlError) as error:
         raise ReadBackError(sheet.name) from error
 
 
-def _compare_sheet_xml(part: bytes, strings: list[str], epoch: datetime, meant: ExpectedCells) -> None:
+def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime, meant: ExpectedCells) -> None:
     last, unseen = 0, {row for row, values in meant.items() if any(one is not None for one in values.values())}
     rows = etree.iterparse(io.BytesIO(part), tag=ROW, resolve_entities=False)
     for _event, row in rows:
@@ -83,7 +83,7 @@ def _compare_sheet_xml(part: bytes, strings: list[str], epoch: datetime, meant: 
         cells = {cell.get("r"): cell for cell in row.iterchildren(CELL)} if number in meant else {}
         for column, value in meant.get(number, {}).items():
             cell = cells.get(format_column_letters(column) + name)
-            stored = None if cell is None else _read_stored_value(cell, strings)
+            stored = None if cell is None else _read_saved_cell_value(cell, strings)
             if stored != value and not _matches_expected_value(stored, value, epoch):
                 raise ReadBackError(format_column_letters(column) + name)
         cells, cell = {}, None  # lxml frees at once only what nothing points to
@@ -91,7 +91,7 @@ def _compare_sheet_xml(part: bytes, strings: list[str], epoch: datetime, meant: 
     if unseen:
         raise ReadBackError(f"A{min(unseen)}")
     for merge in rows.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell"):
-        area = parse_area(merge.get("ref"))
+        area = parse_cell_range(merge.get("ref"))
         for number in range(area.top, min(area.bottom, last) + 1):
             for column, value in meant.get(number, {}).items():
                 if value is not None and area.contains_cell(number, column) and (number, column) != area[:2]:

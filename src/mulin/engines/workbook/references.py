@@ -58,16 +58,16 @@ def format_cell_reference(row: int, column: int) -> str:
     return f"{format_column_letters(column)}{row}"
 
 
-def _split_corners(text: str) -> list[re.Match[str]]:
+def _split_cell_range_corners(text: str) -> list[re.Match[str]]:
     corners = [_CORNER.fullmatch(corner) for corner in text.split(":")]
     if not 1 <= len(corners) <= 2 or not all(corner and corner[0] for corner in corners):
         raise ValueError(text)
     return [corner for corner in corners if corner]
 
 
-def parse_area(text: str) -> Area:
+def parse_cell_range(text: str) -> Area:
     """Parse a cell range such as $A$1:K10, 3:3 or C:C; raise ValueError if the text is no range."""
-    corners = _split_corners(text)
+    corners = _split_cell_range_corners(text)
     first, last = corners[0], corners[-1]
     top, bottom = sorted((int(first["row"] or 1), int(last["row"] or LAST_ROW)))
     left, right = sorted(
@@ -81,7 +81,7 @@ def unquote_sheet_name(name: str) -> str:
     return name[1:-1].replace("''", "'") if name.startswith("'") else name
 
 
-def _rewrite_references(formula: str, rewrite: Callable[[str, str], str]) -> str:
+def _rewrite_formula_cell_references(formula: str, rewrite: Callable[[str, str], str]) -> str:
     def rewrite_matched_cell_reference(found: re.Match[str]) -> str:
         if not found["range"]:
             return found[0]
@@ -91,7 +91,7 @@ def _rewrite_references(formula: str, rewrite: Callable[[str, str], str]) -> str
     return _IN_FORMULA.sub(rewrite_matched_cell_reference, formula)
 
 
-def _move_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
+def _shift_cell_range_corner(corner: re.Match[str], rows: int, columns: int = 0) -> str:
     column = corner["column"] and format_column_letters(max(1, parse_column_letters(corner["column"]) + columns))
     row = corner["row"] and min(LAST_ROW, max(1, int(corner["row"]) + rows))
     return f"{corner['fixed_column'] or ''}{column}{corner['fixed_row'] or ''}{row}"
@@ -109,11 +109,13 @@ def copy_formula(formula: str, rows: int, columns: int = 0) -> str:
 
     def shift_cell_reference(_sheet: str, text: str) -> str:
         return ":".join(
-            _move_corner(corner, 0 if corner["fixed_row"] else rows, 0 if corner["fixed_column"] else columns)
-            for corner in _split_corners(text)
+            _shift_cell_range_corner(
+                corner, 0 if corner["fixed_row"] else rows, 0 if corner["fixed_column"] else columns
+            )
+            for corner in _split_cell_range_corners(text)
         )
 
-    return _rewrite_references(formula, shift_cell_reference)
+    return _rewrite_formula_cell_references(formula, shift_cell_reference)
 
 
 def build_formula_copier(formula: str) -> Callable[[int], str]:
@@ -134,15 +136,16 @@ def build_formula_copier(formula: str) -> Callable[[int], str]:
         return corner[0].removesuffix(corner["row"]) + "{}"
 
     braced = formula.replace("{", "{{").replace("}", "}}")
-    template = _rewrite_references(
-        braced, lambda _sheet, text: ":".join(map(replace_relative_row_with_placeholder, _split_corners(text)))
+    template = _rewrite_formula_cell_references(
+        braced,
+        lambda _sheet, text: ":".join(map(replace_relative_row_with_placeholder, _split_cell_range_corners(text))),
     )
     return lambda down: template.format(*[min(LAST_ROW, row + down) for row in rows])
 
 
-def find_relative_range_ends(text: str) -> tuple[bool, bool]:
+def detect_relative_rows_in_range(text: str) -> tuple[bool, bool]:
     """Return whether the first and the last row of a range move when its formula is copied down."""
-    moving = [bool(corner["row"]) and not corner["fixed_row"] for corner in _split_corners(text)]
+    moving = [bool(corner["row"]) and not corner["fixed_row"] for corner in _split_cell_range_corners(text)]
     return moving[0], moving[-1]
 
 
@@ -180,12 +183,12 @@ class RowInsertion:
         def shift_cell_reference(named: str, text: str) -> str:
             if (named or sheet).casefold() != self.sheet.casefold():
                 return text
-            corners = _split_corners(text)
+            corners = _split_cell_range_corners(text)
             grows = len(corners) == 2 and (corners[1]["fixed_row"] or not in_copied_row)
             limits = (self.after + 1, self.after if grows else self.after + 1)
             return ":".join(
-                _move_corner(corner, self.count if int(corner["row"] or 0) >= limit else 0)
+                _shift_cell_range_corner(corner, self.count if int(corner["row"] or 0) >= limit else 0)
                 for corner, limit in zip(corners, limits, strict=False)
             )
 
-        return _rewrite_references(formula, shift_cell_reference)
+        return _rewrite_formula_cell_references(formula, shift_cell_reference)

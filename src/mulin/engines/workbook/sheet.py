@@ -22,7 +22,7 @@ from mulin.engines.workbook.references import (
     Area,
     copy_formula,
     format_cell_reference,
-    parse_area,
+    parse_cell_range,
     parse_column_letters,
 )
 from mulin.engines.workbook.styles import CellStyle, StyleTable, StyleVariant, read_bool_attribute
@@ -62,7 +62,7 @@ class SharedParts:
     epoch: datetime
 
 
-def read_string_element(element: Element) -> str:
+def read_xlsx_string_text(element: Element) -> str:
     """Return the text of a shared or inline string, without its phonetic guides."""
     text = "".join(one.text or "" for one in element.iter(TEXT) if one.getparent().tag != f"{MAIN}rPh")
     return unescape_cell_text(text)
@@ -162,7 +162,7 @@ class Sheet:
     @property
     def merges(self) -> list[Area]:
         """Return the sheet's merged areas."""
-        return [parse_area(one.get("ref")) for one in self.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell")]
+        return [parse_cell_range(one.get("ref")) for one in self.root.iterfind(f"{MAIN}mergeCells/{MAIN}mergeCell")]
 
     @property
     def extent(self) -> Area:
@@ -187,7 +187,7 @@ class Sheet:
     def unmerge(self, areas: set[Area]) -> None:
         """Split merged areas into their cells."""
         for merges in self.root.findall(f"{MAIN}mergeCells") if areas else ():
-            merges[:] = [one for one in merges.iterchildren("*") if parse_area(one.get("ref")) not in areas]
+            merges[:] = [one for one in merges.iterchildren("*") if parse_cell_range(one.get("ref")) not in areas]
             merges.set("count", str(len(merges)))
             if not len(merges):  # Excel repairs a file with an empty list
                 self.root.remove(merges)
@@ -227,7 +227,7 @@ class Sheet:
             return None
         kind, text = cell.get("t", "n"), cell.findtext(VALUE)
         if kind == "inlineStr":
-            return read_string_element(cell)
+            return read_xlsx_string_text(cell)
         if not text:
             return "" if kind == "str" and text is not None else None
         if kind == "s":
@@ -254,7 +254,7 @@ class Sheet:
     def _get_or_create_row(self, row: int) -> Element:
         if row not in self.rows:
             self.rows[row], self.cells[row] = etree.Element(ROW, r=str(row)), {}
-            _insert_element_in_order(self.data, self.rows, row)
+            _insert_xml_element_in_order(self.data, self.rows, row)
         return self.rows[row]
 
     def _get_or_create_cell(self, row: int, column: int) -> Element:
@@ -265,7 +265,7 @@ class Sheet:
         cell = self.cells[row][column] = etree.Element(CELL, r=format_cell_reference(row, column))
         if style:
             cell.set("s", str(style))
-        _insert_element_in_order(self.rows[row], self.cells[row], column)
+        _insert_xml_element_in_order(self.rows[row], self.cells[row], column)
         return cell
 
     def write(self, row: int, column: int, value: Value) -> None:
@@ -363,7 +363,7 @@ def store_cell_value(cell: Element, value: str | Decimal | bool) -> None:  # noq
     etree.SubElement(cell, VALUE).text = text
 
 
-def _insert_element_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
+def _insert_xml_element_in_order(parent: Element, siblings: dict[int, Element], number: int) -> None:
     """Insert a numbered XML element after its nearest lower sibling, found at once when writing downwards."""
     before = next((siblings[lower] for lower in range(number - 1, 0, -1) if lower in siblings), None)
     if before is None:

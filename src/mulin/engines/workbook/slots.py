@@ -55,7 +55,7 @@ def _find_tick_boxes(text: str, start: int, end: int) -> tuple[tuple[str, int], 
     )
 
 
-def _find_slots_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
+def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int) -> Iterator[TextSlot]:
     if any(box in text[start:end] for box in BOXES):
         yield TextSlot(start, end, label, "boxes", _find_tick_boxes(text, start, end))
         return
@@ -82,12 +82,12 @@ def _find_slots_after_label(text: str, label: str, start: int, end: int) -> Iter
         yield TextSlot(*day.span(), before[1] if before and not label else label, "date")
 
 
-def find_text_slots(text: str) -> list[TextSlot]:
+def find_fillable_text_spans(text: str) -> list[TextSlot]:
     """Return the spans of a text that are meant to be filled in.
 
     Examples
     --------
-    >>> [(one.label, one.kind) for one in find_text_slots("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")]
+    >>> [(one.label, one.kind) for one in find_fillable_text_spans("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")]
     [('社区', 'text'), ('姓  名', 'text'), ('性别', 'boxes'), ('日期', 'date')]
 
     """
@@ -97,7 +97,7 @@ def find_text_slots(text: str) -> list[TextSlot]:
     return [
         slot
         for (label, start), end in zip(starts, ends, strict=True)
-        for slot in _find_slots_after_label(text, label, start, end)
+        for slot in _find_fillable_spans_after_label(text, label, start, end)
     ]
 
 
@@ -117,7 +117,7 @@ def format_answer_text(value: Answer, pattern: str = "") -> str:
     return "、".join(value) if isinstance(value, Sequence) and not isinstance(value, str) else str(value)
 
 
-def build_slot_edits(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
+def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: str = "") -> list[TextEdit] | None:
     """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
         several = isinstance(value, Sequence) and not isinstance(value, str)

@@ -37,7 +37,7 @@ def read_bool_attribute(element: Element, attribute: str, *, default: bool = Fal
     return default if value is None else value in {"1", "true"}
 
 
-def _is_red(colour: Element) -> bool:
+def _is_red_colour_element(colour: Element) -> bool:
     if colour is None:
         return False
     if re.fullmatch("[0-9A-Fa-f]{6,8}", rgb := colour.get("rgb", "")):
@@ -68,7 +68,7 @@ class StyleTable:
         return CellStyle(
             locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),
             ruled=any(self._ruled[border : border + 1]),
-            red=any(_is_red(font.find(f"{MAIN}color")) for font in fonts),
+            red=any(_is_red_colour_element(font.find(f"{MAIN}color")) for font in fonts),
             date=bool(re.search("[yd]", _LITERALS.sub("", code).lower()))
             if code
             else int(number_format) in BUILT_IN_DATES,

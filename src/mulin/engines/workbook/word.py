@@ -20,16 +20,16 @@ SYMBOL_BOXES = {("Wingdings", "A8"): "FE", ("Wingdings", "6F"): "FE", ("Wingding
 _WRAPPERS = {f"{W}{tag}" for tag in ("sdt", "sdtContent", "customXml", "smartTag", "hyperlink", "ins", "fldSimple")}
 
 
-def _iter_unwrapped_children(parent: Element, *tags: str) -> Iterator[Element]:
+def _iter_children_through_wrapper_tags(parent: Element, *tags: str) -> Iterator[Element]:
     """Yield the child elements with the given tags, also inside content controls and tracked insertions."""
     for child in parent:
         if child.tag in _WRAPPERS:
-            yield from _iter_unwrapped_children(child, *tags)
+            yield from _iter_children_through_wrapper_tags(child, *tags)
         elif child.tag in {f"{W}{tag}" for tag in tags}:
             yield child
 
 
-def _read_val_attribute(element: Element, path: str, default: str) -> str | None:
+def _read_docx_val_attribute(element: Element, path: str, default: str) -> str | None:
     found = element.find("/".join(f"{W}{tag}" for tag in path.split("/")))
     return None if found is None else str(found.get(f"{W}val", default))
 
@@ -38,7 +38,7 @@ def _get_symbol_font_and_code(node: Element) -> tuple[str, str]:
     return node.get(f"{W}font", ""), node.get(f"{W}char", "")[-2:].upper()
 
 
-def _find_placeholder_mark(node: Element) -> Element:
+def _find_docx_placeholder_flag(node: Element) -> Element:
     """Return the placeholder flag of the content control ("click here to type") that contains a node, or None."""
     control = next(node.iterancestors(f"{W}sdt"), None)
     return None if control is None else control.find(f"{W}sdtPr/{W}showingPlcHdr")
@@ -51,7 +51,7 @@ def _read_node_text(node: Element) -> str:
         return "□" if (font, code) in SYMBOL_BOXES else TICKED if ticked else "·"
     if node.tag != f"{W}t":
         return "\t" if node.tag == f"{W}tab" else "\n"
-    return " " * len(node.text or "") if _find_placeholder_mark(node) is not None else str(node.text or "")
+    return " " * len(node.text or "") if _find_docx_placeholder_flag(node) is not None else str(node.text or "")
 
 
 class WordPassage:
@@ -62,9 +62,9 @@ class WordPassage:
         self._nodes: list[tuple[int, int, Element]] = []
         for number, paragraph in enumerate(paragraphs):
             self.text, self.plain = self.text + "\n" * bool(number), self.plain + "\n" * bool(number)
-            for run in _iter_unwrapped_children(paragraph, "r"):
-                underlined = _read_val_attribute(run, "rPr/u", "single") not in {None, "none"}
-                for node in _iter_unwrapped_children(run, "t", "sym", "tab", "br"):
+            for run in _iter_children_through_wrapper_tags(paragraph, "r"):
+                underlined = _read_docx_val_attribute(run, "rPr/u", "single") not in {None, "none"}
+                for node in _iter_children_through_wrapper_tags(run, "t", "sym", "tab", "br"):
                     text = _read_node_text(node)
                     self._nodes.append((len(self.text), len(self.text) + len(text), node))
                     self.plain += text
@@ -79,7 +79,7 @@ class WordPassage:
                 continue
             texts = [(first, node) for first, node in inside if node.tag == f"{W}t"] or [self._find_text_node_at(start)]
             for number, (first, node) in enumerate(texts):
-                _clear_placeholder(node)
+                _clear_docx_placeholder_text(node)
                 old = node.text or ""
                 node.text = old[: max(0, start - first)] + ("" if number else text) + old[max(0, end - first) :]
                 node.attrib.update(PRESERVE)
@@ -113,8 +113,8 @@ def _tick_checkbox(node: Element) -> bool:
     return bool(node.tag == f"{W}sym")
 
 
-def _clear_placeholder(node: Element) -> None:
-    if (prompt := _find_placeholder_mark(node)) is not None:
+def _clear_docx_placeholder_text(node: Element) -> None:
+    if (prompt := _find_docx_placeholder_flag(node)) is not None:
         control = prompt.getparent().getparent()
         prompt.getparent().remove(prompt)
         for text in control.iter(f"{W}t"):
@@ -155,7 +155,7 @@ class WordFile:
         self.fields.append(FormCell(key, Area(self._row, left, self._row, right), self.passages[key].text, framed))
 
     def _read_paragraphs_and_tables(self, parent: Element) -> None:
-        for block in _iter_unwrapped_children(parent, "p", "tbl"):
+        for block in _iter_children_through_wrapper_tags(parent, "p", "tbl"):
             if block.tag == f"{W}tbl":
                 self._read_table(block)
             else:
@@ -164,18 +164,18 @@ class WordFile:
 
     def _read_table(self, table: Element) -> None:
         above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
-        for row in _iter_unwrapped_children(table, "tr"):
+        for row in _iter_children_through_wrapper_tags(table, "tr"):
             self._row += 1
-            left, nesting = 1 + int(_read_val_attribute(row, "trPr/gridBefore", "0") or 0), []
-            for cell in _iter_unwrapped_children(row, "tc"):
+            left, nesting = 1 + int(_read_docx_val_attribute(row, "trPr/gridBefore", "0") or 0), []
+            for cell in _iter_children_through_wrapper_tags(row, "tc"):
                 span, paragraphs = (
-                    int(_read_val_attribute(cell, "tcPr/gridSpan", "1") or 1),
-                    [*_iter_unwrapped_children(cell, "p")],
+                    int(_read_docx_val_attribute(cell, "tcPr/gridSpan", "1") or 1),
+                    [*_iter_children_through_wrapper_tags(cell, "p")],
                 )
-                if _read_val_attribute(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
+                if _read_docx_val_attribute(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
                     field = self.fields[above[left]]
                     self.fields[above[left]] = field._replace(area=field.area._replace(bottom=self._row))
-                elif any(True for _ in _iter_unwrapped_children(cell, "tbl")):
+                elif any(True for _ in _iter_children_through_wrapper_tags(cell, "tbl")):
                     nesting.append(cell)
                 elif paragraphs:
                     above[left] = len(self.fields)

@@ -10,18 +10,18 @@ from decimal import Decimal
 from mulin.engines.workbook.book import Saved, Workbook
 from mulin.engines.workbook.grid import DEFAULT_WIDTH, SheetView
 from mulin.engines.workbook.hints import format_date_by_pattern, measure_text_width, remove_spaces_nfkc
-from mulin.engines.workbook.labels import BlankLocation, plan_blank_edits
+from mulin.engines.workbook.labels import BlankLocation, plan_edits_to_fill_form
 from mulin.engines.workbook.layout import Column, Problem, ProblemReason
 from mulin.engines.workbook.package import BadWorkbookError
-from mulin.engines.workbook.readback import check_saved_sheet
+from mulin.engines.workbook.readback import check_saved_worksheet_values
 from mulin.engines.workbook.references import format_cell_reference
 from mulin.engines.workbook.sheet import CellRefusedError, Value, clear_cell
 from mulin.engines.workbook.slots import (
     Answer,
     TextSlot,
     apply_text_edits,
-    build_slot_edits,
-    find_text_slots,
+    build_edits_to_fill_span,
+    find_fillable_text_spans,
     is_placeholder_text,
 )
 
@@ -113,8 +113,8 @@ class FormWriter:
 
     def fill_placeholder_cell(self, row: int, column: int, held: str, value: Value, index: int | None) -> None:
         """Fill in a cell's preprinted tick boxes, 年 月 日 date or line."""
-        slots = find_text_slots(held) or [TextSlot(0, len(held), "", "text")]
-        if (edits := build_slot_edits(held, slots[0], value)) is None:
+        slots = find_fillable_text_spans(held) or [TextSlot(0, len(held), "", "text")]
+        if (edits := build_edits_to_fill_span(held, slots[0], value)) is None:
             self.record_problem("not-a-choice", row, column, index, value)
         else:
             self.write(row, column, apply_text_edits(held, edits), index)
@@ -150,7 +150,7 @@ class FormWriter:
 
     def fill_blanks(self, places: Sequence[BlankLocation], values: Mapping[str, Answer]) -> None:
         """Write values into a spreadsheet form's fill-in lines and labelled cells."""
-        edits, problems = plan_blank_edits(places, values)
+        edits, problems = plan_edits_to_fill_form(places, values)
         self.problems += problems
         for place in places:
             for field in place.fields:
@@ -169,5 +169,5 @@ class FormWriter:
     def save(self) -> Saved:
         """Save the file, and return it after checking that it reads back as written."""
         saved = self.book.save()
-        check_saved_sheet(saved.data, self.sheet, self.shown)
+        check_saved_worksheet_values(saved.data, self.sheet, self.shown)
         return saved

@@ -30,7 +30,7 @@ from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import stream_csv
 from mulin.core.gate import ANONYMOUS
 from mulin.core.records.days import to_local_date
-from mulin.core.records.queries import get_register_head
+from mulin.core.records.queries import get_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.api import schemas
 from mulin.portal.api.endpoints import ApiResult, Parameter, add_cors_headers, api_endpoint, check_api_rate_limit
@@ -56,7 +56,7 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
     PATH,
     name="matters",
     summary=gettext_lazy("事项，新的在前。"),
-    schema=schemas.build_page_schema(schemas.MATTER),
+    schema=schemas.build_paginated_list_schema(schemas.MATTER),
     parameters=(
         Parameter("state", "How it stands.", {"enum": list(STATES)}),
         Parameter("category", "What it is about.", lambda: {"enum": list(categories.get_all_categories())}),
@@ -144,7 +144,7 @@ def download_matters_csv(request: Request) -> HttpResponse:
     if refused is not None:
         return refused
     # The tag holds the day, because a place can be renamed without a register entry.
-    etag = f'W/"{get_register_head()[:32]}-{to_local_date(now)}-{get_language()}"'
+    etag = f'W/"{get_latest_register_hash()[:32]}-{to_local_date(now)}-{get_language()}"'
     if unchanged := get_conditional_response(request, etag=etag):
         unchanged["ETag"] = etag
         return add_cors_headers(unchanged)

@@ -51,7 +51,7 @@ def _serialize_meeting(row: Meeting, near: dict[str, Place]) -> dict[str, Any]:
     PATH,
     name="meetings",
     summary=gettext_lazy("会议，后召集的在前。"),
-    schema=schemas.build_page_schema(schemas.MEETING),
+    schema=schemas.build_paginated_list_schema(schemas.MEETING),
     parameters=(
         Parameter("state", "How it stands.", {"enum": [str(value) for value in Meeting.State.values]}),
         PLACE,

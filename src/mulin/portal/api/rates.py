@@ -11,11 +11,11 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.queries.rates import (
     RateScope,
     RateSet,
-    compute_rates,
+    compute_performance_rates,
     compute_rates_by_group,
-    get_minimum_sample_on,
+    get_minimum_sample_size,
 )
-from mulin.apps.voice.rules.rates import Rate, list_months_back
+from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
 from mulin.core.records.days import to_local_date
 from mulin.portal.api import schemas
 from mulin.portal.api.endpoints import ApiResult, Parameter, api_endpoint
@@ -28,13 +28,13 @@ MONTHS = Parameter(
 )
 
 
-def _serialize_rate(rate: Rate) -> dict[str, Any]:
+def _serialize_rate_with_interval(rate: Rate) -> dict[str, Any]:
     share = {"percent": rate.percent, "low": rate.interval[0], "high": rate.interval[1]} if rate.enough else None
     return {"n": rate.n, "silent": rate.silent, "share": share}
 
 
-def _serialize_rates(found: RateSet) -> dict[str, Any]:
-    return {name: _serialize_rate(rate) for name, rate in found._asdict().items()}
+def _serialize_performance_rates(found: RateSet) -> dict[str, Any]:
+    return {name: _serialize_rate_with_interval(rate) for name, rate in found._asdict().items()}
 
 
 @api_endpoint(
@@ -47,13 +47,13 @@ def _serialize_rates(found: RateSet) -> dict[str, Any]:
 def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
-    span = tuple(list_months_back(int(f"{today:%Y%m}"), given["months"]))
-    narrow, least = RateScope(span, place=given.get("place", "")), get_minimum_sample_on(today)
+    span = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), given["months"]))
+    narrow, least = RateScope(span, place=given.get("place", "")), get_minimum_sample_size(today)
     by_place = compute_rates_by_group("community", narrow, now=now, least=least)
     value = {
         "months": [f"{month // 100}-{month % 100:02}" for month in span],
         "least": least,
-        **_serialize_rates(compute_rates(narrow, now=now, least=least)),
-        "places": [{"place": path, **_serialize_rates(found)} for path, found in sorted(by_place.items())],
+        **_serialize_performance_rates(compute_performance_rates(narrow, now=now, least=least)),
+        "places": [{"place": path, **_serialize_performance_rates(found)} for path, found in sorted(by_place.items())],
     }
     return ApiResult(value)

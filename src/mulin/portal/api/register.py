@@ -29,7 +29,7 @@ BEFORE = Parameter(
     PATH,
     name="register",
     summary=gettext_lazy("台账，新的在前：谁做了什么，没有谁说了什么。"),
-    schema=schemas.build_page_schema(schemas.LINE),
+    schema=schemas.build_paginated_list_schema(schemas.LINE),
     parameters=(LIMIT, BEFORE),
 )
 def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001

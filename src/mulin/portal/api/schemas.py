@@ -24,7 +24,7 @@ def build_object_schema(**fields: Schema) -> Schema:
     return {"type": "object", "properties": fields, "required": list(fields), "additionalProperties": False}
 
 
-def build_page_schema(item: Schema) -> Schema:
+def build_paginated_list_schema(item: Schema) -> Schema:
     """Return the JSON schema of one page of a list, with the URL of the next page."""
     return build_object_schema(items=build_array_schema(item), next=NULLABLE_TEXT)
 

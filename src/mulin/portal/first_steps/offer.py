@@ -24,16 +24,16 @@ class FirstStepHint:
     others: str
 
 
-def _is_filtered(request: Request) -> bool:
+def _has_search_or_filter_query(request: Request) -> bool:
     """Return whether the URL has a query string other than that of its menu entry."""
     asked = request.resolver_match.view_name if request.resolver_match else "", f"?{request.GET.urlencode()}"
     return bool(request.GET) and all((entry.url_name, entry.query) != asked for entry in menu.list_menu_entries())
 
 
-def take_first_step_hint(request: Request) -> FirstStepHint | None:
+def get_empty_page_hint_once(request: Request) -> FirstStepHint | None:
     """Return an empty page's hint, once per request; a search or filter without results gets none."""
     step = BY_PAGE.get(request.resolver_match.view_name) if request.resolver_match else None
-    if step is None or _is_filtered(request) or vars(request).get("first_step_shown"):
+    if step is None or _has_search_or_filter_query(request) or vars(request).get("first_step_shown"):
         return None
     if not get_feature_switches().should_show_link(step.url, request):
         return None

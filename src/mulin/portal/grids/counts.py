@@ -46,12 +46,12 @@ COUNT_COLUMNS = (
 )
 
 
-def get_grid_area(path: str, grid: Grid | None) -> Area:
+def get_grid_count_key(path: str, grid: Grid | None) -> Area:
     """Return the key for counts of a grid (a worker's patch), or of the part of a community in no grid."""
     return get_community_path(path), str(grid.uuid) if grid else NO_GRID
 
 
-def build_area_selection(area: Area) -> Selection:
+def build_grid_resident_selection(area: Area) -> Selection:
     """Return the query that selects the residents of a grid, or of the part of a community in no grid."""
     home, grid = area
     within = (Condition("community", (home,)),) if grid == NO_GRID else ()
@@ -71,7 +71,7 @@ class GridCounts:
         return [one for one in COUNT_COLUMNS if self.viewer.can_somewhere(one.verb)]
 
     def _get_grid_key_for_place_path(self, path: str) -> Area:
-        return get_grid_area(path, self.map.find_grid(path))
+        return get_grid_count_key(path, self.map.find_grid(path))
 
     @cached_property
     def _grids_below(self) -> dict[str, set[Area]]:
@@ -79,7 +79,7 @@ class GridCounts:
         found = defaultdict(set)
         for path, grid in self.map.by_path.items():
             for above in list_path_prefixes(path)[:-1]:
-                found[above].add(get_grid_area(path, grid))
+                found[above].add(get_grid_count_key(path, grid))
         return found
 
     def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
@@ -100,7 +100,7 @@ class GridCounts:
             self._counted[question] = self._count_residents_by_grid(question)
         met, uncounted = (counter[area] for counter in self._counted[question])
         note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
-        return Cell(met, href=build_area_selection(area).with_conditions(*question.conditions).url, note=note)
+        return Cell(met, href=build_grid_resident_selection(area).with_conditions(*question.conditions).url, note=note)
 
     @cached_property
     def _households(self) -> Counter[Area]:
@@ -114,7 +114,7 @@ class GridCounts:
 
     def build_household_cell(self, area: Area) -> Cell:
         """Return a grid's number of households, linking to their members sorted by address."""
-        return Cell(self._households[area], href=f"{build_area_selection(area).url}&sort=place_path")
+        return Cell(self._households[area], href=f"{build_grid_resident_selection(area).url}&sort=place_path")
 
     @cached_property
     def _matters(self) -> Counter[Area]:

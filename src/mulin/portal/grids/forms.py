@@ -11,7 +11,7 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_version
+from mulin.core.access.actions.grids import LONGEST_NAME, compute_grid_edit_fingerprint
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.places.grids import GridMap, get_grid_title
@@ -97,7 +97,7 @@ class GridForm(TokenForm):
             "phone": grid.phone,
             "places": [str(place.uuid) for place in places if place.kind != Kind.DOOR],
             "doors": "、".join(self.linked_doors),
-            "based_on": compute_grid_version(grid),
+            "based_on": compute_grid_edit_fingerprint(grid),
         }
 
     def clean_doors(self) -> list[Place]:

@@ -42,7 +42,7 @@ from mulin.core.workbench import (
     serve_record,
 )
 from mulin.core.workbench.action_pages import Text
-from mulin.portal.grids.counts import Area, GridCounts, build_area_selection, get_grid_area
+from mulin.portal.grids.counts import Area, GridCounts, build_grid_resident_selection, get_grid_count_key
 from mulin.portal.grids.forms import CommunityForm, GridForm
 
 READ = "people.read"
@@ -60,10 +60,10 @@ class GridRow:
     @property
     def area(self) -> Area:
         """Return the key under which the row's counts are stored."""
-        return get_grid_area(self.home, self.grid)
+        return get_grid_count_key(self.home, self.grid)
 
 
-def _list_count_builders(counts: GridCounts, viewer: Viewer) -> list[tuple[Text, Callable[[Area], Cell]]]:
+def _list_grid_count_cell_builders(counts: GridCounts, viewer: Viewer) -> list[tuple[Text, Callable[[Area], Cell]]]:
     found: list[tuple[Text, Callable[[Area], Cell]]] = [(gettext_lazy("户数"), counts.build_household_cell)]
     found += [(one.label, partial(counts.build_cell, one)) for one in counts.questions]
     return (
@@ -71,18 +71,18 @@ def _list_count_builders(counts: GridCounts, viewer: Viewer) -> list[tuple[Text,
     )
 
 
-def _build_count_column(label: Text, build: Callable[[Area], Cell]) -> Column:
+def _build_grid_count_table_column(label: Text, build: Callable[[Area], Cell]) -> Column:
     return Column(label, lambda row: build(row.area), numeric=True)
 
 
-def _build_worker_cell(grid: Grid | None, workers: dict[int, str]) -> Cell:
+def _build_grid_worker_name_cell(grid: Grid | None, workers: dict[int, str]) -> Cell:
     if grid is None or grid.pk in workers:
         return Cell(workers[grid.pk] if grid else "")
     return Cell(_("已不在岗，待另定"), style="late") if grid.worker else Cell(_("未指定"), style="soft")
 
 
 @declare_page_access(verb=READ)
-def list_grid_counts(request: Request) -> HttpResponse:
+def list_grids_with_counts(request: Request) -> HttpResponse:
     """List the grids with their counts, and for each community a row for what lies in no grid."""
     viewer, now = request.viewer, timezone.now()
     grids = list_grids(viewer)
@@ -98,7 +98,7 @@ def list_grid_counts(request: Request) -> HttpResponse:
 
     def build_grid_name_cell(row: GridRow) -> Cell:
         if row.grid is None:
-            return Cell(_("未划入网格"), href=build_area_selection((row.home, NO_GRID)).url, style="soft")
+            return Cell(_("未划入网格"), href=build_grid_resident_selection((row.home, NO_GRID)).url, style="soft")
         return Cell(get_grid_title(row.grid), href=reverse("grid", args=[row.grid.uuid]))
 
     choices = [(home, get_community_title(home)) for home in homes]
@@ -110,8 +110,11 @@ def list_grid_counts(request: Request) -> HttpResponse:
         columns=[
             Column(gettext_lazy("网格"), build_grid_name_cell),
             Column(gettext_lazy("社区"), lambda row: get_community_title(row.home), shown=len(homes) > 1),
-            Column(gettext_lazy("网格员"), lambda row: _build_worker_cell(row.grid, workers)),
-            *(_build_count_column(label, build) for label, build in _list_count_builders(counts, viewer)),
+            Column(gettext_lazy("网格员"), lambda row: _build_grid_worker_name_cell(row.grid, workers)),
+            *(
+                _build_grid_count_table_column(label, build)
+                for label, build in _list_grid_count_cell_builders(counts, viewer)
+            ),
         ],
         primary=Link(_("新增网格"), reverse("grid-new"), "plus") if viewer.can_somewhere(MANAGE) else "",
         export=Export(NOBODY),
@@ -149,7 +152,7 @@ def create_grid(request: Request) -> HttpResponse:
     return serve_action(request, subject, Action(_("新增网格"), save_new_grid, build_form, note=NOTE, button=_("保存")))
 
 
-def _list_grid_places(grid: Grid) -> list[tuple[str, str]]:
+def _list_grid_buildings_and_flats(grid: Grid) -> list[tuple[str, str]]:
     """Return a grid's buildings and individually assigned flats, each with its URL."""
     rows = select_places_with_grid().filter(
         Q(kind=Kind.BUILDING) | Q(kind=Kind.DOOR, grid_link__grid=grid), in_grid=grid.pk
@@ -169,17 +172,17 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
     grid = gate.get_visible_or_404(
         Grid.objects.filter(viewer.build_scope_filter(READ)).select_related("community"), viewer, "read", uuid=uuid
     )
-    area = get_grid_area(grid.place_path, grid)
+    area = get_grid_count_key(grid.place_path, grid)
 
     def build_grid_page_context() -> dict[str, object]:
         counts = GridCounts(viewer, now, list_current_residents().filter(place_path__below=grid.place_path))
-        cells = [(label, build(area)) for label, build in _list_count_builders(counts, viewer)]
+        cells = [(label, build(area)) for label, build in _list_grid_count_cell_builders(counts, viewer)]
         return {
             "grid": grid,
-            "worker": _build_worker_cell(grid, get_grid_worker_names([grid], to_local_date(now))),
+            "worker": _build_grid_worker_name_cell(grid, get_grid_worker_names([grid], to_local_date(now))),
             "grid_phone": grid.phone or get_duty_phone(grid.community),
             "counts": [(label, cell) for label, cell in cells if cell.href],
-            "places": _list_grid_places(grid),
+            "places": _list_grid_buildings_and_flats(grid),
         }
 
     def save_grid_changes(form: GridForm) -> None:
@@ -202,7 +205,7 @@ def show_grid(request: Request, uuid: UUID) -> HttpResponse:
         template="grids/grid.html",
         context=build_grid_page_context,
     )
-    residents = Link(_("住户名单"), build_area_selection(area).url, "users-round")
+    residents = Link(_("住户名单"), build_grid_resident_selection(area).url, "users-round")
     links = [Link(_("本网格待办"), reverse("tasks", query={"grid": grid.uuid}), "layout-list")]
     may_change = gate.has_permission(viewer, MANAGE, grid)
     return serve_record(request, record, changes if may_change else {}, next_step=residents, links=links)

@@ -20,7 +20,7 @@ from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.practices.actions import VERB, list_affected_features, switch_feature
+from mulin.core.practices.actions import VERB, list_features_switched_together, switch_feature
 from mulin.core.practices.registry import Practice, find_feature, find_owning_feature, list_switchable_features
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import tasks
@@ -29,7 +29,7 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def _count_work_in_progress(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
+def _count_open_work_of_features(practices: list[Practice], place: Place, by: Viewer, now: datetime) -> dict[str, Any]:
     """Count the given features' unfinished work: all open tasks by type, active care pairs and loans."""
     # A stand-in with every permission at the place sees everybody's tasks; only counts are shown.
     anybody = Viewer(ref=by.ref, grants=tuple(Grant(verb, place.path) for verb in PERMISSIONS))
@@ -46,11 +46,11 @@ def _count_work_in_progress(practices: list[Practice], place: Place, by: Viewer,
     }
 
 
-def _serve_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
+def _serve_feature_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
     practice, on, now = find_feature(request.GET.get("practice", "")), name == "on", timezone.now()
     if practice is None or practice.always or name not in {"on", "off"}:
         raise Http404
-    affected = list_affected_features(practice, on=on)
+    affected = list_features_switched_together(practice, on=on)
     switch = partial(switch_feature, code=practice.code, place=place, on=on, by=request.viewer, now=now)
     action = Action(
         (_("启用“%(name)s”") if on else _("停用“%(name)s”")) % {"name": practice.title},
@@ -60,7 +60,7 @@ def _serve_switch_form(request: Request, place: Place, url: str, name: str) -> H
     )
 
     def build_feature_switch_context() -> dict[str, Any]:
-        running = {} if on else _count_work_in_progress(affected, place, request.viewer, now)
+        running = {} if on else _count_open_work_of_features(affected, place, request.viewer, now)
         return {"practice": practice, "others": affected[1:], "on": on, "place": place, **running}
 
     return serve_action(
@@ -82,7 +82,7 @@ def show_feature_switches(request: Request) -> HttpResponse:
         raise Http404
     url = reverse("practices", query={"place": place.code})
     if (name := get_requested_action(request)) or request.method == "POST":
-        return _serve_switch_form(request, place, url, name)
+        return _serve_feature_switch_form(request, place, url, name)
     switches, below = get_feature_switches(), [one for one in places if one.parent_id == place.pk]
     rows = []
     for practice in list_switchable_features():

@@ -54,7 +54,7 @@ class SearchResult:
     phone: str
 
 
-def _fetch_result_rows(source: SearchSource, rows: QuerySet[Any], *, most: int, home: str) -> list[Cells]:
+def _fetch_search_result_rows(source: SearchSource, rows: QuerySet[Any], *, most: int, home: str) -> list[Cells]:
     order = list[str | Expression](source.order)
     if source.near and home:
         order.insert(0, Case(When(Q((f"{source.columns['path']}__startswith", home)), then=0), default=1))
@@ -63,7 +63,7 @@ def _fetch_result_rows(source: SearchSource, rows: QuerySet[Any], *, most: int, 
     return [dict(zip(source.columns, row, strict=True)) for row in rows.values_list(*source.columns.values())[:most]]
 
 
-def _build_result(source: SearchSource, cells: Cells) -> SearchResult:
+def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
     row: Cells = {name: cells.get(name) or "" for name in CELLS}
     label = source.labels.get(row["label"]) or choose_localized_name(row["label"], row["label_en"])
     when = to_local_date(row["day"]) if isinstance(row["day"], datetime) else row["day"]
@@ -86,8 +86,8 @@ def search_all_sources(
         if (not source.verb or viewer.can_somewhere(source.verb)) and switches.is_enabled_for(
             f"search.{source.code}", viewer
         ):
-            for cells in _fetch_result_rows(source, source.find(viewer, words), most=most, home=home):
-                result = _build_result(source, cells)
+            for cells in _fetch_search_result_rows(source, source.find(viewer, words), most=most, home=home):
+                result = _build_search_result(source, cells)
                 if switches.is_url_enabled(result.url, viewer, cells.get("path") or ""):
                     found.setdefault(source.code, []).append(result)
     return found

@@ -46,7 +46,7 @@ KINDS_WITH_OWN_SOURCE = (
 )
 
 
-def _match_words_or_phone(words: str, *columns: str, phone: str = "") -> Q:
+def _build_words_or_phone_filter(words: str, *columns: str, phone: str = "") -> Q:
     """Return a filter matching rows that have every word in some column, or the query as their telephone."""
     found = index.build_column_search_filter(
         words, [one for one in columns if one not in NUMBERS or _LATIN.search(normalize_input(words))] or columns
@@ -55,7 +55,7 @@ def _match_words_or_phone(words: str, *columns: str, phone: str = "") -> Q:
     return found | Q(bare__contains=digits) if digits else found
 
 
-def make_column_search(
+def make_column_search_function(
     rows: Callable[[], QuerySet[Any]], *columns: str, phone: str = "", purpose: str = "search"
 ) -> Callable[[Viewer, str], QuerySet[Any]]:
     """Return a search function that looks for the typed words in the given columns of `rows`."""
@@ -67,7 +67,9 @@ def make_column_search(
             else rows()
         )
         return gate.filter_visible(
-            known.filter(_match_words_or_phone(words, *columns, *filter(None, [phone]), phone=phone)), viewer, purpose
+            known.filter(_build_words_or_phone_filter(words, *columns, *filter(None, [phone]), phone=phone)),
+            viewer,
+            purpose,
         )
 
     return search_columns
@@ -79,18 +81,18 @@ def build_valid_today_filter() -> Q:
 
 def search_facilities(viewer: Viewer, words: str) -> QuerySet[Facility]:
     """Search facilities by name, telephone or the need they serve, such as a pharmacy."""
-    needs = Need.objects.filter(build_valid_today_filter(), _match_words_or_phone(words, "name", "name_en")).values(
-        "code"
-    )
+    needs = Need.objects.filter(
+        build_valid_today_filter(), _build_words_or_phone_filter(words, "name", "name_en")
+    ).values("code")
     rows = Facility.objects.filter(build_valid_today_filter()).alias(bare=phones.build_phone_digits_expression("phone"))
-    named = _match_words_or_phone(words, "name", "name_en", "phone", phone="phone")
+    named = _build_words_or_phone_filter(words, "name", "name_en", "phone", phone="phone")
     return gate.filter_visible(rows.filter(named | Q(need__in=needs)), viewer, "search")
 
 
-def search_errands(viewer: Viewer, words: str) -> QuerySet[Errand]:
+def search_services_at_facilities(viewer: Viewer, words: str) -> QuerySet[Errand]:
     there = gate.filter_visible(Facility.objects.filter(build_valid_today_filter()), viewer, "search")
     return Errand.objects.filter(
-        _match_words_or_phone(words, "name", "name_en", "papers", "papers_en"), facility__in=there
+        _build_words_or_phone_filter(words, "name", "name_en", "papers", "papers_en"), facility__in=there
     )
 
 
@@ -99,11 +101,13 @@ def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:
     roles = [code for code, name in Contact.Role.choices if str(name).lower() == words.lower()]
     rows = Contact.objects.filter(ends_on=None).alias(bare=phones.build_phone_digits_expression("phone"))
     return gate.filter_visible(
-        rows.filter(_match_words_or_phone(words, "name", "phone", phone="phone") | Q(role__in=roles)), viewer, "search"
+        rows.filter(_build_words_or_phone_filter(words, "name", "phone", phone="phone") | Q(role__in=roles)),
+        viewer,
+        "search",
     )
 
 
-def search_diary(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
+def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
     return index.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
 
@@ -114,7 +118,7 @@ def search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     )
 
 
-def search_matters_elsewhere(viewer: Viewer, words: str) -> QuerySet[Matter]:
+def search_matters_in_other_communities(viewer: Viewer, words: str) -> QuerySet[Matter]:
     """Search the public matters outside a staff member's own communities."""
     own = viewer.build_scope_filter("voice.read")
     return search_matters(viewer, words).exclude(own) if own else Matter.objects.none()
@@ -127,9 +131,9 @@ def search_units(viewer: Viewer, words: str) -> QuerySet[Group]:
         .exclude(kind=GroupKind.ASSOCIATION)
         .alias(bare=phones.build_phone_digits_expression("phone"))
     )
-    named = _match_words_or_phone(words, "name", "name_en", "phone", phone="phone") | _match_words_or_phone(
-        broaden_search_question(words), "name"
-    )
+    named = _build_words_or_phone_filter(
+        words, "name", "name_en", "phone", phone="phone"
+    ) | _build_words_or_phone_filter(broaden_search_question(words), "name")
     return gate.filter_visible(rows.filter(named), viewer, "search")
 
 
@@ -137,14 +141,14 @@ def search_public_units(viewer: Viewer, words: str) -> QuerySet[Group]:
     return search_units(viewer, words).filter(Q(answers=True) | ~Q(phone=""))
 
 
-def search_matters_by_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
+def search_matters_by_responsible_unit(viewer: Viewer, words: str) -> QuerySet[Matter]:
     units = list(search_public_units(viewer, words).values_list("pk", flat=True)[: MOST_UNITS + 1])
     rows = Matter.objects.exclude(phase=Phase.MERGED).filter(holder__in=units if len(units) <= MOST_UNITS else [])
     own = ExpressionWrapper(viewer.build_scope_filter("voice.read") or Value(value=True), output_field=BooleanField())
     return gate.filter_visible(rows, viewer, "search").annotate(own=own)
 
 
-def list_other_public_threads() -> QuerySet[Thread]:
+def list_threads_without_own_search() -> QuerySet[Thread]:
     """Return the public threads of the kinds that have no dedicated search of their own.
 
     They are few, and the subquery uses the index on kind; asked for the newest, SQLite would scan all threads.

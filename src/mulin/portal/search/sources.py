@@ -39,21 +39,21 @@ from mulin.portal.search.query import Cells, SearchSource
 from mulin.portal.search.querysets import (
     NUMBER,
     build_valid_today_filter,
-    list_other_public_threads,
-    make_column_search,
+    list_threads_without_own_search,
+    make_column_search_function,
     search_contacts,
-    search_diary,
-    search_errands,
+    search_diary_entries,
     search_facilities,
     search_matters,
-    search_matters_by_unit,
-    search_matters_elsewhere,
+    search_matters_by_responsible_unit,
+    search_matters_in_other_communities,
     search_public_units,
+    search_services_at_facilities,
     search_units,
 )
 
 
-def _make_url_builder(name: str) -> Callable[[Cells], str]:
+def _make_result_url_builder(name: str) -> Callable[[Cells], str]:
     return lambda row: reverse(name, args=[row["key"]])
 
 
@@ -64,7 +64,7 @@ def _build_community_url(row: Cells) -> str:
 
 
 def _extract_article_text(written: str) -> str:
-    return "\n".join(blocks.list_text_lines(blocks.load_blocks(written)))
+    return "\n".join(blocks.list_article_text_lines(blocks.load_article_blocks(written)))
 
 
 _NAMED = {"head": "name", "head_en": "name_en", "path": "place_path", "phone": "phone"}
@@ -77,7 +77,7 @@ MATTERS = SearchSource(
     "matters",
     _("大家的事"),
     search_matters,
-    _make_url_builder("voice:thread"),
+    _make_result_url_builder("voice:thread"),
     {**_TITLED, "text": "description", "day": "opened_at", "label": "holder__name", "label_en": "holder__name_en"},
 )
 UNITS = SearchSource(
@@ -89,12 +89,12 @@ UNITS = SearchSource(
     order=("place_path", "pk"),
     near=True,
 )
-HELD = replace(MATTERS, code="held", title=_("这个单位办的事"), find=search_matters_by_unit)
+HELD = replace(MATTERS, code="held", title=_("这个单位办的事"), find=search_matters_by_responsible_unit)
 SURVEYS = SearchSource(
     "surveys",
     _("问卷"),
-    make_column_search(Survey.objects.all, "title", "purpose", NUMBER),
-    _make_url_builder("surveys:survey"),
+    make_column_search_function(Survey.objects.all, "title", "purpose", NUMBER),
+    _make_result_url_builder("surveys:survey"),
     _SURVEY,
     dict(Survey.State.choices),
 )
@@ -102,8 +102,8 @@ FOR_ALL = (
     SearchSource(
         "errands",
         _("办事要带什么"),
-        search_errands,
-        _make_url_builder("nearby:facility"),
+        search_services_at_facilities,
+        _make_result_url_builder("nearby:facility"),
         {
             **_NAMED,
             "key": "facility__uuid",
@@ -122,7 +122,7 @@ FOR_ALL = (
         "places",
         _("去哪里办"),
         search_facilities,
-        _make_url_builder("nearby:facility"),
+        _make_result_url_builder("nearby:facility"),
         {**_NAMED, "key": "uuid"},
         order=("name", "pk"),
         near=True,
@@ -130,7 +130,7 @@ FOR_ALL = (
     SearchSource(
         "coming",
         _("可以上门来的"),
-        make_column_search(
+        make_column_search_function(
             lambda: HomeService.objects.filter(build_valid_today_filter()),
             "name",
             "name_en",
@@ -154,7 +154,7 @@ FOR_ALL = (
     SearchSource(
         "staff",
         _STAFF,
-        make_column_search(
+        make_column_search_function(
             lambda: filter_offices_held_on(Office.objects.all(), to_local_date(timezone.now())), "holder_name", "title"
         ),
         _build_community_url,
@@ -172,7 +172,7 @@ FOR_ALL = (
         "articles",
         _("公告和文章"),
         lambda _viewer, words: index.filter_by_search(list_published_articles("", timezone.now()), ARTICLE, words),
-        _make_url_builder("press:article"),
+        _make_result_url_builder("press:article"),
         {**_ARTICLE, "day": "publish_at", "label": "kind"},
         dict(ArticleKind.choices),
         read=_extract_article_text,
@@ -180,16 +180,16 @@ FOR_ALL = (
     SearchSource(
         "activities",
         _("活动和课程"),
-        make_column_search(Activity.objects.all, "title", "text", NUMBER),
-        _make_url_builder("culture:activity"),
+        make_column_search_function(Activity.objects.all, "title", "text", NUMBER),
+        _make_result_url_builder("culture:activity"),
         {**_TITLED, "text": "text", "label": "kind"},
         {code: kind.title for code, kind in KINDS.items()},
     ),
     SearchSource(
         "meetings",
         pgettext_lazy("tab", "会议"),
-        make_column_search(Meeting.objects.all, "title", "notice", NUMBER),
-        _make_url_builder("deliberation:meeting"),
+        make_column_search_function(Meeting.objects.all, "title", "notice", NUMBER),
+        _make_result_url_builder("deliberation:meeting"),
         {**_TITLED, "text": "notice", "day": "starts_at", "label": "state"},
         dict(Meeting.State.choices),
         order=("-starts_at", "-pk"),
@@ -198,8 +198,10 @@ FOR_ALL = (
     SearchSource(
         "contracts",
         _("集体资产"),
-        make_column_search(lambda: Contract.objects.exclude(state=Contract.State.DROPPED), "what", "tenant", NUMBER),
-        _make_url_builder("collective:contract"),
+        make_column_search_function(
+            lambda: Contract.objects.exclude(state=Contract.State.DROPPED), "what", "tenant", NUMBER
+        ),
+        _make_result_url_builder("collective:contract"),
         {**_TITLED, "head": "what", "text": "tenant", "label": NUMBER},
         order=("-ends_on", "-pk"),
     ),
@@ -207,7 +209,7 @@ FOR_ALL = (
     SearchSource(
         "others",
         _("决议、建议和别的"),
-        make_column_search(list_other_public_threads, "title", "number"),
+        make_column_search_function(list_threads_without_own_search, "title", "number"),
         lambda row: reverse(PAGES[row["label"]][0], args=[row["key"]]),
         {**_TITLED, "key": "number", "day": "opened_at", "label": "kind"},
         {kind: called for kind, (_page, called) in PAGES.items()},
@@ -216,7 +218,7 @@ FOR_ALL = (
         "clubs",
         _("社团"),
         lambda viewer, words: associations.list_visible_associations(viewer, "search", words=words),
-        _make_url_builder("culture:association"),
+        _make_result_url_builder("culture:association"),
         {"key": NUMBER, "head": "group__name", "head_en": "group__name_en", "text": "purpose"}
         | {"path": "group__place_path"},
         order=("group__place_path", "kind", "pk"),
@@ -224,8 +226,8 @@ FOR_ALL = (
     SearchSource(
         "lessons",
         _("空中课堂"),
-        make_column_search(Lesson.objects.all, "title", "text", NUMBER),
-        _make_url_builder("culture:lesson"),
+        make_column_search_function(Lesson.objects.all, "title", "text", NUMBER),
+        _make_result_url_builder("culture:lesson"),
         {"key": NUMBER, "head": "title", "text": "text"},
         read=lambda text: "\n".join(line for _heading, line in Lesson(text=text).parts),
     ),
@@ -233,7 +235,7 @@ FOR_ALL = (
         "items",
         _("能借的书和东西"),
         lambda viewer, words: gate.filter_visible(catalogue.search_catalogue(words), viewer, "search"),
-        _make_url_builder("sharing:item"),
+        _make_result_url_builder("sharing:item"),
         {"key": "uuid", "head": "title", "text": "about", "label": "author"},
     ),
     UNITS,
@@ -243,7 +245,7 @@ FOR_STAFF = (
     replace(
         UNITS,
         find=search_units,
-        url=_make_url_builder("group"),
+        url=_make_result_url_builder("group"),
         columns={**UNITS.columns, "key": "uuid"},
         verb="people.read",
     ),
@@ -254,33 +256,33 @@ FOR_STAFF = (
         columns={**HELD.columns, "own": "own"},
     ),
     *(source for source in FOR_ALL if source not in (MATTERS, UNITS, HELD)),
-    replace(MATTERS, code="elsewhere", title=_("其他社区的事项"), find=search_matters_elsewhere),
+    replace(MATTERS, code="elsewhere", title=_("其他社区的事项"), find=search_matters_in_other_communities),
     SearchSource(
         "staff",
         _STAFF,
-        make_column_search(Login.objects.all, "display_name", purpose="name"),
+        make_column_search_function(Login.objects.all, "display_name", purpose="name"),
         _build_community_url,
         {"head": "display_name", "path": "place__path"},
     ),
     SearchSource(
         "surveys",
         SURVEYS.title,
-        make_column_search(
+        make_column_search_function(
             lambda: Survey.objects.filter(thread__public=False), "title", "purpose", NUMBER, purpose="desk"
         ),
-        _make_url_builder("surveys:desk"),
+        _make_result_url_builder("surveys:desk"),
         _SURVEY,
         SURVEYS.labels,
     ),
     SearchSource(
         "drafts",
         _("还没发布的稿子"),
-        make_column_search(
+        make_column_search_function(
             lambda: Article.objects.filter(state__in=[State.DRAFT, State.REVIEW]),
             *("title", "blocks", NUMBER),
             purpose="desk",
         ),
-        _make_url_builder("press:write"),
+        _make_result_url_builder("press:write"),
         {**_ARTICLE, "day": "made_at", "label": "state"},
         dict(State.choices),
         read=_extract_article_text,
@@ -289,16 +291,16 @@ FOR_STAFF = (
     SearchSource(
         "mediations",
         _("调解"),
-        make_column_search(Case.objects.all, NUMBER, purpose="work"),
-        _make_url_builder("mediation:case"),
+        make_column_search_function(Case.objects.all, NUMBER, purpose="work"),
+        _make_result_url_builder("mediation:case"),
         {"key": NUMBER, "head": NUMBER},
         verb="matter.open",
     ),
     SearchSource(
         "diary",
         _("民情日记"),
-        search_diary,
-        _make_url_builder("diary:entry"),
+        search_diary_entries,
+        _make_result_url_builder("diary:entry"),
         {"key": "uuid", "head": "door", "text": "text", "day": "heard_at"},
     ),
 )

@@ -77,12 +77,12 @@ class StaffSearchSection:
 def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
     rows = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
     found = search_index.filter_by_search(
-        rows, voice_search.MATTER, words, marks=voice_search.list_viewer_community_tags(viewer, "voice.read")
+        rows, voice_search.MATTER, words, marks=voice_search.list_viewer_community_search_tags(viewer, "voice.read")
     )
     return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_matter_hit(row: Matter, words: Sequence[str]) -> SearchHit:
+def _build_matter_search_hit(row: Matter, words: Sequence[str]) -> SearchHit:
     beside = (row.thread.number, row.holder.title, day(row.opened_at))
     url = reverse("voice:matter_desk", args=[row.thread.number])
     return SearchHit(url, build_search_excerpt(row.title, words), build_search_excerpt(row.description, words), beside)
@@ -97,7 +97,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
         )
         if rung.exists():
             return rung.order_by("-heard_at", "-pk")
-    marks = voice_search.list_viewer_community_tags(viewer, "voice.read")
+    marks = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
     found = search_index.filter_by_search(rows, voice_search.VOICE, words, marks=marks)
     typed = normalize_input(words) or words
     named = (
@@ -110,7 +110,7 @@ def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
     return gate.filter_visible(found, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
 
 
-def _build_voice_hit(row: Voice, words: Sequence[str]) -> SearchHit:
+def _build_voice_search_hit(row: Voice, words: Sequence[str]) -> SearchHit:
     said = voice_search.join_search_text(row.words.text, row.where, *(one.words.text for one in row.corrections.all()))
     beside = (row.staff_state, row.staff_channel, str(row.place.title), day(row.heard_at))
     url = reverse("voice:voice_desk", args=[row.thread.number])
@@ -121,7 +121,7 @@ def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
     return people.search_people(words, viewer=viewer, newest=True).only("uuid", "name", "phone", *PLACE_FIELDS)
 
 
-def _build_person_hit(row: Person, words: Sequence[str]) -> SearchHit:
+def _build_person_search_hit(row: Person, words: Sequence[str]) -> SearchHit:
     return SearchHit(
         reverse("people:person", args=[row.uuid]),
         build_search_excerpt(row.name, words),
@@ -132,9 +132,9 @@ def _build_person_hit(row: Person, words: Sequence[str]) -> SearchHit:
 
 
 SECTIONS = (
-    StaffSearchSection("matters", _("事项"), "voice.read", _search_matters, _build_matter_hit),
-    StaffSearchSection("voices", _("诉求"), "voice.read", _search_voices, _build_voice_hit),
-    StaffSearchSection("people", pgettext_lazy("tab", "居民"), "people.read", _search_people, _build_person_hit),
+    StaffSearchSection("matters", _("事项"), "voice.read", _search_matters, _build_matter_search_hit),
+    StaffSearchSection("voices", _("诉求"), "voice.read", _search_voices, _build_voice_search_hit),
+    StaffSearchSection("people", pgettext_lazy("tab", "居民"), "people.read", _search_people, _build_person_search_hit),
 )
 
 
@@ -147,7 +147,7 @@ class SectionResults:
     more: bool
 
 
-def _find_url_for_number(words: str, viewer: Viewer, *, works: bool) -> str:
+def _find_url_for_register_number(words: str, viewer: Viewer, *, works: bool) -> str:
     """Return the URL for a query that is a register number; "" if it is none or the viewer may not see it."""
     try:
         number = parse_register_number(words)
@@ -163,16 +163,16 @@ def _find_url_for_number(words: str, viewer: Viewer, *, works: bool) -> str:
     return get_thread_link(thread) if thread else ""
 
 
-def _list_spellings(words: str) -> list[str]:
+def _list_search_word_spellings(words: str) -> list[str]:
     return [way for ways in parse_search_question(words) for way in ways]
 
 
-def _search_staff_section(
+def _run_staff_search_for_section(
     section: StaffSearchSection, viewer: Viewer, words: str, start: int, count: int
 ) -> SectionResults:
     # One extra row shows whether there are more, without a count query.
     rows = list(section.find(viewer, words)[start : start + count + 1])
-    marked = _list_spellings(words)
+    marked = _list_search_word_spellings(words)
     return SectionResults(section, [section.show(row, marked) for row in rows[:count]], len(rows) > count)
 
 
@@ -183,13 +183,13 @@ def _get_visitor_community_path(request: Request) -> str:
     return get_community_path(path) if path else ""
 
 
-def _search_other_sources(
+def _search_sources_into_result_sections(
     sources: Sequence[SearchSource], request: Request, words: str, start: int, count: int
 ) -> list[SectionResults]:
     found = search_all_sources(
         sources, request.viewer, words, most=start + count + 1, home=_get_visitor_community_path(request)
     )
-    marked = _list_spellings(words)
+    marked = _list_search_word_spellings(words)
     shown = []
     for code, source in {source.code: source for source in sources}.items():
         rows = found.get(code, [])[start:]
@@ -210,9 +210,13 @@ def _search_other_sources(
 def _search_all_sections(
     sections: Sequence[StaffSearchSection], sources: Sequence[SearchSource], request: Request, words: str
 ) -> list[SectionResults]:
-    shown = [_search_staff_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections]
+    shown = [
+        _run_staff_search_for_section(section, request.viewer, words, 0, RESULTS_PER_SECTION) for section in sections
+    ]
     return [
-        one for one in (*shown, *_search_other_sources(sources, request, words, 0, RESULTS_PER_SECTION)) if one.hits
+        one
+        for one in (*shown, *_search_sources_into_result_sections(sources, request, words, 0, RESULTS_PER_SECTION))
+        if one.hits
     ]
 
 
@@ -222,7 +226,7 @@ def show_search_results(request: Request) -> HttpResponse:
     viewer = request.viewer
     words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:60]
     works = viewer.can_somewhere("voice.read")
-    straight = _find_url_for_number(words, viewer, works=works) if words else ""
+    straight = _find_url_for_register_number(words, viewer, works=works) if words else ""
     if straight:
         return redirect(straight)
     sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if works else []
@@ -237,9 +241,11 @@ def show_search_results(request: Request) -> HttpResponse:
     if not normal(words):
         shown = []
     elif own:
-        shown = [_search_staff_section(own, viewer, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)]
+        shown = [_run_staff_search_for_section(own, viewer, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)]
     elif others:
-        shown = _search_other_sources(others, request, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE)
+        shown = _search_sources_into_result_sections(
+            others, request, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
+        )
     else:
         shown = _search_all_sections(sections, sources, request, words)
         # Nothing was found: try once more with a looser form of the query, if it differs.

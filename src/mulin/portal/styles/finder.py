@@ -17,7 +17,7 @@ from mulin.portal.styles.legacy_css import transpile_css
 _transpile_cached = lru_cache(maxsize=64)(transpile_css)
 
 
-def _write_transpiled_sheet(source: str) -> Path:
+def _write_transpiled_stylesheet(source: str) -> Path:
     """Write a style sheet rewritten for old browsers into the home folder, unless it is up to date."""
     css = _transpile_cached(Path(source).read_text(encoding="utf-8")).encode()
     target = Path(settings.MULIN_STYLES, Path(source).as_posix().rpartition("/static/")[2])
@@ -35,7 +35,7 @@ class LoweringFinder(AppDirectoriesFinder):
     def find_in_app(self, app: str, path: str) -> str | None:
         """Return the file to serve for a path: the rewritten copy for a style sheet, else the source."""
         source = super().find_in_app(app, path)
-        return str(_write_transpiled_sheet(source)) if source and path.endswith(".css") else source
+        return str(_write_transpiled_stylesheet(source)) if source and path.endswith(".css") else source
 
     def list(self, ignore_patterns: Iterable[str] | None) -> Iterator[tuple[str, Any]]:
         """Yield every static file with its storage, building the rewritten style sheets on the way."""
@@ -45,5 +45,5 @@ class LoweringFinder(AppDirectoriesFinder):
                 yield path, storage
             elif path not in seen:  # the first app wins, as for every other file
                 seen.add(path)
-                _write_transpiled_sheet(storage.path(path))
+                _write_transpiled_stylesheet(storage.path(path))
                 yield path, built

@@ -37,32 +37,34 @@ class _Scope:
 
 def transpile_css(css: str) -> str:
     """Rewrite CSS without layers, `:is()` and logical properties, adding fallbacks for the rest."""
-    return _transpile_block(collapse_css_whitespace(css), _Scope())
+    return _transpile_css_block(collapse_css_whitespace(css), _Scope())
 
 
-def _transpile_block(css: str, scope: _Scope) -> str:
+def _transpile_css_block(css: str, scope: _Scope) -> str:
     out = []
     for prelude, body in parse_css_rules(css):
         keyword, _, condition = prelude.partition(" ")
         if keyword == "@layer":
-            out.append(_transpile_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
+            out.append(_transpile_css_block(body or "", replace(scope, weight=WEIGHTS.get(condition, UNLAYERED))))
         elif body is None:
             out.append(f"{prelude};\n")
         elif keyword in {"@media", "@supports", "@container"}:
-            out.append(_wrap_in_braces(prelude, _transpile_block(body, scope)))
+            out.append(_wrap_in_braces(prelude, _transpile_css_block(body, scope)))
             if keyword == "@container":
                 out.append(_wrap_in_braces(NO_CONTAINERS, _convert_to_media_queries(condition, body, scope)))
         elif keyword.startswith("@"):
             out.append(_wrap_in_braces(prelude, body))
         else:
-            selectors = [plain for one in split_css_top_level(prelude, ",") for plain in _expand_is_selector(one)]
+            selectors = [
+                plain for one in split_css_top_level(prelude, ",") for plain in _expand_css_is_pseudo_class(one)
+            ]
             pairs = (one.partition(":") for one in split_css_top_level(body, ";"))
             declarations = [
-                old for name, _, value in pairs for old in _to_legacy_declarations(name.strip(), value.strip())
+                old for name, _, value in pairs for old in _to_legacy_css_declarations(name.strip(), value.strip())
             ]
             out += [
                 _format_css_rule(selectors, declarations, scope),
-                *_build_fallback_rules(selectors, declarations, scope),
+                *_build_css_fallback_rules(selectors, declarations, scope),
             ]
     return "".join(out)
 
@@ -77,15 +79,15 @@ def _convert_to_media_queries(condition: str, css: str, scope: _Scope) -> str:
     for size, rem in REM.items():
         parts = re.split(r"([\d.]+)r?em", condition)
         parts[1::2] = [f"{round(float(width) * rem) + MARGINS}px" for width in parts[1::2]]
-        out.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_block(css, replace(scope, size=size))))
+        out.append(_wrap_in_braces(f"@media {''.join(parts)}", _transpile_css_block(css, replace(scope, size=size))))
     return "".join(out)
 
 
-def _expand_is_selector(selector: str) -> list[str]:
+def _expand_css_is_pseudo_class(selector: str) -> list[str]:
     if NEWER_SELECTOR.search(selector) or not (found := find_css_function(selector, ":is")):
         return [selector]
     before, choices, after = found
-    return [plain for choice in choices for plain in _expand_is_selector(before + choice + after)]
+    return [plain for choice in choices for plain in _expand_css_is_pseudo_class(before + choice + after)]
 
 
 def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope: _Scope) -> str:
@@ -102,12 +104,12 @@ def _format_css_rule(selectors: Iterable[str], declarations: Declarations, scope
     return "".join(_wrap_in_braces(",".join(group), body) for group in groups.values())
 
 
-def _to_legacy_declarations(name: str, value: str) -> Declarations:
+def _to_legacy_css_declarations(name: str, value: str) -> Declarations:
     """Return a CSS declaration in the spelling that older browsers understand."""
     if value.endswith("!important"):
         return [
             (old, f"{plain} !important")
-            for old, plain in _to_legacy_declarations(name, value.removesuffix("!important").strip())
+            for old, plain in _to_legacy_css_declarations(name, value.removesuffix("!important").strip())
         ]
     if logical := LOGICAL.fullmatch(name):
         box, axis, end = logical.groups()
@@ -123,14 +125,14 @@ def _to_legacy_declarations(name: str, value: str) -> Declarations:
     return [(f"-webkit-{name}", value), (name, value)] if name in PREFIXED else [(name, value)]
 
 
-def _build_fallback_rules(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
+def _build_css_fallback_rules(selectors: list[str], declarations: Declarations, scope: _Scope) -> Iterator[str]:
     said = dict(declarations)
     selectors = [one for one in selectors if not NEWER_SELECTOR.search(one)]
     if not selectors:
         return
     for name, value in declarations:
         if find_css_function(value, MIN_MAX):
-            yield _wrap_in_braces(NO_MIN_MAX, _build_min_max_fallback(selectors, name, value, scope))
+            yield _wrap_in_braces(NO_MIN_MAX, _build_css_min_max_fallback(selectors, name, value, scope))
     if said.get("overflow-wrap") == "anywhere":
         yield _wrap_in_braces(NO_ANYWHERE, _format_css_rule(selectors, [("word-break", "break-word")], scope))
     for selector in selectors:
@@ -138,28 +140,28 @@ def _build_fallback_rules(selectors: list[str], declarations: Declarations, scop
             scope.flex[selector] = said.get("flex-wrap") == "wrap" or said.get("flex-direction") == "column"
         if "gap" in said and selector in scope.flex and not said.get("display", "").endswith("grid"):
             yield _wrap_in_braces(
-                NO_FLEX_GAP, _replace_gap_with_margins(selector, split_css_top_level(said["gap"], " "), scope)
+                NO_FLEX_GAP, _replace_flex_gap_with_margins(selector, split_css_top_level(said["gap"], " "), scope)
             )
 
 
-def _replace_min_max_with_length(value: str) -> str:
+def _replace_css_min_max_with_length(value: str) -> str:
     while found := find_css_function(value, MIN_MAX):
         before, arguments, after = found
         value = before + next((one for one in arguments if not one.endswith("%")), arguments[0]) + after
     return value
 
 
-def _build_min_max_fallback(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
+def _build_css_min_max_fallback(selectors: list[str], name: str, value: str, scope: _Scope) -> str:
     """Replace CSS `min()` or `max()` by its first length; `min(100%, length)` is 100% on narrower screens."""
-    css = _format_css_rule(selectors, [(name, _replace_min_max_with_length(value))], scope)
+    css = _format_css_rule(selectors, [(name, _replace_css_min_max_with_length(value))], scope)
     match find_css_function(value, r"\bmin"):
         case (before, ["100%", length], after):
             narrow = _wrap_in_braces(",".join(selectors), f"{name}:{before}100%{after}")
-            css += _convert_to_media_queries(f"(max-width:{_replace_min_max_with_length(length)})", narrow, scope)
+            css += _convert_to_media_queries(f"(max-width:{_replace_css_min_max_with_length(length)})", narrow, scope)
     return css
 
 
-def _replace_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
+def _replace_flex_gap_with_margins(selector: str, gap: list[str], scope: _Scope) -> str:
     """Replace a CSS flex gap by margins, also on an icon or input that is followed only by bare text."""
     followed = [selector + child for child in (">:not(:last-child)", ">svg:first-child", ">input", "::before")]
     css = _format_css_rule([selector], [("gap", "0")], scope) + _format_css_rule(

@@ -14,7 +14,7 @@ def collapse_css_whitespace(css: str) -> str:
     return re.sub(rf"({STRING})|(?:/\*.*?\*/|\s)+", lambda found: found[1] or " ", css, flags=re.DOTALL)
 
 
-def _find_top_level_marks(text: str, marks: str) -> Iterator[int]:
+def _find_delimiters_outside_brackets(text: str, marks: str) -> Iterator[int]:
     depth = 0
     for token in TOKEN.finditer(text):
         depth -= token[0] in ")]}"
@@ -27,7 +27,7 @@ def _find_top_level_marks(text: str, marks: str) -> Iterator[int]:
 
 def split_css_top_level(text: str, separator: str) -> list[str]:
     """Split CSS at a separator outside brackets and strings, dropping empty parts."""
-    cuts = list(_find_top_level_marks(text, separator))
+    cuts = list(_find_delimiters_outside_brackets(text, separator))
     parts = (text[start + 1 : end].strip() for start, end in zip([-1, *cuts], [*cuts, len(text)], strict=True))
     return [part for part in parts if part]
 
@@ -35,7 +35,7 @@ def split_css_top_level(text: str, separator: str) -> list[str]:
 def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
     """Yield each CSS rule as its prelude and block; a statement such as `@import` has no block."""
     start, prelude = 0, ""
-    for at in _find_top_level_marks(css, "{};"):
+    for at in _find_delimiters_outside_brackets(css, "{};"):
         part, start = css[start:at].strip(), at + 1
         if css[at] == "{":
             prelude = part
@@ -49,5 +49,5 @@ def find_css_function(text: str, name: str) -> tuple[str, list[str], str] | None
     if found is None:
         return None
     rest = text[found.end() :]
-    end = next(_find_top_level_marks(rest, ")"))
+    end = next(_find_delimiters_outside_brackets(rest, ")"))
     return text[: found.start()], split_css_top_level(rest[1:end], ","), rest[end + 1 :]

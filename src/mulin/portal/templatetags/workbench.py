@@ -12,7 +12,7 @@ from mulin.core.access.actions.saved_views import list_saved_views
 from mulin.core.access.models import SavedView
 from mulin.core.records import day_corrections
 from mulin.core.workbench.list_pages import ListRequest
-from mulin.portal.first_steps.offer import FirstStepHint, take_first_step_hint
+from mulin.portal.first_steps.offer import FirstStepHint, get_empty_page_hint_once
 
 register = template.Library()
 
@@ -41,4 +41,4 @@ def corrected_days(row: Model | None) -> list[tuple[str, str, datetime]]:
 def first_step(context: template.Context) -> FirstStepHint | None:
     """Return the hint for an empty page: its purpose and first step."""
     request = context.get("request")
-    return take_first_step_hint(request) if request else None
+    return get_empty_page_hint_once(request) if request else None

@@ -80,7 +80,7 @@ def _list_todays_visits(viewer: Viewer, now: datetime) -> Iterator[Appointment]:
         yield Appointment(at, _("帮扶走访"), reverse("care:pair", args=[pair]), helper)
 
 
-def list_recurring_matters(viewer: Viewer, now: datetime) -> list[RecurringMatter]:
+def list_repeatedly_reported_matters(viewer: Viewer, now: datetime) -> list[RecurringMatter]:
     """List the matters reported more than once in the last two weeks, most reported first."""
     here = viewer.build_scope_filter("voice.read", "matter__place_path")
     links = VoiceLink.objects.filter(here, undone_at=None, voice__heard_at__gte=now - timedelta(days=TOPIC_DAYS))

@@ -19,7 +19,7 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.portal.todo.rows import TaskItem, filter_tasks_by_view
+from mulin.portal.todo.rows import TaskItem, filter_tasks_by_named_preset
 
 
 class DashboardFigure(NamedTuple):
@@ -35,13 +35,13 @@ class DashboardFigure(NamedTuple):
 def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datetime) -> list[DashboardFigure]:
     """List at most five key figures for the to-do page, chosen by the viewer's role."""
     if viewer.can_somewhere("voice.read"):
-        return _list_matter_figures(viewer, now)
+        return _list_dashboard_matter_counts(viewer, now)
     own = []
     if not viewer.grants:
         own = [
-            _build_task_type_figure(items, _("待签收"), "voice.unit_accept"),
-            _build_task_type_figure(items, _("待承诺时限"), "voice.unit_promise"),
-            _build_task_type_figure(items, _("待办结"), "voice.unit_deliver"),
+            _build_dashboard_count_of_task_type(items, _("待签收"), "voice.unit_accept"),
+            _build_dashboard_count_of_task_type(items, _("待承诺时限"), "voice.unit_promise"),
+            _build_dashboard_count_of_task_type(items, _("待办结"), "voice.unit_deliver"),
         ]
     if viewer.can_somewhere("voice.judge"):
         own.append(
@@ -51,27 +51,31 @@ def list_dashboard_figures(viewer: Viewer, items: Sequence[TaskItem], now: datet
         )
     if viewer.can_somewhere("care.confirm") and get_feature_switches().is_enabled_for("care.confirm", viewer):
         own.append(
-            _build_task_type_figure(items, _("待核实走访"), "care.confirm")._replace(href=reverse("care:confirming"))
+            _build_dashboard_count_of_task_type(items, _("待核实走访"), "care.confirm")._replace(
+                href=reverse("care:confirming")
+            )
         )
     if viewer.can_somewhere("system.run"):
-        own.append(_build_task_type_figure(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
+        own.append(_build_dashboard_count_of_task_type(items, _("夜间任务失败"), "upkeep.night")._replace(warm=True))
     by_deadline = [
-        _build_task_view_figure(items, _("7 天内到期"), "week"),
-        _build_task_view_figure(items, _("今天到期"), "today"),
-        _build_task_view_figure(items, _("已逾期"), "late")._replace(warm=True),
+        _build_dashboard_count_of_task_filter(items, _("7 天内到期"), "week"),
+        _build_dashboard_count_of_task_filter(items, _("今天到期"), "today"),
+        _build_dashboard_count_of_task_filter(items, _("已逾期"), "late")._replace(warm=True),
     ]
     # Drop the least pressing deadline figures, so that there are at most five in all.
     return own + by_deadline[max(0, len(own) - 2) :]
 
 
-def _build_task_type_figure(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
+def _build_dashboard_count_of_task_type(items: Sequence[TaskItem], label: str, kind: str) -> DashboardFigure:
     return DashboardFigure(
         label, sum(item.task.kind.name == kind for item in items), reverse("tasks", query={"kind": kind})
     )
 
 
-def _build_task_view_figure(items: Sequence[TaskItem], label: str, view: str) -> DashboardFigure:
-    return DashboardFigure(label, len(filter_tasks_by_view(items, view)), reverse("tasks", query={"view": view}))
+def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str, view: str) -> DashboardFigure:
+    return DashboardFigure(
+        label, len(filter_tasks_by_named_preset(items, view)), reverse("tasks", query={"view": view})
+    )
 
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
@@ -91,7 +95,7 @@ def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
     return found | {"solved": solved.exclude(phase=Phase.MERGED).count()}
 
 
-def _list_matter_figures(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
+def _list_dashboard_matter_counts(viewer: Viewer, now: datetime) -> list[DashboardFigure]:
     today = to_local_date(now)
     n = get_cached_count(
         lambda: _count_matters_by_state(viewer, now), "todo", viewer.build_scope_filter("voice.read"), now=now

@@ -17,14 +17,14 @@ from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import build_grid_choices
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.navigation import list_menu_shortcuts
-from mulin.portal.tasks import get_all_tasks_tab_label, has_several_communities
+from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities
 from mulin.portal.todo import agenda
 from mulin.portal.todo.figures import list_dashboard_figures
 from mulin.portal.todo.rows import (
     TaskItem,
     TaskRow,
-    add_task_details,
-    filter_tasks_by_view,
+    add_place_and_resident_to_tasks,
+    filter_tasks_by_named_preset,
     group_tasks_into_rows,
     list_task_items,
 )
@@ -71,32 +71,34 @@ def show_todo_page(request: Request) -> HttpResponse:
     tabs |= {"": get_all_tasks_tab_label(viewer), "late": _("逾期")}
     view = request.GET.get("view", "")
     view = view if view in tabs else ""
-    folded = group_tasks_into_rows(filter_tasks_by_view(items, view))
+    folded = group_tasks_into_rows(filter_tasks_by_named_preset(items, view))
     # Urgent rows do not count against the limit.
     rows = folded if "all" in request.GET else folded[: MAX_ROWS + sum(row.kind.urgent for row in folded)]
-    add_task_details([row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile])
+    add_place_and_resident_to_tasks(
+        [row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile]
+    )
     reads = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
     context = {
         "greeting": _format_greeting(viewer, now),
         "now": now,
         "figures": list_dashboard_figures(viewer, items, now),
-        "tabs": [(name, label, len(filter_tasks_by_view(items, name))) for name, label in tabs.items()],
+        "tabs": [(name, label, len(filter_tasks_by_named_preset(items, name))) for name, label in tabs.items()],
         "view": view,
         "rows": [(row, _get_task_row_url(row, view)) for row in rows],
         "has_buttons": viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows),
         "rows_left": sum(len(row.items) for row in folded[len(rows) :]),
-        "by_community": has_several_communities(viewer),
-        "grids": _count_tasks_by_grid(request, filter_tasks_by_view(items, view), view),
+        "by_community": works_in_several_communities(viewer),
+        "grids": _count_tasks_by_grid(request, filter_tasks_by_named_preset(items, view), view),
         "appointments": appointments,
         "next_appointment": next((one for one in appointments if one.at >= now), None),
         "reads": reads,
-        "topics": agenda.list_recurring_matters(viewer, now) if reads else [],
+        "topics": agenda.list_repeatedly_reported_matters(viewer, now) if reads else [],
         "topic_days": agenda.TOPIC_DAYS,
         "steers": viewer.can_somewhere("matter.steer"),
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
         "shortcuts": list_menu_shortcuts(viewer) if reads else [],
-        "stacks": voices.list_unprinted_batches(viewer) if reads else [],
+        "stacks": voices.list_batches_with_unprinted_receipts(viewer) if reads else [],
     }
     return render(request, "todo/page.html", context)

@@ -48,7 +48,7 @@ ICONS = {  # by the first part of a kind's name
 
 @dataclass
 class TaskItem:
-    """A task with its assignee; `add_task_details` adds the resident, the place and the community."""
+    """A task with its assignee; `add_place_and_resident_to_tasks` adds the resident, the place and the community."""
 
     task: records_tasks.Task
     hand: task_assignment.Assignee
@@ -125,7 +125,7 @@ TASK_VIEW_FILTERS: dict[str, Callable[[TaskItem], bool]] = {
 }
 
 
-def filter_tasks_by_view(items: Sequence[TaskItem], view: str) -> list[TaskItem]:
+def filter_tasks_by_named_preset(items: Sequence[TaskItem], view: str) -> list[TaskItem]:
     """Return the tasks that match a named preset filter, or all of them for an unknown name."""
     return list(filter(TASK_VIEW_FILTERS[view], items)) if view in TASK_VIEW_FILTERS else list(items)
 
@@ -137,7 +137,9 @@ def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     return [TaskItem(task, known[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
 
-def add_task_details(items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]) -> None:
+def add_place_and_resident_to_tasks(
+    items: Sequence[TaskItem], viewer: Viewer, now: datetime, *, named: Sequence[TaskItem]
+) -> None:
     """Add the place and community to task items, and the resident to those that are `named`."""
     paths = {path for item in items if item.task.place for path in list_path_prefixes(item.task.place)}
     # A door says who is meant, so it is shown only beside a name.
@@ -147,10 +149,10 @@ def add_task_details(items: Sequence[TaskItem], viewer: Viewer, now: datetime, *
         above = list_path_prefixes(item.task.place) if item.task.place else []
         item.where = next((titles[path] for path in reversed(above) if path in titles), "")
         item.community = titles.get(item.community_path, "")
-    _attach_residents_and_log_access([item for item in named if item.task.person], viewer, now)
+    _add_task_residents_and_log_access([item for item in named if item.task.person], viewer, now)
 
 
-def _attach_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
+def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     rows = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
     people = {person.uuid: person for person in gate.filter_visible(rows, viewer, "read")} if items else {}
     seen = defaultdict[str, set[UUID]](set)
@@ -162,7 +164,7 @@ def _attach_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, 
         write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
 
 
-def _format_first_of_several(first: str, count: int, several: str) -> str:
+def _format_first_item_with_count(first: str, count: int, several: str) -> str:
     return several % {"first": first, "n": count} if first and count > 1 else first
 
 
@@ -197,7 +199,7 @@ class TaskRow:
     @property
     def whom(self) -> str:
         """Return the first person or other party that the row's tasks concern, with their number if several."""
-        return _format_first_of_several(
+        return _format_first_item_with_count(
             self.first.whom, len({item.task.whom for item in self.items}), _("%(first)s等 %(n)s 方")
         )
 
@@ -207,7 +209,7 @@ class TaskRow:
         places = len({item.task.place for item in self.items})
         if places > 1 and self.first.where == self.first.community:
             return ngettext("%(n)s 处", "%(n)s 处", places) % {"n": places}
-        return _format_first_of_several(self.first.where, places, _("%(first)s等 %(n)s 处"))
+        return _format_first_item_with_count(self.first.where, places, _("%(first)s等 %(n)s 处"))
 
     @property
     def community(self) -> str:
@@ -229,7 +231,7 @@ class TaskRow:
     def handler(self) -> str:
         """Return who is working on the row's tasks, or "" if nobody is yet."""
         names = [item.hand.name for item in self.items if item.hand.grid or not item.hand.head]
-        return _format_first_of_several(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
+        return _format_first_item_with_count(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
 
     @property
     def is_begun(self) -> bool:

@@ -53,12 +53,12 @@ class BackupRetention:
         return cls(*(int(part) for part in parts.groups()))
 
 
-def format_set_name(moment: datetime) -> str:
+def format_backup_set_name(moment: datetime) -> str:
     """Format a timestamp as the folder name of a backup set."""
     return moment.astimezone(UTC).strftime(NAME_FORMAT)
 
 
-def parse_set_name(name: str) -> datetime:
+def parse_backup_set_name(name: str) -> datetime:
     """Parse the folder name of a backup set into its creation time."""
     return datetime.strptime(name, NAME_FORMAT).replace(tzinfo=UTC)
 
@@ -67,13 +67,13 @@ def _to_local_date(moment: datetime) -> date:
     return moment.astimezone(ZONE).date()
 
 
-def select_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
+def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the backup sets to keep: all of today, the last of each retained day and week, and the newest.
 
     Examples
     --------
     >>> day = lambda n, hour=1: datetime(2026, 3, n, hour, tzinfo=UTC)
-    >>> kept = select_sets_to_keep([day(n) for n in range(1, 31)], BackupRetention(daily=2, weekly=3), day(30, 2))
+    >>> kept = select_backup_sets_to_keep([day(n) for n in range(1, 31)], BackupRetention(daily=2, weekly=3), day(30, 2))
     >>> sorted(moment.day for moment in kept)
     [22, 29, 30]
     """
@@ -87,7 +87,7 @@ def select_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now:
     return kept | {moment for moment in ordered if _to_local_date(moment) >= today} | set(ordered[-1:])
 
 
-def select_keys_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
+def select_keys_files_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the keys files to keep: those within the retention period, and always the newest."""
     ordered = sorted(moments)
     return {moment for moment in ordered if now - moment < timedelta(days=rule.keys)} | set(ordered[-1:])
@@ -131,7 +131,7 @@ class BackupFolder:
 
     def _rank_backup_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
         return {
-            path.parent: order.read_manifest_rank(path)
+            path.parent: order.read_sort_key_from_manifest(path)
             for path in self.sets.glob(f"*/{MANIFEST}")
             if NAME.fullmatch(path.parent.name)
         }
@@ -186,17 +186,17 @@ class BackupFolder:
         gone: list[str] = []
         complete = self.list_complete_sets()
         names = [spare, *(one.name for one in [*complete[-1:], self.find_last_made_set()] if one)]
-        needed = {parse_set_name(name) for name in names if name}
-        sets = {parse_set_name(one.name): one for one in complete}
-        for moment in sorted(sets.keys() - select_sets_to_keep(sets, rule, now) - needed):
+        needed = {parse_backup_set_name(name) for name in names if name}
+        sets = {parse_backup_set_name(one.name): one for one in complete}
+        for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - needed):
             going = sets[moment].with_name(f".making-{sets[moment].name}")
             sets[moment].rename(going)  # half-removed is never taken for a set
             shutil.rmtree(going)
             gone.append(sets[moment].name)
-        keys = {parse_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
-        kept = select_keys_to_keep(keys, rule, now)
+        keys = {parse_backup_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
+        kept = select_keys_files_to_keep(keys, rule, now)
         if newer_keys:
-            needed = {parse_set_name(newer_keys.name.split(".")[0])}
+            needed = {parse_backup_set_name(newer_keys.name.split(".")[0])}
         if needed & keys.keys():  # keys dated ahead by a wrong clock would keep erased texts readable until that day
             kept = {moment for moment in kept if moment - now < timedelta(days=1)}
         for moment in sorted(keys.keys() - kept - needed):

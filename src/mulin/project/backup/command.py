@@ -37,7 +37,7 @@ def add_backup_parsers(commands: Any) -> None:
     one = commands.add_parser("drill", help="restore the last backup somewhere else and look whether it lives")
     one.add_argument("--identity", type=Path, metavar="FILE", help="the age key of an encrypted backup")
     one.add_argument("--set", default="", metavar="NAME", help="another set than the newest")
-    one.set_defaults(run=run_drill_command)
+    one.set_defaults(run=run_restore_drill_command)
 
 
 def _print_line(text: str) -> None:
@@ -54,11 +54,11 @@ def create_backup_key(path: Path) -> int:
     """Generate an age key pair: write the private key to a new file and print the public key."""
     import pyrage  # noqa: PLC0415
 
-    from mulin.project.backup.streams import create_private_file  # noqa: PLC0415
+    from mulin.project.backup.streams import create_owner_only_file  # noqa: PLC0415
 
     identity = pyrage.x25519.Identity.generate()
     try:
-        with create_private_file(path) as file:
+        with create_owner_only_file(path) as file:
             file.write(f"# public key: {identity.to_public()}\n{identity}\n".encode())
     except OSError as error:
         return _print_error(
@@ -118,7 +118,7 @@ def run_backup_command(args: argparse.Namespace) -> int:
     return DONE
 
 
-def _has_installation(home: Path) -> bool:
+def _has_existing_installation(home: Path) -> bool:
     """Return whether a data folder holds an installation; an empty database left by `mulin check` is deleted."""
     database = home / "mulin.sqlite3"
     if database.exists():
@@ -137,10 +137,10 @@ def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new home or an empty database."""
     home = (args.to_home or Path(os.environ.get("MULIN_HOME", ".mulin"))).resolve()
     work, role = home / restore_marker.WORK_FOLDER, migrating.switch_to_owner_role()
-    store = object_store_restore.detach_store_settings()
+    store = object_store_restore.pop_object_store_settings()
     if (work / restore_marker.SETTLING).exists():
         return _resume_restore(work, home, store)
-    if _has_installation(home):
+    if _has_existing_installation(home):
         return _print_error(
             f"{home} 里已经有一套睦邻，不会覆盖。请另给 --to-home。 An installation lives here; name a new --to-home."
         )
@@ -160,7 +160,7 @@ def run_restore_command(args: argparse.Namespace) -> int:
         prepare()
         from mulin.project.backup import unpack  # noqa: PLC0415
 
-        object_store_restore.require_empty_store(store)
+        object_store_restore.require_empty_object_store(store)
         status = unpack.unpack_backup(
             args.source,
             keys=args.keys,
@@ -196,12 +196,12 @@ def _resume_restore(work: Path, home: Path, store: dict[str, Any] | None) -> int
     os.environ["MULIN_HOME"] = str(work)
     prepare()
     object_store_restore.upload_restored_files(store, work)
-    restore_marker.move_restore_into_place(work, home)
+    restore_marker.move_restored_files_into_place(work, home)
     _print_line(f"✓ 上次的恢复已经核对好，只差最后一步，现在做完了 the restore that was cut off is finished: {home}")
     return DONE
 
 
-def run_drill_command(args: argparse.Namespace) -> int:
+def run_restore_drill_command(args: argparse.Namespace) -> int:
     """Run `mulin drill`: restore a backup in a scratch location and smoke-test it."""
     prepare()
     from django.utils import timezone  # noqa: PLC0415

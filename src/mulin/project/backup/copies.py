@@ -16,7 +16,7 @@ from mulin.project.backup.backup_folder import MANIFEST, BackupFolder
 from mulin.project.backup.creation import FILES, BackupResult
 from mulin.project.backup.refusals import Unusable, describe_system_error
 from mulin.project.backup.status import BackupSettings
-from mulin.project.backup.streams import read_file_chunks, sync_folder, write_backup_part
+from mulin.project.backup.streams import flush_folder_to_disk, read_file_chunks, write_backup_part
 
 
 def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: datetime) -> list[Path]:
@@ -28,12 +28,12 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
         A place is missing, full or another street's. The other place has been served all the same.
     """
     copies, failures = [], []
-    for root, copy in ((plan.keys_copy, _copy_backup_keys), (plan.sets_copy, _copy_backup_set)):
+    for root, copy in ((plan.keys_copy, _copy_keys_file_of_backup), (plan.sets_copy, _copy_backup_set)):
         if root is None:
             continue
         shelf = BackupFolder(root)
         try:
-            _require_usable_mirror(shelf, made)
+            _require_usable_backup_mirror(shelf, made)
             with shelf.lock_folder():
                 if copy is _copy_backup_set:  # makes room; old keys go only once the new ones are there
                     shelf.prune_expired(plan.rule, now, spare=made.folder.name)
@@ -47,7 +47,7 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
     return copies
 
 
-def copy_keys_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
+def copy_keys_file_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> None:
     """Copy a keys file made without a backup set to its secondary location, and prune both secondary locations."""
     if plan.keys_copy and BackupFolder(plan.keys_copy).keys.is_dir():
         shelf = BackupFolder(plan.keys_copy)
@@ -58,24 +58,27 @@ def copy_keys_to_mirror(keys: Path, plan: BackupSettings, *, now: datetime) -> N
             BackupFolder(plan.sets_copy).prune_expired(plan.rule, now)
 
 
-def _require_usable_mirror(shelf: BackupFolder, made: BackupResult) -> None:
+def _require_usable_backup_mirror(shelf: BackupFolder, made: BackupResult) -> None:
     if not shelf.root.is_dir():
         raise Unusable("没有这个文件夹，请看盘挂上了没有。 No such folder: is the disk mounted?")
     if shelf.sets == made.folder.parent:
         raise Unusable("这就是备份自己的文件夹，请另指一处。 This is the backup folder itself.")
-    if {order.read_manifest_rank(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {"", made.manifest.first}:
+    if {order.read_sort_key_from_manifest(one / MANIFEST)[0] for one in shelf.list_complete_sets()} - {
+        "",
+        made.manifest.first,
+    }:
         raise Unusable("那里放着别的街道的备份，请各用一个文件夹。 It holds the backups of another installation.")
 
 
-def _copy_backup_keys(made: BackupResult, shelf: BackupFolder) -> Path:
+def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:
     return _copy_keys_file(made.keys, shelf)
 
 
 def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
     partial, target = shelf.keys / f".making-{keys.name}", shelf.keys / keys.name
-    manifest.require_intact_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
+    manifest.require_intact_backup_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
     partial.replace(target)
-    sync_folder(shelf.keys)
+    flush_folder_to_disk(shelf.keys)
     return target
 
 
@@ -85,17 +88,17 @@ def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
     partial.mkdir(mode=0o700)
     write_backup_part(partial / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)
     parts = [(part.name, part.size, part.sha256) for part in made.manifest.parts]
-    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_set_attachments(made.folder)]
+    parts += [(f"{FILES}/{name}", size, sha) for name, size, sha in opening.list_backup_set_attachments(made.folder)]
     for name, size, sha in parts:
         (partial / name).parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         if earlier is not None and name.startswith(f"{FILES}/"):
             with suppress(OSError, Unusable):  # new, damaged, or a file system without hard links
-                manifest.require_intact_file(earlier / name, size, sha)
+                manifest.require_intact_backup_file(earlier / name, size, sha)
                 os.link(earlier / name, partial / name)
                 continue
         write_backup_part(partial / name, read_file_chunks(made.folder / name), None)
-        manifest.require_intact_file(partial / name, size, sha)
+        manifest.require_intact_backup_file(partial / name, size, sha)
     # The copy gets its real name last, so an interrupted copy is never taken for a set.
     partial.rename(target)
-    sync_folder(shelf.sets)
+    flush_folder_to_disk(shelf.sets)
     return target

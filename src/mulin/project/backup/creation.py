@@ -22,13 +22,18 @@ from mulin.project.backup.backup_folder import (
     MANIFEST,
     BackupFolder,
     BackupRetention,
-    format_set_name,
+    format_backup_set_name,
     open_scratch_folder,
 )
 from mulin.project.backup.manifest import BackupPart, Manifest
 from mulin.project.backup.refusals import Unusable, describe_system_error
-from mulin.project.backup.snapshot import EXCLUDED_TABLES, KEYS, SEALED, SESSIONS, Snapshot, take_snapshot
-from mulin.project.backup.streams import gzip_chunks, parse_age_recipient, sync_folder, write_backup_part
+from mulin.project.backup.snapshot import EXCLUDED_TABLES, KEYS, SEALED, SESSIONS, Snapshot, take_database_snapshot
+from mulin.project.backup.streams import (
+    flush_folder_to_disk,
+    gzip_chunks,
+    parse_age_encryption_public_key,
+    write_backup_part,
+)
 
 FILES = "files"
 
@@ -43,7 +48,7 @@ class BackupResult:
     gone: list[str]
 
 
-def read_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
+def read_hash_chain_heads(snapshot: Snapshot) -> dict[str, list[object]]:
     """Read the sequence number and head hash of every hash chain from a snapshot."""
     return {row[0]: [row[1], row[2]] for row in snapshot.rows("SELECT name, seq, head FROM records_chain")}
 
@@ -57,7 +62,7 @@ def count_table_rows(snapshot: Snapshot, tables: Sequence[str]) -> dict[str, int
     }
 
 
-def read_first_entry_hash(snapshot: Snapshot) -> str:
+def read_first_register_entry_hash(snapshot: Snapshot) -> str:
     """Read the hash of the register's first entry, which identifies the installation."""
     return next((str(row[0]) for row in snapshot.rows("SELECT hash FROM records_entry WHERE seq = 1")), "")
 
@@ -72,8 +77,8 @@ def create_backup_set(
     Unusable
         The folder cannot be written, a tool is missing, another backup runs, the disk is full.
     """
-    sealed_to = parse_age_recipient(recipient)
-    name = format_set_name(now)
+    sealed_to = parse_age_encryption_public_key(recipient)
+    name = format_backup_set_name(now)
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as plain:
         if (shelf.sets / name).exists():
             raise Unusable("这一秒已经做过一份。 There is a set of this very second already.")
@@ -81,11 +86,11 @@ def create_backup_set(
         try:
             gone = shelf.prune_expired(rule, now)  # before, too: a disk that is full stays full otherwise
             making.mkdir(mode=0o700)
-            with take_snapshot(plain) as snapshot:
+            with take_database_snapshot(plain) as snapshot:
                 closed, keys = _write_backup_set(making, snapshot, shelf, now=now, name=name, sealed_to=sealed_to)
             # The set gets its real name last, so a half-written one is never taken for a backup.
             making.rename(shelf.sets / name)
-            sync_folder(shelf.sets)
+            flush_folder_to_disk(shelf.sets)
         except (Unusable, storage.StorageUnavailable):  # the night's job waits for the store
             raise
         except Exception as error:
@@ -101,22 +106,24 @@ def create_backup_set(
 
 def create_keys_file(shelf: BackupFolder, rule: BackupRetention, *, now: datetime, recipient: str = "") -> Path:
     """Write a current keys file without a backup set, then prune expired sets and keys files."""
-    sealed_to = parse_age_recipient(recipient)
-    keys = shelf.keys / f"{format_set_name(now)}.keys{'.age' if sealed_to else ''}"
+    sealed_to = parse_age_encryption_public_key(recipient)
+    keys = shelf.keys / f"{format_backup_set_name(now)}.keys{'.age' if sealed_to else ''}"
     half = keys.with_name(f".making-{keys.name}")
     with shelf.lock_folder(), open_scratch_folder(settings.HOME) as plain:
-        with take_snapshot(plain) as snapshot:
+        with take_database_snapshot(plain) as snapshot:
             header = {
                 "made_at": now.isoformat(),
-                "first": read_first_entry_hash(snapshot),
-                "heads": read_chain_heads(snapshot),
+                "first": read_first_register_entry_hash(snapshot),
+                "heads": read_hash_chain_heads(snapshot),
                 "sequence": shelf.next_sequence(now),
             }
             write_backup_part(
-                half, keys_file.stream_keys_file(snapshot, keys_file.read_seal_keys(snapshot), header), sealed_to
+                half,
+                keys_file.stream_keys_file(snapshot, keys_file.read_personal_text_keys(snapshot), header),
+                sealed_to,
             )
         half.replace(keys)
-        sync_folder(shelf.keys)
+        flush_folder_to_disk(shelf.keys)
         shelf.prune_expired(rule, now, newer_keys=keys)
     return keys
 
@@ -134,11 +141,11 @@ def _write_backup_set(
     tables = snapshot.tables()
     if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
         raise Unusable("数据库里还没有表，先运行 mulin migrate。 The database is empty: run mulin migrate first.")
-    nonce, known = secrets.token_bytes(16), keys_file.read_seal_keys(snapshot)
+    nonce, known = secrets.token_bytes(16), keys_file.read_personal_text_keys(snapshot)
     counted, standing, origin = (
         count_table_rows(snapshot, tables),
-        read_chain_heads(snapshot),
-        read_first_entry_hash(snapshot),
+        read_hash_chain_heads(snapshot),
+        read_first_register_entry_hash(snapshot),
     )
     migrations = [list(row) for row in snapshot.rows("SELECT app, name FROM django_migrations ORDER BY id")]
     keys = shelf.keys / f"{name}.keys{ending}"
@@ -150,7 +157,10 @@ def _write_backup_set(
     columns = snapshot.columns(SEALED)
     parts = []
     for part, source in (
-        (f"sealed.jsonl.gz{ending}", gzip_chunks(encryption.export_sealed_rows(snapshot, columns, known, nonce))),
+        (
+            f"sealed.jsonl.gz{ending}",
+            gzip_chunks(encryption.export_encrypted_personal_texts(snapshot, columns, known, nonce)),
+        ),
         (f"{snapshot.suffix}{ending}", snapshot.data()),
     ):
         parts.append(BackupPart(part, *write_backup_part(making / part, source, sealed_to)))
@@ -177,7 +187,7 @@ def _write_backup_set(
         missing=sorted(attached - {name.removesuffix(ending) for name, _size, _sha in files}),
     )
     half.replace(keys)  # keys first: a finished set always has keys that are as new
-    sync_folder(shelf.keys)
+    flush_folder_to_disk(shelf.keys)
     manifest.write_manifest(making, closed)
     return closed, keys
 
@@ -186,7 +196,7 @@ def _back_up_files(
     making: Path, shelf: BackupFolder, sealed_to: pyrage.x25519.Recipient | None
 ) -> Iterator[tuple[str, int, str]]:
     """Copy or hard-link each stored file into the set; yield its path, size and SHA-256 as stored there."""
-    ending, earlier = ".age" if sealed_to else "", _index_previous_files(shelf, str(sealed_to or ""))
+    ending, earlier = ".age" if sealed_to else "", _index_previous_backup_files(shelf, str(sealed_to or ""))
     for file in storage.list_files():
         if file.name.startswith(("imports/", server_reports.FOLDER)) or file.name.endswith(".part"):
             continue  # uploads that wait a day for a decision are nobody's record
@@ -209,14 +219,16 @@ def _back_up_files(
 
 def _try_hard_link(source: Path, target: Path, size: int, sha256: str) -> bool:
     try:
-        manifest.require_intact_file(source, size, sha256)  # damage would otherwise pass from each set to the next
+        manifest.require_intact_backup_file(
+            source, size, sha256
+        )  # damage would otherwise pass from each set to the next
         os.link(source, target)
     except (OSError, Unusable):
         return False
     return True
 
 
-def _index_previous_files(shelf: BackupFolder, recipient: str) -> dict[str, tuple[Path, int, str]]:
+def _index_previous_backup_files(shelf: BackupFolder, recipient: str) -> dict[str, tuple[Path, int, str]]:
     """Index the files of the newest readable backup set, if that set is encrypted to the same key."""
     for folder in reversed(shelf.list_complete_sets()):
         try:
@@ -236,6 +248,6 @@ __all__ = [
     "BackupResult",
     "count_table_rows",
     "create_backup_set",
-    "read_chain_heads",
-    "read_first_entry_hash",
+    "read_first_register_entry_hash",
+    "read_hash_chain_heads",
 ]

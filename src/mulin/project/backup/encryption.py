@@ -57,7 +57,7 @@ def decrypt_sealed_text(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> 
         ) from error
 
 
-def _decrypt_format_1(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
+def _decrypt_legacy_backup_format(data: bytes, *, key: bytes, salt: bytes, name: UUID) -> bytes:
     stream = hashlib.shake_256(b"mulin backup\0" + salt + name.bytes + key).digest(len(data))
     return (int.from_bytes(data, "big") ^ int.from_bytes(stream, "big")).to_bytes(len(data), "big")
 
@@ -66,7 +66,7 @@ def _to_json_value(value: Any) -> Any:
     return value if value is None or isinstance(value, str | int) else str(value)
 
 
-def export_sealed_rows(
+def export_encrypted_personal_texts(
     snapshot: Snapshot, columns: Sequence[str], keys: dict[UUID, bytes], nonce: bytes
 ) -> Iterator[bytes]:
     """Yield each erasable personal text's row as an encrypted JSON line; a text without a key is left empty."""
@@ -80,12 +80,12 @@ def export_sealed_rows(
         yield json.dumps([_to_json_value(value) for value in values]).encode() + b"\n"
 
 
-def decrypt_sealed_rows(
+def decrypt_backed_up_personal_texts(
     rows: Iterable[bytes], keys: dict[UUID, bytes], manifest: Manifest
 ) -> Iterator[tuple[list[str], UUID, bytes | None, list[Any]]]:
     """Yield (columns, uuid, key, values) per backed-up personal text; without a key the text is empty."""
     lines, salt = iter(rows), bytes.fromhex(manifest.nonce)
-    decrypt = _decrypt_format_1 if manifest.format == 1 else decrypt_sealed_text
+    decrypt = _decrypt_legacy_backup_format if manifest.format == 1 else decrypt_sealed_text
     columns: list[str] = json.loads(next(lines))
     at, text_at = columns.index("uuid"), columns.index("text")
     for line in lines:

@@ -28,16 +28,16 @@ SYSTEM_VIEWER = Viewer(ref="system", name="系统", grants=(Grant("voice.record"
 BATCH = 500
 
 
-def replay_erasures(keys: KeysFile, *, now: datetime, wrong: list[str]) -> int:
+def reapply_erasures_after_restore(keys: KeysFile, *, now: datetime, wrong: list[str]) -> int:
     """Repeat in a restored database all erasures made up to the keys file's date; return the number of items.
 
     The register records the erasure of these texts and files, as it did the first time.
     """
     count = _erase_people(keys, now, wrong)
-    count += _erase_sealed_texts(keys, now)
+    count += _reapply_personal_text_erasures(keys, now)
     count += _erase_attachments(keys, now)
-    rows = _erase_rows(keys, wrong)
-    count += rows + _blank_personal_fields(keys)
+    rows = _delete_rows_erased_since_backup(keys, wrong)
+    count += rows + _clear_fields_emptied_since_backup(keys)
     if rows:  # the index does not follow deleted rows by itself
         search.rebuild_search_index()
     vacuum.optimize_fts_tables()
@@ -51,7 +51,7 @@ def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     return set() if living is None else set(model._base_manager.values_list("uuid", flat=True)) - living  # noqa: SLF001
 
 
-def _fetch_by_uuids(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
+def _fetch_rows_by_uuids(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
     """Yield the rows with the given uuids, querying in batches."""
     listed = sorted(names)
     for start in range(0, len(listed), BATCH):
@@ -61,7 +61,7 @@ def _fetch_by_uuids(rows: QuerySet[Any], names: set[UUID]) -> Iterator[Any]:
 def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
     """Erase every person that the keys file no longer lists, as if on the person's own request."""
     gone = _find_erased_uuids(Person, keys)
-    for person in _fetch_by_uuids(Person.with_guests.all(), gone):
+    for person in _fetch_rows_by_uuids(Person.with_guests.all(), gone):
         try:
             erase_person(person=person, by=SYSTEM_VIEWER, now=now)
         except Refusal as no:
@@ -72,13 +72,13 @@ def _erase_people(keys: KeysFile, now: datetime, wrong: list[str]) -> int:
 def _erase_attachments(keys: KeysFile, now: datetime) -> int:
     """Erase attachments deleted since the backup, oldest first, so photos go before newspapers showing them."""
     gone = _find_erased_uuids(Attachment, keys)
-    rows = _fetch_by_uuids(Attachment.objects.select_related("thread"), gone)
+    rows = _fetch_rows_by_uuids(Attachment.objects.select_related("thread"), gone)
     for row in sorted(rows, key=lambda row: row.pk):
         attachments.delete_attachment(row, by=SYSTEM_VIEWER, now=now)
     return len(gone)
 
 
-def _erase_sealed_texts(keys: KeysFile, now: datetime) -> int:
+def _reapply_personal_text_erasures(keys: KeysFile, now: datetime) -> int:
     """Repeat withdrawals of reports, and erase personal texts whose key is gone but that are not marked erased."""
     known = set(SealKey.objects.values_list("sealed__uuid", flat=True))
     gone = set(Sealed.objects.filter(shredded_at=None).values_list("uuid", flat=True)) - known
@@ -87,16 +87,16 @@ def _erase_sealed_texts(keys: KeysFile, now: datetime) -> int:
     withdrawn = [there.select_related("thread", "words").get(uuid=name) for name in taken_back]
     for voice in withdrawn:
         intake.withdraw_voice(number=voice.thread.number, by=SYSTEM_VIEWER, now=now, forget=voice.words.uuid in gone)
-    silent = {row.uuid: row for row in _fetch_by_uuids(Sealed.objects.filter(shredded_at=None), gone)}
+    silent = {row.uuid: row for row in _fetch_rows_by_uuids(Sealed.objects.filter(shredded_at=None), gone)}
     with write_to_register(by=SYSTEM_VIEWER, now=now) as writer:
-        for thread, names in _group_sealed_by_thread(set(silent)).items():
+        for thread, names in _group_personal_texts_by_thread(set(silent)).items():
             writer.add_entry(thread, "redacted", {"sealed": sorted(str(name) for name in names)})
         for row in silent.values():
             erase_sealed_text(row, now=now)
     return len(gone) + sum(voice.words.uuid not in gone for voice in withdrawn)
 
 
-def _group_sealed_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
+def _group_personal_texts_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
     """Group the uuids of erasable personal texts by the threads whose register entries refer to them."""
     found: dict[Thread, set[UUID]] = {}
     if not names:
@@ -109,7 +109,7 @@ def _group_sealed_by_thread(names: set[UUID]) -> dict[Thread, set[UUID]]:
     return found
 
 
-def _erase_rows(keys: KeysFile, wrong: list[str]) -> int:
+def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
     """Delete rows that the keys file no longer lists, retrying protected rows after their dependants are gone."""
     left: dict[Any, set[UUID]] = {}
     for model in rolled():
@@ -143,7 +143,7 @@ def _try_delete_rows(model: Any, names: set[UUID]) -> bool:
     return True
 
 
-def _blank_personal_fields(keys: KeysFile) -> int:
+def _clear_fields_emptied_since_backup(keys: KeysFile) -> int:
     """Blank the personal fields that were emptied since the backup."""
     count = 0
     for field, names in keys.emptied.items():

@@ -65,13 +65,13 @@ def rolled() -> list[type[Model]]:
     ]
 
 
-def read_seal_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
+def read_personal_text_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
     """Read the encryption key of each erasable personal text from a database snapshot."""
     query = f"SELECT s.uuid, k.secret FROM {KEYS} k JOIN {SEALED} s ON s.id = k.sealed_id"  # noqa: S608 - own names
     return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
 
 
-def _build_keys_records(
+def _build_keys_file_records(
     snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
 ) -> Iterator[dict[str, Any]]:
     yield {"app": "mulin", "format": FORMAT, **header}
@@ -102,7 +102,7 @@ def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[s
 
     def stream_keys_file_lines() -> Iterator[bytes]:
         total = hashlib.sha256()
-        for line in _build_keys_records(snapshot, keys, header):
+        for line in _build_keys_file_records(snapshot, keys, header):
             data = canon.to_canonical_json(line).encode() + b"\n"
             total.update(data)
             yield data
@@ -132,10 +132,10 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
     except Unusable as cut:
         raise broken from cut
     out.seek(0)
-    return _parse_keys_lines(path, out, broken)
+    return _parse_keys_file_lines(path, out, broken)
 
 
-def _parse_keys_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
+def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
     total, found, whole = hashlib.sha256(), None, False
     try:
         for line in lines:
@@ -146,11 +146,11 @@ def _parse_keys_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> K
                 if said["format"] > FORMAT:
                     raise Unusable(f"{path.name} 是更新的版本做的，请先升级睦邻。 Made by a newer version: upgrade.")
                 moment = datetime.fromisoformat(said["made_at"])
-                found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence(said))
+                found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence_number(said))
             elif "end" in said:
                 whole = said["end"] == total.hexdigest()
             else:
-                _add_keys_record(found, said)
+                _add_parsed_keys_file_record(found, said)
             total.update(line)
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         raise broken from error
@@ -159,7 +159,7 @@ def _parse_keys_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> K
     return found
 
 
-def _add_keys_record(found: KeysFile, said: dict[str, Any]) -> None:
+def _add_parsed_keys_file_record(found: KeysFile, said: dict[str, Any]) -> None:
     if "key" in said:
         found.keys[UUID(said["key"][0])] = base64.b64decode(said["key"][1])
     elif "living" in said:

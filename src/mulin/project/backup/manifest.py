@@ -14,7 +14,7 @@ from mulin import canon
 from mulin.project.backup import order
 from mulin.project.backup.backup_folder import MANIFEST
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.streams import create_private_file, read_file_chunks, sync_folder
+from mulin.project.backup.streams import create_owner_only_file, flush_folder_to_disk, read_file_chunks
 
 FORMAT = 2  # 2: sealed texts under an authenticated cipher; `sequence` and `missing`
 
@@ -71,12 +71,12 @@ def write_manifest(folder: Path, manifest: Manifest) -> None:
     body = {"app": "mulin", **asdict(manifest)}
     text = canon.to_canonical_json({**body, "seal": hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()})
     partial = folder / f".{MANIFEST}"
-    with create_private_file(partial) as file:
+    with create_owner_only_file(partial) as file:
         file.write(text.encode())
         file.flush()
         os.fsync(file.fileno())
     partial.replace(folder / MANIFEST)
-    sync_folder(folder)
+    flush_folder_to_disk(folder)
 
 
 def read_manifest(folder: Path) -> Manifest:
@@ -108,13 +108,13 @@ def read_manifest(folder: Path) -> Manifest:
         if seal != hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest():
             raise changed
         del body["app"]
-        body["sequence"] = order.get_backup_sequence(body)
+        body["sequence"] = order.get_backup_sequence_number(body)
         return Manifest(**{**body, "parts": [BackupPart(**part) for part in body["parts"]]})
     except (KeyError, TypeError, canon.NotCanonical) as error:
         raise changed from error
 
 
-def require_intact_file(path: Path, size: int, sha256: str) -> None:
+def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
     """Require a backup file to have the expected size and SHA-256.
 
     Raises

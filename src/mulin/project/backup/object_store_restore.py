@@ -16,7 +16,7 @@ from mulin.project.backup import restore_marker
 from mulin.project.backup.refusals import Unusable
 
 
-def detach_store_settings() -> dict[str, Any] | None:
+def pop_object_store_settings() -> dict[str, Any] | None:
     """Return the object store's configuration, if any, and blank it in the environment before settings load."""
     entry = storage_settings.build_storage_settings(os.environ)
     if entry is storage_settings.FILE_SYSTEM:
@@ -29,7 +29,7 @@ def _open_object_store(entry: dict[str, Any]) -> storage.Backend:
     return cast("storage.Backend", storages.create_storage(entry))
 
 
-def require_empty_store(entry: dict[str, Any] | None) -> None:
+def require_empty_object_store(entry: dict[str, Any] | None) -> None:
     """Require an empty object store prefix, since files unknown to the restored database could never be erased.
 
     Raises

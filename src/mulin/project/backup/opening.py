@@ -16,7 +16,7 @@ from mulin.project.backup import manifest, order
 from mulin.project.backup.backup_folder import MANIFEST, BackupFolder
 from mulin.project.backup.manifest import Manifest
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.streams import create_private_file, read_age_identity
+from mulin.project.backup.streams import create_owner_only_file, read_age_encryption_private_key
 
 FILES = "files"
 
@@ -45,18 +45,18 @@ def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[Opene
     Unusable
         Not a set, not finished, changed, cut off, of a newer version, or encrypted and no key given.
     """
-    folder = _locate_set_folder(source, scratch)
+    folder = _locate_backup_set_folder(source, scratch)
     closed = manifest.read_manifest(folder)
-    own = read_age_identity(identity) if identity else None
+    own = read_age_encryption_private_key(identity) if identity else None
     if closed.recipient and own is None:
         raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
     if closed.recipient and own is not None and str(own.to_public()) != closed.recipient:
         raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.")
-    files, damaged = check_set_integrity(folder, closed)
+    files, damaged = check_backup_set_integrity(folder, closed)
     yield OpenedBackup(folder, closed, files, own, damaged)
 
 
-def check_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
+def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
     """Check a backup set's files against its manifest; return intact attachments and a message per damaged one.
 
     Raises
@@ -65,11 +65,11 @@ def check_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str,
         A part of the data is missing, cut off or changed.
     """
     for part in closed.parts:
-        manifest.require_intact_file(folder / part.name, part.size, part.sha256)
+        manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
     files, damaged = [], []
-    for name, size, sha in list_set_attachments(folder):
+    for name, size, sha in list_backup_set_attachments(folder):
         try:
-            manifest.require_intact_file(folder / FILES / name, size, sha)
+            manifest.require_intact_backup_file(folder / FILES / name, size, sha)
         except Unusable as no:
             damaged.append(str(no))
         else:
@@ -77,7 +77,7 @@ def check_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str,
     return files, damaged
 
 
-def list_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
+def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
     """Yield the name, size and SHA-256 of each attachment of a backup set."""
     for line in (folder / "files.jsonl").read_text(encoding="utf-8").splitlines():
         name, size, sha = json.loads(line)
@@ -87,7 +87,7 @@ def list_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
         yield name, size, sha
 
 
-def get_newest_set(sets: list[Path]) -> Path:
+def get_newest_backup_set(sets: list[Path]) -> Path:
     """Return the last of the ranked backup sets, unless a set with a later name is unreadable.
 
     Raises
@@ -104,10 +104,10 @@ def get_newest_set(sets: list[Path]) -> Path:
     return sets[-1]
 
 
-def _locate_set_folder(source: Path, scratch: Path) -> Path:
+def _locate_backup_set_folder(source: Path, scratch: Path) -> Path:
     if source.is_dir():
         sets = BackupFolder(source).list_complete_sets()
-        return get_newest_set(sets) if sets and not (source / MANIFEST).exists() else source
+        return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
     if not source.is_file():
         raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
     target = scratch / "tar"
@@ -121,7 +121,7 @@ def _locate_set_folder(source: Path, scratch: Path) -> Path:
     inside = [path.parent for path in sorted(target.rglob(MANIFEST))]
     if not inside:
         raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
-    return get_newest_set(sorted(inside, key=lambda one: order.read_manifest_rank(one / MANIFEST)[1]))
+    return get_newest_backup_set(sorted(inside, key=lambda one: order.read_sort_key_from_manifest(one / MANIFEST)[1]))
 
 
 def keys_files(folder: Path, named: Path | None) -> list[Path]:
@@ -151,5 +151,5 @@ def _extract_tar_member(archive: tarfile.TarFile, member: tarfile.TarInfo, targe
     if content is None or not path.resolve().is_relative_to(target.resolve()):
         raise tarfile.TarError(member.name)
     path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
-    with create_private_file(path) as out:
+    with create_owner_only_file(path) as out:
         shutil.copyfileobj(content, out)

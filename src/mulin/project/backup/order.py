@@ -27,20 +27,20 @@ def to_epoch_milliseconds(moment: datetime) -> int:
     return int(moment.timestamp() * 1000)
 
 
-def get_backup_sequence(header: Mapping[str, Any]) -> int:
+def get_backup_sequence_number(header: Mapping[str, Any]) -> int:
     """Return the sequence number of a manifest or keys file; format 1 has none, so its time is used."""
     return int(header.get("sequence") or to_epoch_milliseconds(datetime.fromisoformat(header["made_at"])))
 
 
-def compute_backup_rank(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
+def compute_backup_sort_key(heads: Mapping[str, list[Any]], sequence: int) -> BackupRank:
     """Compute a backup's sort key from the heads of its hash chains and its sequence number."""
     return BackupRank(int(heads.get("register", [0])[0]), sum(int(head[0]) for head in heads.values()), sequence)
 
 
-def read_manifest_rank(manifest: Path) -> tuple[str, BackupRank]:
+def read_sort_key_from_manifest(manifest: Path) -> tuple[str, BackupRank]:
     """Read the installation id and sort key from an unverified backup manifest; an unreadable one sorts first."""
     try:
         header = json.loads(manifest.read_bytes())
-        return str(header["first"]), compute_backup_rank(header["heads"], get_backup_sequence(header))
+        return str(header["first"]), compute_backup_sort_key(header["heads"], get_backup_sequence_number(header))
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
         return "", BackupRank()

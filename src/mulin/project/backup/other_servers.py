@@ -9,8 +9,8 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.project.backup import creation, status
-from mulin.project.backup.backup_folder import BackupFolder, parse_set_name
-from mulin.project.backup.copies import copy_keys_to_mirror
+from mulin.project.backup.backup_folder import BackupFolder, parse_backup_set_name
+from mulin.project.backup.copies import copy_keys_file_to_mirror
 
 
 def refresh_local_backup_keys(now: datetime) -> None:
@@ -19,8 +19,8 @@ def refresh_local_backup_keys(now: datetime) -> None:
     shelf, newest = BackupFolder(plan.root), status.find_latest_backup()
     if not plan.on or newest is None or not newest.server or not shelf.list_complete_sets():
         return
-    written = [parse_set_name(path.name.split(".")[0]) for path in shelf.list_keys_files()]
-    if newest.at <= now and all(moment < parse_set_name(newest.name) for moment in written):
-        copy_keys_to_mirror(
+    written = [parse_backup_set_name(path.name.split(".")[0]) for path in shelf.list_keys_files()]
+    if newest.at <= now and all(moment < parse_backup_set_name(newest.name) for moment in written):
+        copy_keys_file_to_mirror(
             creation.create_keys_file(shelf, plan.rule, now=now, recipient=plan.recipient), plan, now=now
         )

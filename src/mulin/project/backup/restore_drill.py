@@ -21,7 +21,7 @@ from mulin.project.backup import opening
 from mulin.project.backup.backup_folder import BackupFolder, open_scratch_folder
 from mulin.project.backup.manifest import read_manifest
 from mulin.project.backup.refusals import Unusable
-from mulin.project.backup.status import DrillResult, save_drill_result
+from mulin.project.backup.status import DrillResult, save_restore_drill_result
 
 PARTS, RESTORE, COUNTS, VERIFY, SIGN_IN = "sha256", "restore", "counts and heads", "verify", "sign-in"
 
@@ -42,17 +42,17 @@ def run_restore_drill(
     if not sets:
         raise Unusable("还没有备份，先运行 mulin backup。 There is no backup yet: run mulin backup first.")
     began = time.monotonic()
-    checked, wrong = _try_restore(sets[-1], identity)
+    checked, wrong = _restore_and_smoke_test_backup(sets[-1], identity)
     done = DrillResult(sets[-1].name, now, time.monotonic() - began, tuple(checked), tuple(wrong))
-    save_drill_result(shelf.root, done)
+    save_restore_drill_result(shelf.root, done)
     return done
 
 
-def _try_restore(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
+def _restore_and_smoke_test_backup(folder: Path, identity: Path | None) -> tuple[list[str], list[str]]:
     """Restore a backup set in a subprocess and smoke-test it; return the checks made and the problems found."""
     try:
         closed = read_manifest(folder)
-        _files, damaged = opening.check_set_integrity(folder, closed)
+        _files, damaged = opening.check_backup_set_integrity(folder, closed)
     except Unusable as no:
         return [], [str(no)]
     if damaged or (closed.recipient and identity is None):  # the server cannot read what it sealed

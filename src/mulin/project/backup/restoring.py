@@ -31,11 +31,11 @@ from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.snapshot import (
     SEALED,
     SESSIONS,
-    build_connection_args,
-    build_password_env,
+    build_pgpassword_environment,
+    build_postgres_connection_args,
     locate_postgres_tool,
 )
-from mulin.project.backup.streams import GunzipWriter, create_private_file, read_backup_part
+from mulin.project.backup.streams import GunzipWriter, create_owner_only_file, read_backup_part
 from mulin.project.moving import schemas
 
 BATCH = 500
@@ -53,7 +53,7 @@ class RestoreResult:
     migrated: int = 0
 
 
-def _is_set_covered_by_keys(keys: KeysFile, one: Manifest) -> bool:
+def _is_keys_file_recent_enough(keys: KeysFile, one: Manifest) -> bool:
     """Return whether a keys file is at least as recent as a backup set."""
     return keys.sequence >= one.sequence and all(
         keys.heads.get(name, [0])[0] >= head[0] for name, head in one.heads.items()
@@ -80,8 +80,8 @@ def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile
         keys = readable[path]
         return (
             one.first in {"", keys.first},
-            _is_set_covered_by_keys(keys, one),
-            order.compute_backup_rank(keys.heads, keys.sequence),
+            _is_keys_file_recent_enough(keys, one),
+            order.compute_backup_sort_key(keys.heads, keys.sequence),
         )
 
     ranked = sorted(readable, key=rank_keys_file)
@@ -101,13 +101,13 @@ def fit(found: OpenedBackup, keys: KeysFile) -> None:
     one = found.manifest
     if one.first and keys.first and one.first != keys.first:
         raise Unusable("密钥文件是另一个街道的，和备份不是一套。 These keys belong to another installation.")
-    if not _is_set_covered_by_keys(keys, one):
+    if not _is_keys_file_recent_enough(keys, one):
         raise Unusable(
             "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
         )
 
 
-def _require_compatible_set(found: OpenedBackup) -> None:
+def _require_compatible_backup_set(found: OpenedBackup) -> None:
     """Refuse a backup set made by a newer version or on another database engine."""
     known = MigrationLoader(None).disk_migrations
     ours = {app for app, _name in known}
@@ -134,13 +134,13 @@ def restore_backup_set(
     Unusable
         The set is of a newer version or another kind of database, or the keys do not fit.
     """
-    _require_compatible_set(found)
+    _require_compatible_backup_set(found)
     fit(found, keys)
     done = RestoreResult()
     step("数据 · data")
     (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
     step("对照清单 · holding it against the manifest")
-    done.wrong += list(_compare_with_manifest(found))
+    done.wrong += list(_compare_restore_with_manifest(found))
     step("附件 · files")
     _restore_files(found, films=films)
     if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
@@ -156,25 +156,27 @@ def restore_backup_set(
         cursor.execute("SELECT COUNT(*) FROM django_migrations")
         done.migrated = cursor.fetchone()[0] - before
     step("已删除的再删一遍 · erasing again")
-    done.erased = erasure_replay.replay_erasures(keys, now=now, wrong=done.wrong)
+    done.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=done.wrong)
     done.told += [*found.damaged, *_check_attachment_hashes()]
     step("全部核对 · verifying")
     done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
     return done
 
 
-def _read_sealed_rows(found: OpenedBackup, keys: KeysFile) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
+def _read_backed_up_personal_texts(
+    found: OpenedBackup, keys: KeysFile
+) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
     with open_scratch_folder(settings.HOME) as plain:
-        with create_private_file(plain / "sealed") as out:
+        with create_owner_only_file(plain / "sealed") as out:
             unsqueezed = GunzipWriter(out)
             read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
             unsqueezed.finish_stream()
         with (plain / "sealed").open("rb") as lines:
-            yield from encryption.decrypt_sealed_rows(lines, keys.keys, found.manifest)
+            yield from encryption.decrypt_backed_up_personal_texts(lines, keys.keys, found.manifest)
 
 
-def _insert_sealed_rows(found: OpenedBackup, keys: KeysFile) -> None:
-    rows = _read_sealed_rows(found, keys)
+def _insert_restored_personal_texts(found: OpenedBackup, keys: KeysFile) -> None:
+    rows = _read_backed_up_personal_texts(found, keys)
     with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
         while some := list(islice(rows, BATCH)):
             columns = some[0][0]
@@ -187,11 +189,11 @@ def _insert_sealed_rows(found: OpenedBackup, keys: KeysFile) -> None:
             SealKey.objects.bulk_create(
                 SealKey(sealed_id=values[at], secret=key) for _columns, _name, key, values in some if key
             )
-        for statement in connection.ops.sequence_reset_sql(_get_colorless_style(), [Sealed, SealKey]):
+        for statement in connection.ops.sequence_reset_sql(_get_django_no_color_style(), [Sealed, SealKey]):
             cursor.execute(statement)
 
 
-def _get_colorless_style() -> Any:
+def _get_django_no_color_style() -> Any:
     from django.core.management.color import no_style  # noqa: PLC0415 - only here
 
     return no_style()
@@ -201,7 +203,7 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
     target = Path(str(connection.settings_dict["NAME"]))
     target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
     connection.close()
-    with create_private_file(target) as out:
+    with create_owner_only_file(target) as out:
         unsqueezed = GunzipWriter(out)
         read_backup_part(found.get_part_path("data"), unsqueezed, found.identity)
         unsqueezed.finish_stream()
@@ -212,7 +214,7 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
         raise Unusable("备份里的数据库打不开。 The database in the backup cannot be opened.") from error
     if said != "ok":
         raise Unusable(f"备份里的数据库坏了：{said}。 The database in the backup is damaged.")
-    _insert_sealed_rows(found, keys)
+    _insert_restored_personal_texts(found, keys)
 
 
 def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
@@ -229,7 +231,7 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
         for name in {source, target}:  # empty ones; the archive makes its own, `public` too
             cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
     with open_scratch_folder(settings.HOME) as plain:
-        with create_private_file(plain / "data") as out:
+        with create_owner_only_file(plain / "data") as out:
             read_backup_part(found.get_part_path("data"), out, found.identity)
         for section in ("pre-data", "data", "post-data"):
             command = [
@@ -238,10 +240,13 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
                 "--no-privileges",
                 "--exit-on-error",
                 f"--section={section}",
-                *build_connection_args(entry),
+                *build_postgres_connection_args(entry),
                 str(plain / "data"),
             ]
-            env = {**build_password_env(entry), "PGAPPNAME": restore_marker.format_application_name(target)}
+            env = {
+                **build_pgpassword_environment(entry),
+                "PGAPPNAME": restore_marker.format_postgres_application_name(target),
+            }
             done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
             if done.returncode:
                 said = done.stderr.decode(errors="replace").strip()
@@ -249,15 +254,15 @@ def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
             if section == "data":
                 with connection.cursor() as cursor:
                     cursor.execute(f'SET search_path TO "{source}"')
-                _insert_sealed_rows(found, keys)
+                _insert_restored_personal_texts(found, keys)
     with transaction.atomic(), connection.cursor() as cursor:
         if source != target:
             schemas.move_schema_contents(cursor, source=source, target=target)
-        restore_marker.mark_schema_in_place(cursor)
+        restore_marker.record_restored_schema_as_final(cursor)
     connection.close()
 
 
-def _compare_with_manifest(found: OpenedBackup) -> Iterator[str]:
+def _compare_restore_with_manifest(found: OpenedBackup) -> Iterator[str]:
     """Yield each row count or hash chain head that differs from the backup manifest, then delete all sessions."""
     with connection.cursor() as cursor:
         there = set(connection.introspection.table_names(cursor))
@@ -285,7 +290,7 @@ def _restore_files(found: OpenedBackup, *, films: bool) -> None:
         if not films and target.suffix == ".mp4":
             continue
         target.parent.mkdir(parents=True, exist_ok=True)
-        with create_private_file(target) as out:
+        with create_owner_only_file(target) as out:
             read_backup_part(found.folder / FILES / name, out, found.identity)
         fsync_path(target)
     for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:

@@ -44,7 +44,7 @@ def run_backup_job(work: JobRun) -> None:
     )
 
 
-def run_drill_job(work: JobRun) -> None:
+def run_restore_drill_job(work: JobRun) -> None:
     """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
     try:
         plan, newest = status.read_backup_settings(), status.find_latest_backup()
@@ -74,7 +74,7 @@ def _get_backup_job_title(job: Job) -> Text:
     return _("手动备份") if job.asked_by.startswith("login:") else _("每夜备份")
 
 
-def _find_checklist_link(job: Job) -> tuple[str, Text] | None:
+def _find_setup_checklist_link(job: Job) -> tuple[str, Text] | None:
     return (reverse("checklist:steps"), _("开通清单")) if job.asked_by.startswith("login:") else None
 
 
@@ -95,14 +95,14 @@ def register_backup_jobs() -> None:
         title=_("每夜备份"),
         title_for=_get_backup_job_title,
         tells=tells,
-        leads_to=_find_checklist_link,
+        leads_to=_find_setup_checklist_link,
         attempts=3,
     )
-    jobs.register(DRILL, run_drill_job, title=_("每夜恢复演练"), tells=tells, attempts=2)
+    jobs.register(DRILL, run_restore_drill_job, title=_("每夜恢复演练"), tells=tells, attempts=2)
     try:
         asked = status.read_backup_settings().on
     except Unusable:
         asked = True  # the job itself fails, and says which setting cannot be read
     if asked:
         for hour, kind in HOURS:
-            nightly.register_hour(kind, hour)
+            nightly.register_nightly_job_time(kind, hour)

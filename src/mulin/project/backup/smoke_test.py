@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from typing import Any
 
 
-def _list_static_urls(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
+def _list_parameterless_urls(resolver: Any, before: str = "/") -> Iterator[tuple[str, str]]:
     """Yield (app, URL) for every URL pattern without parameters."""
     from django.urls import URLResolver  # noqa: PLC0415 - settings first
 
@@ -22,7 +22,7 @@ def _list_static_urls(resolver: Any, before: str = "/") -> Iterator[tuple[str, s
         if "<" in part or "^" in part:
             continue
         if isinstance(one, URLResolver):
-            yield from _list_static_urls(one, before + part)
+            yield from _list_parameterless_urls(one, before + part)
         elif one.callback.__module__.startswith("mulin."):
             owner = ".".join(one.callback.__module__.split(".")[1:3])
             yield owner, before + part
@@ -73,7 +73,7 @@ def run_smoke_test() -> dict[str, Any]:
     if not who and Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, role_grants__isnull=False).exists():
         wrong.append("工作人员登录不了。 No worker can sign in.")
     opened: dict[str, str] = {}
-    for owner, address in _list_static_urls(get_resolver()):
+    for owner, address in _list_parameterless_urls(get_resolver()):
         if owner in opened or "/out/" in address or "/demo/" in address:
             continue
         status = client.get(address).status_code

@@ -129,10 +129,13 @@ class PostgresSnapshot:
             f"--snapshot={self.name}",
             f"--schema={self.schema}",
             *apart,
-            *build_connection_args(self.own.settings_dict),
+            *build_postgres_connection_args(self.own.settings_dict),
         ]
         with subprocess.Popen(  # noqa: S603 - a fixed command; the names are checked
-            command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, env=build_password_env(self.own.settings_dict)
+            command,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.PIPE,
+            env=build_pgpassword_environment(self.own.settings_dict),
         ) as dump:
             if dump.stdout is None or dump.stderr is None:
                 raise Unusable("pg_dump 没有输出。 pg_dump gave nothing.")
@@ -143,13 +146,13 @@ class PostgresSnapshot:
             raise Unusable(f"pg_dump 没有做成。 pg_dump failed: {said[:400]}")
 
 
-def _read_version(program: Path) -> list[int]:
+def _parse_postgres_version_from_path(program: Path) -> list[int]:
     return [int(part) for part in re.findall(r"[0-9]+", program.parent.parent.name)]
 
 
 def find_postgres_program(name: str) -> str | None:
     """Return the path of a PostgreSQL program, from the newest installed version or else from the PATH."""
-    newest = max(VERSIONS.glob(f"*/bin/{name}"), key=_read_version, default=None)
+    newest = max(VERSIONS.glob(f"*/bin/{name}"), key=_parse_postgres_version_from_path, default=None)
     return str(newest) if newest else shutil.which(name)
 
 
@@ -167,7 +170,7 @@ def locate_postgres_tool(name: str) -> str:
     return found
 
 
-def build_connection_args(entry: dict[str, Any]) -> list[str]:
+def build_postgres_connection_args(entry: dict[str, Any]) -> list[str]:
     """Build the command-line options that make a PostgreSQL tool connect as Django does."""
     from psycopg.conninfo import make_conninfo  # noqa: PLC0415 - an installation on SQLite need not load it
 
@@ -176,13 +179,13 @@ def build_connection_args(entry: dict[str, Any]) -> list[str]:
     return [f"--dbname={make_conninfo(**{key: value for key, value in named.items() if value})}", "--no-password"]
 
 
-def build_password_env(entry: dict[str, Any]) -> dict[str, str]:
+def build_pgpassword_environment(entry: dict[str, Any]) -> dict[str, str]:
     """Build a PostgreSQL tool's environment with PGPASSWORD, to keep the password off the command line."""
     return {**os.environ, **({"PGPASSWORD": str(entry["PASSWORD"])} if entry.get("PASSWORD") else {})}
 
 
 @contextmanager
-def take_snapshot(scratch: Path) -> Iterator[Snapshot]:
+def take_database_snapshot(scratch: Path) -> Iterator[Snapshot]:
     """Yield a snapshot of the default database; an unencrypted copy exists only in the scratch folder."""
     if connection.vendor == "sqlite":
         copy = scratch / "copy.sqlite3"

@@ -14,7 +14,7 @@ from mulin.core.db import servers
 from mulin.core.storage import StorageUnavailable
 from mulin.project import server_reports
 from mulin.project.backup import manifest
-from mulin.project.backup.backup_folder import BackupFolder, BackupRetention, parse_set_name
+from mulin.project.backup.backup_folder import BackupFolder, BackupRetention, parse_backup_set_name
 from mulin.project.backup.refusals import Unusable
 
 DRILL = "drill.json"
@@ -92,7 +92,7 @@ def _read_folder_setting(name: str) -> Path | None:
     return Path(os.environ[name]).resolve() if os.environ.get(name) else None
 
 
-def is_set_mirrored(to: BackupSettings, name: str) -> bool:
+def is_backup_set_in_all_mirrors(to: BackupSettings, name: str) -> bool:
     """Return whether a backup set and its keys file exist in every configured secondary location."""
     try:
         return (to.sets_copy is None or (BackupFolder(to.sets_copy).sets / name).is_dir()) and (
@@ -104,7 +104,7 @@ def is_set_mirrored(to: BackupSettings, name: str) -> bool:
 
 def is_backup_mirrored(to: BackupSettings, backup: BackupSummary) -> bool:
     """Return whether a backup was copied to every secondary location of the server that made it."""
-    return backup.copied_there if backup.server else is_set_mirrored(to, backup.name)
+    return backup.copied_there if backup.server else is_backup_set_in_all_mirrors(to, backup.name)
 
 
 def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
@@ -114,7 +114,7 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
         found = [
             find_latest_backup(here),
             *(
-                _parse_remote_backup(report, BackupFolder(here))
+                _parse_other_server_backup_status(report, BackupFolder(here))
                 for report in server_reports.load_other_server_reports()
             ),
         ]
@@ -135,27 +135,27 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
         files=one.files,
         sets=len(sets),
         encrypted=bool(one.recipient),
-        keys_at=parse_set_name(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
+        keys_at=parse_backup_set_name(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
         missing=len(one.missing),
         overtaken_by="" if sets[-1] == folder else sets[-1].name,
     )
 
 
-def find_latest_drill(root: Path | None = None) -> DrillResult | None:
+def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
     """Return the last restore drill of a folder or, without a folder, of any server."""
     if root is None:
         found = [
-            find_latest_drill(read_backup_settings().root),
-            *(_parse_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
+            find_latest_restore_drill(read_backup_settings().root),
+            *(_parse_restore_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
         ]
         return max(filter(None, found), key=lambda one: one.at, default=None)
     try:
-        return _parse_drill_result(json.loads((root / DRILL).read_bytes()))
+        return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))
     except (OSError, ValueError):
         return None
 
 
-def _parse_drill_result(said: Any) -> DrillResult | None:
+def _parse_restore_drill_result(said: Any) -> DrillResult | None:
     try:
         return DrillResult(
             said["name"],
@@ -168,20 +168,20 @@ def _parse_drill_result(said: Any) -> DrillResult | None:
         return None
 
 
-def save_drill_result(root: Path, drill: DrillResult) -> None:
+def save_restore_drill_result(root: Path, drill: DrillResult) -> None:
     """Save a restore drill's result as JSON in the backup folder."""
     partial = root / f".{DRILL}"
-    partial.write_text(json.dumps(_serialize_drill_result(drill), ensure_ascii=False), encoding="utf-8")
+    partial.write_text(json.dumps(_serialize_restore_drill_result(drill), ensure_ascii=False), encoding="utf-8")
     partial.replace(root / DRILL)
 
 
-def _serialize_drill_result(drill: DrillResult) -> dict[str, Any]:
+def _serialize_restore_drill_result(drill: DrillResult) -> dict[str, Any]:
     said = asdict(drill) | {"at": drill.at.isoformat(), "seconds_ms": int(drill.seconds * 1000)}
     del said["seconds"]
     return said
 
 
-def _parse_remote_backup(report: dict[str, Any], here: BackupFolder) -> BackupSummary | None:
+def _parse_other_server_backup_status(report: dict[str, Any], here: BackupFolder) -> BackupSummary | None:
     """Parse another server's report of its last backup; return None if that set is also in the local folder."""
     try:
         said = report["backup"]
@@ -197,9 +197,9 @@ def publish_backup_status(now: datetime) -> None:
     if not servers.supports_multiple_servers():
         return
     to = read_backup_settings()
-    backup, drill, said = find_latest_backup(to.root), find_latest_drill(to.root), None
+    backup, drill, said = find_latest_backup(to.root), find_latest_restore_drill(to.root), None
     if backup:
         moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
-        said = asdict(backup) | moments | {"copied_there": is_set_mirrored(to, backup.name)}
+        said = asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(to, backup.name)}
     with suppress(StorageUnavailable, OSError):
-        server_reports.publish_server_report(now, backup=said, drill=drill and _serialize_drill_result(drill))
+        server_reports.publish_server_report(now, backup=said, drill=drill and _serialize_restore_drill_result(drill))

@@ -102,12 +102,12 @@ def gzip_chunks(plain: Iterable[bytes]) -> Iterator[bytes]:
     yield engine.flush()
 
 
-def create_private_file(path: Path) -> IO[bytes]:
+def create_owner_only_file(path: Path) -> IO[bytes]:
     """Create and open a new file that only its owner can read."""
     return os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
 
 
-def parse_age_recipient(text: str) -> pyrage.x25519.Recipient | None:
+def parse_age_encryption_public_key(text: str) -> pyrage.x25519.Recipient | None:
     """Parse the age public key from the settings; return None if the setting is empty.
 
     Raises
@@ -125,7 +125,7 @@ def parse_age_recipient(text: str) -> pyrage.x25519.Recipient | None:
         ) from error
 
 
-def read_age_identity(path: Path) -> pyrage.x25519.Identity:
+def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
     """Read an age private key from a file.
 
     Raises
@@ -144,7 +144,7 @@ def read_age_identity(path: Path) -> pyrage.x25519.Identity:
 
 def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
     """Write a backup file, encrypted if a recipient is given; return its size and SHA-256 as stored."""
-    with create_private_file(path) as file:
+    with create_owner_only_file(path) as file:
         tally = HashingWriter(file)
         if recipient is None:
             for piece in plain:
@@ -181,7 +181,7 @@ def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | N
         raise Unusable(f"{path.name} 被改动过或者坏了，解不开。 It was changed or is broken.") from error
 
 
-def sync_folder(path: Path) -> None:
+def flush_folder_to_disk(path: Path) -> None:
     """Flush a folder's directory entries to disk."""
     handle = os.open(path, os.O_RDONLY)
     try:

@@ -56,12 +56,12 @@ def unpack_backup(
     if len(done.wrong) > MAX_ERRORS_SHOWN:
         refuse(f"…… {len(done.wrong)}")
     if done.wrong and connection.vendor == "postgresql":
-        _quarantine_schema()
+        _quarantine_faulty_restored_schema()
     connection.close()
     return 1 if done.wrong else 0
 
 
-def _quarantine_schema() -> None:
+def _quarantine_faulty_restored_schema() -> None:
     """Rename the restored schema to `<name>_faulty`, so that the application does not use it."""
     name = schemas.get_configured_schema(connection.settings_dict)
     with transaction.atomic(), connection.cursor() as cursor:
@@ -94,7 +94,7 @@ def finalize_restore(work: Path, home: Path, *, good: bool, store: dict[str, Any
     """Move a good restore into the home folder, or a faulty one into its `faulty` subfolder."""
     if good:
         object_store_restore.upload_restored_files(store, work)
-        restore_marker.move_restore_into_place(work, home)
+        restore_marker.move_restored_files_into_place(work, home)
         return
     shutil.rmtree(work / "tmp", ignore_errors=True)
     shutil.rmtree(home / "faulty", ignore_errors=True)

@@ -102,7 +102,7 @@ def get_cpu_seconds() -> float:
     return own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
 
 
-def time_interleaved(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
+def time_callables_in_alternation(rounds: int, **contestants: Callable[[], object]) -> dict[str, Timing]:
     """Time the given callables in alternation for several rounds, and return each one's medians."""
     walls: dict[str, list[float]] = {name: [] for name in contestants}
     cpus: dict[str, list[float]] = {name: [] for name in contestants}
@@ -115,7 +115,7 @@ def time_interleaved(rounds: int, **contestants: Callable[[], object]) -> dict[s
     return {name: Timing(statistics.median(walls[name]), statistics.median(cpus[name]), rounds) for name in contestants}
 
 
-def is_peer_installed(module: str) -> bool:
+def is_comparison_library_installed(module: str) -> bool:
     """Return whether a comparison library from the optional `bench` dependency group can be imported."""
     return importlib.util.find_spec(module) is not None
 
@@ -142,7 +142,7 @@ def load_benchmark(name: str) -> BenchmarkModule:
     return importlib.import_module(f"{__name__}.{name}")
 
 
-def format_figure_line(figure: Figure) -> str:
+def format_benchmark_result_line(figure: Figure) -> str:
     """Format a benchmark figure as one line of terminal output."""
     value = "—" if figure.value is None else f"{figure.value:,.4g}"
     parts = [f"{figure.name:34} {value:>12} {figure.unit:6}"]
@@ -155,7 +155,7 @@ def format_figure_line(figure: Figure) -> str:
     return "  ".join([*parts, figure.note] if figure.note else parts)
 
 
-def build_result_json(name: str, figures: list[Figure], options: Options) -> dict[str, object]:
+def build_benchmark_result_json(name: str, figures: list[Figure], options: Options) -> dict[str, object]:
     """Build the JSON-ready result of one benchmark, as published with every release."""
     return {
         "bench": name,

@@ -26,8 +26,8 @@ def run(options: Options) -> Iterator[Figure]:
     size, rounds = (QUICK, 1) if options.quick else (FULL, 3)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options))
-        town.set_up_django_for_town(size, url)
-        town.build_town(size)
+        town.set_up_django_for_benchmark_town(size, url)
+        town.build_benchmark_town(size)
         town.close_database_connections()
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
         yield from _bench_backup_commands(size, url, folder, rounds)

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from functools import partial
 
 from mulin.engines import budget
-from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
+from mulin.project.bench import Figure, Options, is_comparison_library_installed, time_callables_in_alternation
 from mulin.project.bench.pabulib import Poll, generate_budget_poll, load_budget_polls
 
 TITLE = "Budget: most ticks and Equal Shares with add1, beside pabutools and official results"
@@ -29,7 +29,9 @@ def run(options: Options) -> Iterator[Figure]:
     for name in RULES:
         yield from _compare_with_pabutools(name, found)
     large = generate_budget_poll(3000, 20)
-    took = time_interleaved(3, ours=lambda: budget.equal_shares(large.costs, large.ballots, large.money))["ours"]
+    took = time_callables_in_alternation(3, ours=lambda: budget.equal_shares(large.costs, large.ballots, large.money))[
+        "ours"
+    ]
     yield Figure(
         "survey3000.cpu_s", took.cpu_s, "s", 3, note="made up: 20 options, steps of one percent, as in surveys"
     )
@@ -53,7 +55,7 @@ def _compute_pabutools_winners(rule: str, poll: Poll) -> set[str]:
 
 
 def _compare_with_pabutools(rule: str, found: list[Poll]) -> Iterator[Figure]:
-    there = is_peer_installed(PEER)
+    there = is_comparison_library_installed(PEER)
     ours, theirs, differing, tied = [], [], [], []
     for poll in found:
         runs: dict[str, Callable[[], object]] = {"ours": partial(RULES[rule], poll.costs, poll.ballots, poll.money)}
@@ -62,7 +64,7 @@ def _compare_with_pabutools(rule: str, found: list[Poll]) -> Iterator[Figure]:
         if there:
             runs["peer"] = partial(_compute_pabutools_winners, rule, poll)
             differing += [poll.name] if _compute_pabutools_winners(rule, poll) != set(outcome.chosen) else []
-        took = time_interleaved(ROUNDS, **runs)
+        took = time_callables_in_alternation(ROUNDS, **runs)
         ours.append(took["ours"].cpu_s)
         theirs += [took["peer"].cpu_s] if there else []
     yield Figure(f"{rule}.ties", len(tied), note="; ".join(tied))

@@ -13,7 +13,7 @@ from typing import Any
 
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.rules.apportionment import apportion_by_stakes
-from mulin.project.bench import Figure, Options, time_interleaved
+from mulin.project.bench import Figure, Options, time_callables_in_alternation
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 
@@ -24,7 +24,7 @@ ASSETS, LEASES = 40, 30  # of the village whose board is measured
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure dividing money, spreadsheet import and a village's public finances page in a temporary database."""
-    yield from bench_apportionment(20 if options.quick else SUMS)
+    yield from bench_money_apportionment(20 if options.quick else SUMS)
     with ExitStack() as stack:
         url = stack.enter_context(provide_database_url(options))
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
@@ -35,14 +35,14 @@ def run(options: Options) -> Iterator[Figure]:
 
         stack.callback(connection.close)
         build.migrate_database()
-        yield from bench_import_and_board(ROWS)
+        yield from bench_asset_import_and_public_page(ROWS)
 
 
-def bench_apportionment(sums: int) -> Iterator[Figure]:
+def bench_money_apportionment(sums: int) -> Iterator[Figure]:
     """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
     chance = random.Random(0)  # noqa: S311
     stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
-    took = time_interleaved(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
+    took = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
     yield Figure("share5000.cpu_s", took.cpu_s, "s", 9, target=0.1)
     tried = [chance.randint(1, 10 ** chance.randint(0, 11)) for _ in range(sums)]
     off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in tried)
@@ -88,7 +88,7 @@ def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, 
     ]
 
 
-def bench_import_and_board(rows: int) -> Iterator[Figure]:
+def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     """Time a large spreadsheet import, and a village's public finances page with three years of rent."""
     from django.test import Client  # noqa: PLC0415
     from django.urls import reverse  # noqa: PLC0415
@@ -107,7 +107,8 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
         add_place(kind="village", code=code, name=f"{code} 村", parent=street, **acting) for code in ("DA", "XI")
     )
     _large, kept = (
-        books.open_books(place=one, kind="collective", name=f"{one.name}合作社", **acting) for one in (large, usual)
+        books.open_account_books(place=one, kind="collective", name=f"{one.name}合作社", **acting)
+        for one in (large, usual)
     )
     files, cpu, wall = _build_spreadsheets(rows, rows, today.year), time.process_time(), time.perf_counter()
     _import_spreadsheets(large, files, now)
@@ -134,8 +135,10 @@ def bench_import_and_board(rows: int) -> Iterator[Figure]:
         fetch_public_finances_page()
         queries_asked, anew = (
             len(measuring.capture_sql_queries(fetch_public_finances_page)),
-            time_interleaved(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3,
+            time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3,
         )
     yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
-    yield Figure("board.cpu_ms", time_interleaved(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15)
+    yield Figure(
+        "board.cpu_ms", time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15
+    )

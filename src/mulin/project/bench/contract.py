@@ -84,7 +84,7 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
 }
 
 
-def list_missing_figures(bench: str, measured: Iterable[str]) -> list[str]:
+def list_missing_benchmark_measurements(bench: str, measured: Iterable[str]) -> list[str]:
     """Return the names of a benchmark's required figures that were not measured."""
     there = set(measured)
     return [name for name in REQUIRED_FIGURES.get(bench, ()) if name not in there]

@@ -39,7 +39,7 @@ def run(options: Options) -> Iterator[Figure]:
         from mulin.project.demo import build  # noqa: PLC0415
 
         build.migrate_database()
-        yield from activities.bench_attendance_roll(3 * rounds)
+        yield from activities.bench_saving_attendance_list(3 * rounds)
         yield from streaming_load.bench_film_streaming(rounds // 3)
 
 

@@ -8,7 +8,7 @@ from datetime import date, timedelta
 from functools import partial
 
 from mulin.engines.workbook import Layout, Value, fill_sheet, read_form
-from mulin.project.bench import Figure, Missing, Options, time_interleaved
+from mulin.project.bench import Figure, Missing, Options, time_callables_in_alternation
 
 TITLE = "a superior's form read, filled and read again, beside openpyxl"
 HEADS = (
@@ -73,7 +73,7 @@ def generate_resident_rows(count: int) -> Rows:
     ]
 
 
-def fill_with_mulin(form: bytes, rows: Rows) -> bytes:
+def fill_xlsx_form_with_mulin(form: bytes, rows: Rows) -> bytes:
     """Fill the form with Mulin: detect the layout, fill, compute formulas, save and read the file back."""
     layout = read_form(form)
     if not isinstance(layout, Layout):
@@ -81,7 +81,7 @@ def fill_with_mulin(form: bytes, rows: Rows) -> bytes:
     return fill_sheet(form, layout, rows=rows).files[0]
 
 
-def fill_with_openpyxl(form: bytes, rows: Rows) -> bytes:
+def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
     """Fill the form with openpyxl at known cell positions, without giving the new rows borders."""
     import openpyxl  # noqa: PLC0415 - slow to load
 
@@ -102,14 +102,18 @@ def fill_with_openpyxl(form: bytes, rows: Rows) -> bytes:
 def run(options: Options) -> Iterator[Figure]:
     """Time filling a form with 5,000 rows against openpyxl, and the growth at 50,000 rows."""
     form, rows, rounds = build_blank_form(), generate_resident_rows(10 * ROWS), 3 if options.quick else 7
-    ours = partial(fill_with_mulin, form, rows[:ROWS])
-    timed = time_interleaved(rounds, ours=ours, peer=partial(fill_with_openpyxl, form, rows[:ROWS]))
+    ours = partial(fill_xlsx_form_with_mulin, form, rows[:ROWS])
+    timed = time_callables_in_alternation(
+        rounds, ours=ours, peer=partial(fill_xlsx_form_with_openpyxl, form, rows[:ROWS])
+    )
     own, peer = timed["ours"].cpu_s, timed["peer"].cpu_s
     note = (
         "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
     )
     yield Figure("fill5000.cpu_s", own, "s", rounds, "openpyxl", peer, note=note)
     yield Figure("fill5000.ratio_openpyxl", own / peer, "", rounds, target=1.0)
-    timed = time_interleaved(rounds // 2, ours=ours, tenfold=partial(fill_with_mulin, form, rows))
+    timed = time_callables_in_alternation(
+        rounds // 2, ours=ours, tenfold=partial(fill_xlsx_form_with_mulin, form, rows)
+    )
     growth = timed["tenfold"].cpu_s / timed["ours"].cpu_s
     yield Figure("tenfold.ratio", growth, "", rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from mulin.apps.press.paper.branding import load_logo_fonts, pack_drawings_as_zip
 from mulin.engines import identity
-from mulin.project.bench import Figure, Options, time_interleaved
+from mulin.project.bench import Figure, Options, time_callables_in_alternation
 from mulin.project.demo.layout import COMMUNITIES
 
 TITLE = "the kit of a community from its four choices"
@@ -42,7 +42,7 @@ def run(options: Options) -> Iterator[Figure]:
         drawn = identity.kit(face, load_logo_fonts(), CONTACT, board=BOARD, rooms=ROOMS, houses=HOUSES, floors=FLOORS)
         sizes.append(len(pack_drawings_as_zip(face, drawn)))
 
-    timing = time_interleaved(len(plans), ours=build_next_branding_kit)["ours"]
+    timing = time_callables_in_alternation(len(plans), ours=build_next_branding_kit)["ours"]
     note = "CPU: marks, paper, 5 doors, 44 houses, 6 storeys as SVG and PDF, style sheet, favicon, ZIP"
     yield Figure("kit.cpu_s", timing.cpu_s, "s", len(plans), target=1.0, note=note)
     yield Figure("kit.kb", max(sizes) // 1000, "kB", len(plans), note="the largest")

@@ -70,19 +70,19 @@ def run(options: Options) -> Iterator[Figure]:
     rounds, seconds = (1, 2.0) if options.quick else (3, 4.0)
     with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder, TemporaryPostgres.run_temporarily() as server:
         _create_tables_and_accounts(server.url)
-        yield from _bench_transfer_rates(server, rounds, seconds)
+        yield from _bench_ledger_transfer_throughput(server, rounds, seconds)
         yield from _bench_sqlite_writers(Path(folder), seconds * 2)
         yield from _bench_crash_recovery(server, Path(folder), 2 if options.quick else 10)
 
 
-def _bench_transfer_rates(server: TemporaryPostgres, rounds: int, seconds: float) -> Iterator[Figure]:
+def _bench_ledger_transfer_throughput(server: TemporaryPostgres, rounds: int, seconds: float) -> Iterator[Figure]:
     """Measure the transfers per second of each implementation in alternation, then audit the ledger."""
     contestants = {"post": 4, "orm": 4, "function": 4, "batch": 1, "hot_orm": 4, "hot": 1}  # processes
     rates = {name: list[float]() for name in (*contestants, "pgbench")}
     work = {name: list[float]() for name in contestants}
     for turn in range(rounds):
         for name, workers in contestants.items():
-            told = _run_writers(name, server.url, workers, seconds, f"{name}{turn}")
+            told = _run_ledger_writer_processes(name, server.url, workers, seconds, f"{name}{turn}")
             rates[name].append(told.rate)
             work[name].append(told.cpu_us)
         rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
@@ -104,10 +104,10 @@ def _bench_sqlite_writers(folder: Path, seconds: float) -> Iterator[Figure]:
     path = folder / "ledger.db"
     store = ledger.SqliteStore(_connect_sqlite(path), POLICIES)
     store.create()
-    _open_accounts(store)
-    single = _run_writers("sqlite", str(path), 1, seconds, "s1")
-    eight = _run_writers("sqlite", str(path), 8, seconds, "s8")
-    batch = _run_writers("sqlite_batch", str(path), 1, seconds, "sb")
+    _open_ledger_accounts(store)
+    single = _run_ledger_writer_processes("sqlite", str(path), 1, seconds, "s1")
+    eight = _run_ledger_writer_processes("sqlite", str(path), 8, seconds, "s8")
+    batch = _run_ledger_writer_processes("sqlite_batch", str(path), 1, seconds, "sb")
     found = ledger.audit(store.rows(), store.accounts(), store.head())
     yield Figure("sqlite8.errors", float(eight.errors + len(found)), "", target=0)
     yield Figure("sqlite8.worst_wait_s", eight.worst, "s", target=1)
@@ -121,8 +121,8 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
     draw = random.Random(7)  # noqa: S311 - seeded, so that a run can be repeated
     for crash in range(crashes):
         notes = [folder / f"ack-{crash}-{n}" for n in range(8)]
-        writers = [_spawn_writer("crash", server.url, f"c{crash}-{n}", 60, notes[n]) for n in range(8)]
-        _release_writers(writers)
+        writers = [_spawn_ledger_writer_process("crash", server.url, f"c{crash}-{n}", 60, notes[n]) for n in range(8)]
+        _start_writer_processes_together(writers)
         time.sleep(0.2 + draw.random() * 0.6)
         server.crash()
         for writer in writers:
@@ -135,7 +135,7 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
         acknowledged, unanswered = acknowledged + len(answered), unanswered + len(open_keys)
         # Retried twice on purpose: the second retry must not post anything again.
         for _ in range(2):
-            ledger.post(store, [_build_transfer(key) for key in open_keys])
+            ledger.post(store, [_build_ledger_transfer_command(key) for key in open_keys])
         rows = list(store.rows())
         doubled += len(rows) - len({row.key for row in rows}) + len(open_keys) - len(store.find(open_keys))
         drift += len(ledger.audit(rows, store.accounts(), store.head()))
@@ -146,7 +146,7 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
     yield Figure("crash.drift", float(drift), "", crashes, target=0, note="findings of the audit")
 
 
-def _build_transfer(key: str, src: int | None = None) -> ledger.Command:
+def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.Command:
     """Build a transfer whose accounts follow from its key, so that a retry is the same command."""
     first, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
     one = first % ACCOUNTS
@@ -157,7 +157,7 @@ def _build_transfer(key: str, src: int | None = None) -> ledger.Command:
     )
 
 
-def _open_accounts(store: ledger.Store) -> None:
+def _open_ledger_accounts(store: ledger.Store) -> None:
     opened = [(1, "issue", None), (2, "debt", None), (POOL, "pool", -1_000_000_000)]
     opened += [(FIRST + n, "person", -1_000_000_000) for n in range(ACCOUNTS)]
     blank = ledger.Command("", "open", at=AT, made_by="w1", approved_by="w2")
@@ -178,7 +178,7 @@ def _create_tables_and_accounts(url: str) -> None:
     connection = _connect_postgres(url)
     store = ledger.PostgresStore(connection, POLICIES)
     store.create()
-    _open_accounts(store)
+    _open_ledger_accounts(store)
     connection.execute(PEER_TABLES + PEER_ROWS)
 
 
@@ -194,7 +194,9 @@ class WriterTotals(NamedTuple):
     cpu_us: float
 
 
-def _spawn_writer(mode: str, where: str, name: str, seconds: float, notes: Path | None = None) -> subprocess.Popen[str]:
+def _spawn_ledger_writer_process(
+    mode: str, where: str, name: str, seconds: float, notes: Path | None = None
+) -> subprocess.Popen[str]:
     arguments = [mode, where, name, str(seconds), str(notes or "")]
     return subprocess.Popen(  # noqa: S603 - this very module
         [sys.executable, "-m", __name__, *arguments],
@@ -202,7 +204,7 @@ def _spawn_writer(mode: str, where: str, name: str, seconds: float, notes: Path 
     )  # fmt: skip
 
 
-def _release_writers(writers: list[subprocess.Popen[str]]) -> None:
+def _start_writer_processes_together(writers: list[subprocess.Popen[str]]) -> None:
     """Wait until all writer processes are ready, then start them together."""
     for writer in writers:
         if writer.stdout is None or writer.stdout.readline() != "ready\n":
@@ -211,9 +213,9 @@ def _release_writers(writers: list[subprocess.Popen[str]]) -> None:
         print("go", file=writer.stdin, flush=True)
 
 
-def _run_writers(mode: str, where: str, workers: int, seconds: float, name: str) -> WriterTotals:
-    writers = [_spawn_writer(mode, where, f"{name}-{n}", seconds) for n in range(workers)]
-    _release_writers(writers)
+def _run_ledger_writer_processes(mode: str, where: str, workers: int, seconds: float, name: str) -> WriterTotals:
+    writers = [_spawn_ledger_writer_process(mode, where, f"{name}-{n}", seconds) for n in range(workers)]
+    _start_writer_processes_together(writers)
     told = [writer.communicate()[0].split() for writer in writers]
     return WriterTotals(
         sum(int(done) / float(took) for done, took, *_ in told),
@@ -230,7 +232,7 @@ def _connect_sqlite(path: Path) -> sqlite3.Connection:
     return connection
 
 
-def _connect_django(url: str) -> Any:
+def _connect_django_to_bench_postgres(url: str) -> Any:
     """Configure Django for the benchmark's PostgreSQL cluster and return its connection."""
     from django.apps import apps  # noqa: PLC0415 - only in a writer's process
     from django.conf import settings  # noqa: PLC0415
@@ -244,9 +246,9 @@ def _connect_django(url: str) -> Any:
     return connection
 
 
-def _build_orm_poster(url: str, *, hot: bool) -> Any:
+def _make_orm_transfer_function(url: str, *, hot: bool) -> Any:
     """Return a function that posts a transfer with plain Django ORM calls and sorted `select_for_update`."""
-    _connect_django(url)
+    _connect_django_to_bench_postgres(url)
     from django.db import models, transaction  # noqa: PLC0415
 
     def define_unmanaged_model(name: str, **columns: Any) -> Any:
@@ -264,7 +266,7 @@ def _build_orm_poster(url: str, *, hot: bool) -> Any:
     )  # fmt: skip
 
     def post_transfer_with_orm(key: str) -> int:
-        wanted = _build_transfer(key, POOL if hot else None)
+        wanted = _build_ledger_transfer_command(key, POOL if hot else None)
         with transaction.atomic():
             if transfer.objects.filter(key=key).exists():
                 return 0
@@ -283,12 +285,12 @@ def _build_orm_poster(url: str, *, hot: bool) -> Any:
     return post_transfer_with_orm
 
 
-def _build_sql_function_poster(url: str) -> Any:
+def _make_sql_transfer_function(url: str) -> Any:
     """Return a function that posts a transfer through Django with the SQL function that pgbench calls."""
-    connection = _connect_django(url)
+    connection = _connect_django_to_bench_postgres(url)
 
     def post_transfer_with_sql(key: str) -> int:
-        wanted = _build_transfer(key)
+        wanted = _build_ledger_transfer_command(key)
         with connection.cursor() as cursor:
             cursor.execute("SELECT func_post(%s, %s, %s, %s)", [key, wanted.src, wanted.dst, wanted.minutes])
         return 1
@@ -296,22 +298,22 @@ def _build_sql_function_poster(url: str) -> Any:
     return post_transfer_with_sql
 
 
-def _build_poster(mode: str, where: str) -> Any:
+def _make_transfer_function_for_mode(mode: str, where: str) -> Any:
     """Return the function with which a writer process posts ledger transfers in the given benchmark mode."""
     if mode in {"orm", "hot_orm"}:
-        return _build_orm_poster(where, hot=mode == "hot_orm")
+        return _make_orm_transfer_function(where, hot=mode == "hot_orm")
     if mode == "function":
-        return _build_sql_function_poster(where)
+        return _make_sql_transfer_function(where)
     src = POOL if mode == "hot" else None
     size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
     store: ledger.Store
     if mode.startswith("sqlite"):
         store, queue = ledger.SqliteStore(_connect_sqlite(Path(where)), POLICIES), ledger.Turnstile(Path(where))
     else:
-        store, queue = ledger.PostgresStore(_connect_django(where).connection, POLICIES), None
+        store, queue = ledger.PostgresStore(_connect_django_to_bench_postgres(where).connection, POLICIES), None
 
     def post_transfer_batch(key: str) -> int:
-        commands = [_build_transfer(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
+        commands = [_build_ledger_transfer_command(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
         with queue.turn() if queue else nullcontext():
             results = ledger.post(store, commands)
         return sum(isinstance(result, ledger.Posted | ledger.Exists) for result in results)
@@ -333,7 +335,7 @@ def _get_writer_cpu_seconds(mode: str) -> float:
 
 def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
     """Run one writer process: post until time is up, then print count, duration, errors, longest wait and CPU."""
-    post = _build_poster(mode, where)
+    post = _make_transfer_function_for_mode(mode, where)
     post(f"{name}-first")
     out = Path(notes or os.devnull).open("w", buffering=1)  # noqa: SIM115 - open until the end of the process
     print("ready", flush=True)

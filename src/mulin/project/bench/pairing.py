@@ -16,7 +16,13 @@ from scipy.spatial import KDTree
 
 from mulin.engines import pairing
 from mulin.engines.pairing.problem import Ints
-from mulin.project.bench import Figure, Options, get_peak_memory_mb, is_peer_installed, time_interleaved
+from mulin.project.bench import (
+    Figure,
+    Options,
+    get_peak_memory_mb,
+    is_comparison_library_installed,
+    time_callables_in_alternation,
+)
 
 TITLE = "Pairing: 50,000 helpers with 20,000 households, proven; a helper leaves"
 
@@ -28,10 +34,10 @@ def run(options: Options) -> Iterator[Figure]:
     helpers, households = QUICK if options.quick else FULL
     rounds = 1 if options.quick else 3
     problem, walk = _generate_pairing_problem(7, helpers, households)
-    yield from _bench_matching(problem, walk, rounds, f"{len(problem.rows):,} edges")
-    yield from _bench_repairs(problem, 8 if options.quick else 20)
+    yield from _bench_helper_household_matching(problem, walk, rounds, f"{len(problem.rows):,} edges")
+    yield from _bench_pairing_plan_repairs(problem, 8 if options.quick else 20)
     scarce = _make_helpers_scarce(problem)
-    yield from _bench_matching(
+    yield from _bench_helper_household_matching(
         scarce, walk, 1 if options.quick else 2, "12 helpers for 20 households, one each", prefix="scarce."
     )
     yield Figure("peak_mb", get_peak_memory_mb(), "MB")
@@ -116,7 +122,7 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     return int(net.optimal_cost())
 
 
-def _match_greedily(problem: pairing.Problem, by: Ints) -> Ints:
+def _pair_households_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     """Pair households in order of risk, each with the available helper for whom `by` is lowest."""
     load, taken = problem.capacity.tolist(), []
     order = np.lexsort((by, problem.rows))
@@ -130,7 +136,7 @@ def _match_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     return np.array(sorted(taken), np.int64)
 
 
-def _bench_matching(
+def _bench_helper_household_matching(
     problem: pairing.Problem, walk: Ints, rounds: int, note: str, prefix: str = "match."
 ) -> Iterator[Figure]:
     bare = _ScipyBaseline(problem)
@@ -148,9 +154,9 @@ def _bench_matching(
         objectives["ortools"] = _solve_with_ortools(problem)
 
     contestants = {"ours": run_mulin_solver, "scipy": run_scipy_solver} | (
-        {"ortools": run_ortools_solver} if is_peer_installed("ortools") else {}
+        {"ortools": run_ortools_solver} if is_comparison_library_installed("ortools") else {}
     )
-    timing = time_interleaved(rounds, **contestants)
+    timing = time_callables_in_alternation(rounds, **contestants)
     plan, proof = kept[0]
     mine, base = timing["ours"].cpu_s, timing["scipy"].cpu_s
     flow = timing["ortools"].cpu_s if "ortools" in timing else None
@@ -173,7 +179,7 @@ def _bench_matching(
     )
     where = "greedy." if main else "scarce.greedy_"
     for name, by in (("", walk), ("by_cost_", problem.cost)):
-        hand = pairing.verify(problem, replace(plan, edges=_match_greedily(problem, by)))
+        hand = pairing.verify(problem, replace(plan, edges=_pair_households_greedily(problem, by)))
         ours_cover, their_cover = ([one.cover[risk][0] for risk in (4, 3, 2, 1)] for one in (proof, hand))
         target = 1.3 if main and not name else None
         note = "nearest first, as done by hand" if not name else "least cost first, which nobody does by hand"
@@ -186,7 +192,7 @@ def _bench_matching(
         )
 
 
-def _bench_repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
+def _bench_pairing_plan_repairs(problem: pairing.Problem, departures: int) -> Iterator[Figure]:
     """Time repairing a plan after one helper leaves against a full re-solve, and count other changed pairs."""
     draw = np.random.default_rng(9)
     plan = pairing.solve(problem)

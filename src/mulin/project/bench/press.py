@@ -26,7 +26,13 @@ from mulin.engines.typeset.newspaper import (
     render_issue_pdf,
 )
 from mulin.engines.typeset.newspaper.rendering import PageElement, build_page_elements
-from mulin.project.bench import Figure, Options, identity, is_peer_installed, time_interleaved
+from mulin.project.bench import (
+    Figure,
+    Options,
+    identity,
+    is_comparison_library_installed,
+    time_callables_in_alternation,
+)
 from mulin.project.bench.pages import bench_community_page
 
 TITLE = "Press: 24 pieces on 4 pages A3, 48 on 8, fitted and set"
@@ -160,7 +166,7 @@ def generate_articles(count: int, seed: int = 1) -> list[Story]:
     return made
 
 
-def _render_mark_html(mark: PageElement, pitch: float) -> str:
+def _render_page_element_html(mark: PageElement, pitch: float) -> str:
     """Render one newspaper page element as HTML, at the same position and with the same line breaks."""
     place = f"left:{mark['x']}pt;top:{mark['y']}pt;width:{mark['w']}pt;"
     if mark["kind"] in {"rule", "panel"}:
@@ -184,7 +190,8 @@ def render_layout_html(layout: Layout) -> str:
     """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
     pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
     body = "".join(
-        f"<section>{''.join(_render_mark_html(mark, layout.grid.pitch) for mark in marks)}</section>" for marks in pages
+        f"<section>{''.join(_render_page_element_html(mark, layout.grid.pitch) for mark in marks)}</section>"
+        for marks in pages
     )
     size = f"{layout.grid.width}pt {layout.grid.height}pt"
     sheet = (
@@ -199,11 +206,11 @@ def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
 
     WeasyPrint gets the lines as they were broken here, so it has less to do than with running text.
     """
-    if not is_peer_installed("weasyprint"):
+    if not is_comparison_library_installed("weasyprint"):
         return Figure("typst.ratio_weasyprint", None, "x", peer="weasyprint", target=3, at_most=False)
     peer: Any = importlib.import_module("weasyprint")
     ours, theirs = iter(layouts), iter(layouts)
-    times = time_interleaved(
+    times = time_callables_in_alternation(
         len(layouts),
         ours=lambda: render_issue_pdf(PAPER, next(ours)),
         peer=lambda: peer.HTML(string=render_layout_html(next(theirs))).write_pdf(pdf_variant="pdf/ua-1"),
@@ -229,7 +236,7 @@ def run(options: Options) -> Iterator[Figure]:
             layouts.append(fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS))
             render_issue_pdf(PAPER, layouts[-1])
 
-        timing = time_interleaved(rounds, ours=lay_out_next_newspaper_issue)["ours"]
+        timing = time_callables_in_alternation(rounds, ours=lay_out_next_newspaper_issue)["ours"]
         out = [{dropped.key for dropped in layout.dropped} for layout in layouts]
         musts = {story.key for story in issues[0] if story.must}
         name = f"paper{pages}"

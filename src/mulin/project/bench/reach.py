@@ -21,7 +21,7 @@ from scipy.sparse import csr_array
 from scipy.sparse.csgraph import dijkstra
 
 from mulin.engines import reach
-from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
+from mulin.project.bench import Figure, Options, is_comparison_library_installed, time_callables_in_alternation
 
 TITLE = "Reach: nearest facility of ten needs from every junction, what-if, reading an extract"
 
@@ -36,7 +36,7 @@ NEEDS = 10
 def run(options: Options) -> Iterator[Figure]:
     """Measure nearest-facility queries, what-if updates, accuracy, map reading and growth with network size."""
     path = _find_osm_extract(options)
-    net = reach.build(reach.read_osm(path)) if path else _generate_grid_network(120)
+    net = reach.build(reach.read_osm(path)) if path else _generate_grid_street_network(120)
     label = path.name if path else "synthetic grid"
     rounds = 3 if options.quick else 7
     yield Figure("network.junctions", net.size, note=f"{label}, {len(net.u)} edges, {len(net.seg_a)} steps")
@@ -45,11 +45,11 @@ def run(options: Options) -> Iterator[Figure]:
     shops = _place_random_facilities(net, 1700 * net.size // 62770 if path else 1700)
     yield from _bench_nearest_facility(cost, shops, rounds)
     yield from _compare_with_pandana(cost, shops, rounds)
-    yield from _bench_what_if_updates(cost, shops, 100 if options.quick else 400)
+    yield from _bench_incremental_walking_time_updates(cost, shops, 100 if options.quick else 400)
     yield from _compare_with_networkx(cost, shops)
     if path:
         yield from _bench_osm_reading(path, 1 if options.quick else 5)
-    yield from _bench_network_growth(cost, quick=options.quick)
+    yield from _bench_scaling_with_network_size(cost, quick=options.quick)
 
 
 def _find_osm_extract(options: Options) -> Path | None:
@@ -62,7 +62,7 @@ def _find_osm_extract(options: Options) -> Path | None:
     return preferred[0] if preferred else found[-1] if found else None
 
 
-def _generate_grid_network(size: int) -> reach.Network:
+def _generate_grid_street_network(size: int) -> reach.Network:
     rng = np.random.default_rng(0)
     points = [
         {
@@ -111,21 +111,23 @@ def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rou
         for sources in nodes:
             dijkstra(graph, indices=sources, min_only=True, limit=LIMIT_S * 1000.0)
 
-    times = time_interleaved(rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=run_plain_dijkstra)
+    times = time_callables_in_alternation(
+        rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=run_plain_dijkstra
+    )
     ours, floor = times["ours"], times["bare"]
     yield Figure("nearest.ms", ours.wall_s * 1000, "ms", rounds, note="ten needs, every junction, 800 m")
     note = f"bare scipy calls {floor.wall_s * 1000:.1f} ms"
     yield Figure("nearest.ratio_scipy", ours.wall_s / floor.wall_s, "x", rounds, target=1.2, note=note)
     doors = reach.snap(cost.net, cost.net.raw.lon7, cost.net.raw.lat7)
     answer = reach.nearest(cost, shops, LIMIT_S)
-    door = time_interleaved(rounds, doors=lambda: answer.seconds(doors))["doors"]
+    door = time_callables_in_alternation(rounds, doors=lambda: answer.seconds(doors))["doors"]
     yield Figure(
         "doors.us_per_door", door.wall_s / len(doors) * 1e6, "us", rounds, note=f"{len(doors)} doors x {NEEDS}"
     )
 
 
 def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], rounds: int) -> Iterator[Figure]:
-    if not is_peer_installed("pandana"):
+    if not is_comparison_library_installed("pandana"):
         yield Figure("nearest.ratio_pandana", None, "", peer="pandana", target=20, at_most=False)
         return
     with contextlib.redirect_stdout(io.StringIO()), warnings.catch_warnings():
@@ -149,7 +151,7 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         def query_nearest_pois(count: int) -> list[Any]:
             return [peer.nearest_pois(800, need, num_pois=count) for need in shops]
 
-        times = time_interleaved(
+        times = time_callables_in_alternation(
             rounds,
             ours=lambda: reach.nearest(cost, shops, LIMIT_S),
             peer=lambda: query_nearest_pois(1),
@@ -176,7 +178,9 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
     yield Figure("agreement.pandana_max_m", off, "m", target=0.02)
 
 
-def _bench_what_if_updates(cost: reach.Costs, shops: dict[str, reach.Snap], trials: int) -> Iterator[Figure]:
+def _bench_incremental_walking_time_updates(
+    cost: reach.Costs, shops: dict[str, reach.Snap], trials: int
+) -> Iterator[Figure]:
     answer = reach.nearest(cost, shops, LIMIT_S)
     rng = np.random.default_rng(2)
     net, need = cost.net, next(iter(shops))
@@ -211,7 +215,7 @@ def _place_site_at_junction(site: reach.Snap, net: reach.Network, point: int) ->
 
 
 def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> Iterator[Figure]:
-    if not is_peer_installed("networkx"):
+    if not is_comparison_library_installed("networkx"):
         yield Figure("agreement.max_m", None, "m", peer="networkx", target=0.02)
         return
     nx = importlib.import_module("networkx")
@@ -245,7 +249,7 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
 
 def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
     contestants: dict[str, Callable[[], object]] = {"ours": lambda: reach.build(reach.read_osm(path))}
-    if is_peer_installed("pyrosm"):
+    if is_comparison_library_installed("pyrosm"):
 
         def read_with_pyrosm() -> object:
             with warnings.catch_warnings():
@@ -254,7 +258,7 @@ def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
 
         read_with_pyrosm()  # its imports are not its work
         contestants["peer"] = read_with_pyrosm
-    times = time_interleaved(rounds, **contestants)
+    times = time_callables_in_alternation(rounds, **contestants)
     ours = times["ours"]
     yield Figure("pbf.s", ours.wall_s, "s", rounds, note=f"{path.name}: read, marked, contracted")
     if "peer" not in times:
@@ -265,7 +269,7 @@ def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
     yield Figure("pbf.cpu_ratio_pyrosm", times["peer"].cpu_s / ours.cpu_s, "x", rounds)
 
 
-def _tile_network(cost: reach.Costs, target: int) -> reach.Costs:
+def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     """Build a larger network from copies of the given one, each joined to the next by one street."""
     net, raw = cost.net, cost.net.raw
     copies = max(1, target // net.size)
@@ -303,10 +307,10 @@ def _tile_network(cost: reach.Costs, target: int) -> reach.Costs:
     return reach.costs(big, ONE_METRE_PER_SECOND)
 
 
-def _bench_network_growth(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
+def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
     sizes, seconds = [], []
     for target in (cost.net.size, 250_000) if quick else (cost.net.size, 250_000, 1_000_000):
-        big = _tile_network(cost, target)
+        big = _enlarge_network_by_tiling(cost, target)
         rng = np.random.default_rng(3)
         total = round(27_000 * big.net.size / 1_000_000)
         shops = {}
@@ -318,7 +322,7 @@ def _bench_network_growth(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]
             shops[f"need {need}"] = reach.Snap(chosen, chosen, zero, zero, lon7, lat7, zero > 0, zero > 0)
         # Build the cached graphs now, so that they are not part of the timing.
         _ = big.to_goal, big.goal_graph
-        times = time_interleaved(
+        times = time_callables_in_alternation(
             3,
             ours=partial(reach.nearest, big, shops, LIMIT_S),
         )

@@ -38,7 +38,7 @@ def describe_run_environment(now: datetime, load: tuple[float, float, float]) ->
     )
 
 
-def save_results_and_page(results: Iterable[Result], page: Path) -> None:
+def save_benchmark_results_and_report(results: Iterable[Result], page: Path) -> None:
     """Store each result as JSON in place of its benchmark's previous one, and rewrite the results page."""
     folder = page.with_suffix("")
     folder.mkdir(parents=True, exist_ok=True)
@@ -46,14 +46,14 @@ def save_results_and_page(results: Iterable[Result], page: Path) -> None:
         name = f"{result['bench']}-{result['database']}.json"
         (folder / name).write_text(json.dumps(result, ensure_ascii=False, indent=1) + "\n", encoding="utf-8")
     kept = [json.loads(file.read_text(encoding="utf-8")) for file in sorted(folder.glob("*.json"))]
-    page.write_text(format_results_page(kept), encoding="utf-8")
+    page.write_text(format_benchmark_results_page(kept), encoding="utf-8")
 
 
 def _format_number(value: float | None) -> str:
     return "—" if value is None else f"{value:,.4g}"
 
 
-def _format_figure_row(figure: Result) -> str:
+def _format_measurement_table_row(figure: Result) -> str:
     value = "missing" if figure["value"] is None else f"{_format_number(figure['value'])} {figure['unit']}".strip()
     peer = ""
     if figure["peer"]:
@@ -68,7 +68,7 @@ def _format_figure_row(figure: Result) -> str:
     return "| " + " | ".join(cells) + " |"
 
 
-def _format_result_section(result: Result) -> list[str]:
+def _format_benchmark_report_section(result: Result) -> list[str]:
     lines = [f"## {result['bench']}, {result['database']}", "", f"{result['title']}.", ""]
     kind = "a quick look, not the full run" if result["quick"] else "the full run"
     rounds = max((figure["rounds"] for figure in result["figures"]), default=1)
@@ -81,14 +81,14 @@ def _format_result_section(result: Result) -> list[str]:
         lines += [f"**Could not be measured to the end:** {result['problem']}", ""]
     if result["figures"]:
         lines += ["| figure | value | peer | ratio | target | |", "|---|---|---|---|---|---|"]
-        lines += [_format_figure_row(figure) for figure in result["figures"]]
+        lines += [_format_measurement_table_row(figure) for figure in result["figures"]]
         lines.append("")
     if result["missing"]:
         lines += ["Missing here: " + ", ".join(f"`{name}`" for name in result["missing"]) + ".", ""]
     return lines
 
 
-def format_results_page(results: Iterable[Result]) -> str:
+def format_benchmark_results_page(results: Iterable[Result]) -> str:
     """Format all benchmark results as one Markdown page."""
     lines = [
         "# Benchmark results",
@@ -107,5 +107,5 @@ def format_results_page(results: Iterable[Result]) -> str:
         "",
     ]
     for result in results:
-        lines += _format_result_section(result)
+        lines += _format_benchmark_report_section(result)
     return "\n".join(lines).rstrip() + "\n"

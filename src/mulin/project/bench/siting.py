@@ -16,8 +16,8 @@ from scipy.sparse import csr_array, eye_array, hstack, kron, vstack
 from scipy.sparse.csgraph import shortest_path
 
 from mulin.engines import siting
-from mulin.engines.siting.kernel import load_c_kernel
-from mulin.project.bench import Figure, Options, is_peer_installed, time_interleaved
+from mulin.engines.siting.kernel import load_siting_c_library
+from mulin.project.bench import Figure, Options, is_comparison_library_installed, time_callables_in_alternation
 
 TITLE = "Siting: p-median proven and certified, beside HiGHS; equity for 300 doors"
 
@@ -27,7 +27,7 @@ HIGHS_INSTANCES = ("pmed1", "pmed3", "pmed7")
 
 def run(options: Options) -> Iterator[Figure]:
     """Measure p-median solving and certification, compare with HiGHS, and time equitable siting."""
-    yield Figure("kernel", float(load_c_kernel() is not None), note="1 = compiled loops in use")
+    yield Figure("kernel", float(load_siting_c_library() is not None), note="1 = compiled loops in use")
     folder = options.files.get("pmed") or (options.data / "siting" if options.data else None)
     instances = _load_pmedian_instances(folder) if folder else _generate_pmedian_instances()
     if options.quick:
@@ -114,13 +114,13 @@ def _bench_pmedian(instances: list[tuple[str, Ints, int, int | None]]) -> Iterat
 
 def _compare_with_highs(instances: dict[str, tuple[Ints, int]], rounds: int) -> Iterator[Figure]:
     names = [name for name in HIGHS_INSTANCES if name in instances] or list(instances)[:1]
-    if not is_peer_installed("highspy"):
+    if not is_comparison_library_installed("highspy"):
         yield Figure("highs.ratio_min", None, "x", peer="highspy", target=10, at_most=False)
         return
     ratios = []
     for name in names:
         cost, p = instances[name]
-        times = time_interleaved(
+        times = time_callables_in_alternation(
             rounds, ours=partial(siting.p_median, cost, p), peer=partial(_solve_with_highs, cost, p)
         )
         ratio = times["peer"].cpu_s / max(times["ours"].cpu_s, 1e-4)
@@ -159,7 +159,7 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
 def _bench_equitable_siting(rounds: int) -> Iterator[Figure]:
     cost = _generate_distance_matrix(300, 5)
     people = np.random.default_rng(6).integers(1, 60, 300)
-    times = time_interleaved(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
+    times = time_callables_in_alternation(rounds, ours=lambda: siting.equity(cost, 5, weight=people))
     plan = siting.equity(cost, 5, weight=people)
     note = (
         f"300 x 300, p = 5, proven: {plan.siting.proven}, checked: {siting.verify_equity(cost, 5, plan, weight=people)}"

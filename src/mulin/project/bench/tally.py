@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import numpy as np
 
 from mulin.engines import tally
-from mulin.project.bench import Figure, Options, time_interleaved
+from mulin.project.bench import Figure, Options, time_callables_in_alternation
 from mulin.project.bench.pabulib import Poll, load_budget_polls
 
 TITLE = "Tally: sums beside the official ones; 5,000 sheets of 12 names compared, counted and explained"
@@ -28,9 +28,11 @@ def run(options: Options) -> Iterator[Figure]:
         differing = [poll.name for poll in official if _count_poll_votes(poll) != poll.votes]
         note = "; ".join([f"{sum(len(poll.ballots) for poll in official):,} ballots", *differing])
         yield Figure("polls.equal", len(official) - len(differing), target=len(official), at_most=False, note=note)
-    first, second, decided = _generate_double_entry()
+    first, second, decided = _generate_two_typists_ballot_readings()
     rounds = 3 if options.quick else 9
-    took = time_interleaved(rounds, ours=lambda: _count_and_decide(first, second, decided))["ours"]
+    took = time_callables_in_alternation(
+        rounds, ours=lambda: _count_ballots_and_allocate_seats(first, second, decided)
+    )["ours"]
     note = f"{len(set(first.values())):,} different sheets, {len(decided)} decided by the scrutineer"
     yield Figure("count5000.cpu_s", took.cpu_s, "s", rounds, target=0.1, note=note)
 
@@ -41,7 +43,7 @@ def _count_poll_votes(poll: Poll) -> dict[str, int]:
     return {line.name: line.yes for line in tally.count(ballot, tally.Rules(), map(tally.Reading, papers)).lines}
 
 
-def _generate_double_entry() -> tuple[dict[int, tally.Reading], ...]:
+def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], ...]:
     """Generate two typists' readings of random ballots, with every fiftieth wrong, and the rulings on those."""
     rng = np.random.default_rng(0)
     marks = ["".join(row) for row in rng.choice(list("ox-?"), (SHEETS, 12), p=[0.42, 0.2, 0.37, 0.01])]
@@ -52,6 +54,6 @@ def _generate_double_entry() -> tuple[dict[int, tally.Reading], ...]:
     return first, second | {n: tally.Reading(first[n].marks[::-1]) for n in decided}, decided
 
 
-def _count_and_decide(*typed: dict[int, tally.Reading]) -> tally.Result:
+def _count_ballots_and_allocate_seats(*typed: dict[int, tally.Reading]) -> tally.Result:
     sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *typed).agreed.values())
     return tally.decide(BALLOT, RULES, sums, tally.Turnout(*[SHEETS] * 4), women="DH", relatives=[("E", "F")])

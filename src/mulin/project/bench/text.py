@@ -20,15 +20,15 @@ import numpy as np
 from mulin.engines.text import Example, Index, Model, Topic, categorise, topics, train
 from mulin.engines.text.ngrams import normalize_without_spaces
 from mulin.engines.text.quality import compute_macro_f1
-from mulin.project.bench import Figure, Missing, Options, is_peer_installed, time_interleaved
+from mulin.project.bench import Figure, Missing, Options, is_comparison_library_installed, time_callables_in_alternation
 from mulin.project.bench.text_data import (
     SYNTHETIC_PATTERNS,
     generate_shuffled_messages,
     generate_topic_messages,
-    get_messages_folder,
+    get_benchmark_messages_folder,
     load_training_data,
     read_labelled_csv,
-    read_topic_messages,
+    read_topic_test_messages_xlsx,
 )
 
 TITLE = "Categories, the same issue and hot topics in Chinese messages, beside TF-IDF + linear SVM"
@@ -102,7 +102,7 @@ def run(options: Options) -> Iterator[Figure]:
     """Measure categorisation accuracy and speed, then topic detection and similar-message search."""
     known, words = load_training_data(options)
     test = read_labelled_csv(options.files["test"]) if "test" in options.files else []
-    peer = PEER if is_peer_installed("sklearn") else ""
+    peer = PEER if is_comparison_library_installed("sklearn") else ""
     folds = []
     if test:
         taken = {normalize_without_spaces(text) for e in test for text in (e.title, e.detail) if text}
@@ -112,7 +112,7 @@ def run(options: Options) -> Iterator[Figure]:
         ]
         folds = [(known, test)]
     else:
-        fold = _assign_folds(known)
+        fold = _assign_cross_validation_folds(known)
         for held in range(1 if options.quick else FOLDS):
             learn = [e for e, at in zip(known, fold, strict=True) if at != held]
             folds.append((learn, [e for e, at in zip(known, fold, strict=True) if at == held]))
@@ -121,7 +121,7 @@ def run(options: Options) -> Iterator[Figure]:
     if not folds[0][0]:
         raise Missing("没有可学的留言：--train 文件除去与 --test 相同的以后是空的")
     labels = sorted({e.label for e in known} | {e.label for e in test})
-    ours, plain, last = _score_folds(folds, labels, words, with_peer=bool(peer))
+    ours, plain, last = _score_cross_validation_folds(folds, labels, words, with_peer=bool(peer))
     note = f"{len(folds[0][0])} learnt, " + (f"{len(test)} held back" if test else f"{len(folds)} of {FOLDS} folds")
     for kind in KINDS:
         theirs = plain.compute_macro_f1(kind) if plain else None
@@ -143,7 +143,7 @@ def run(options: Options) -> Iterator[Figure]:
     yield from _bench_topic_detection(options)
 
 
-def _score_folds(
+def _score_cross_validation_folds(
     folds: list[tuple[list[Example], list[Example]]], labels: list[str], words: dict[str, list[str]], *, with_peer: bool
 ) -> tuple[Scores, Scores | None, Model]:
     ours: dict[str, list[np.ndarray[Any, Any]]] = {kind: [] for kind in KINDS}
@@ -184,7 +184,7 @@ def _bench_classifier_speed(
     contestants: dict[str, Any] = {"ours": lambda: trained.append(train(learn, words))}
     if with_peer:
         contestants["peer"] = lambda: TfidfBaseline(learn, labels)
-    times = time_interleaved(1 if options.quick else 3, **contestants)
+    times = time_callables_in_alternation(1 if options.quick else 3, **contestants)
     peer_s = times["peer"].cpu_s if with_peer else None
     note = "margins measured on three folds included"
     yield Figure("train.cpu_s", times["ours"].cpu_s, "s", times["ours"].rounds, PEER, peer_s, 60, note=note)
@@ -212,8 +212,8 @@ def _bench_classifier_speed(
 
 def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     if "topics" in options.files or options.data:
-        said = read_topic_messages(
-            options.files.get("topics") or get_messages_folder(options) / "messages_hot_topics.xlsx"
+        said = read_topic_test_messages_xlsx(
+            options.files.get("topics") or get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
         )
         patterns: tuple[tuple[str, ...], ...] = PATTERNS
     else:
@@ -257,7 +257,7 @@ def _compute_jaccard(topic: Topic, human: set[int]) -> float:
     return len(members & human) / len(members | human)
 
 
-def _assign_folds(known: Sequence[Example]) -> list[int]:
+def _assign_cross_validation_folds(known: Sequence[Example]) -> list[int]:
     """Assign cross-validation folds, putting details without a title in the fold of the most similar title."""
     fold = [
         zlib.crc32((normalize_without_spaces(e.title) or normalize_without_spaces(e.detail)).encode()) % FOLDS

@@ -22,7 +22,7 @@ from mulin.project.bench import Missing, Options
 SYNTHETIC_PATTERNS = ((r"海棠湾", r"搅拌"), (r"银杏苑", r"电梯"), (r"鹭洲", r"渡口|渡船"))
 
 
-def get_messages_folder(options: Options) -> Path:
+def get_benchmark_messages_folder(options: Options) -> Path:
     folder = (options.data or Path()) / "messages"
     if not folder.is_dir():
         raise Missing(f"{options.data} 里没有 messages 文件夹")
@@ -34,7 +34,7 @@ def load_training_data(options: Options) -> tuple[list[Example], dict[str, list[
     rows: list[Example] = []
     words: dict[str, list[str]] = {}
     if options.data:
-        folder = get_messages_folder(options)
+        folder = get_benchmark_messages_folder(options)
         for name in ("full_messages_labelled.csv", "details_labelled.csv", "titles_labelled.csv"):
             rows += read_labelled_csv(folder / name) if (folder / name).exists() else []
         if (folder / "taxonomy_3_levels.xlsx").exists():
@@ -83,7 +83,7 @@ def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
     yield from openpyxl.load_workbook(path, read_only=True).active.iter_rows(values_only=True)
 
 
-def read_topic_messages(path: Path) -> list[Message]:
+def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
     """Read messages from an XLSX file with the columns number, user, title, time and details."""
     found = []
     for _, user, title, when, detail, *_ in list(_read_xlsx_rows(path))[1:]:

@@ -47,4 +47,4 @@ def run_deployment_checks(now: datetime) -> Iterator[Finding]:
 
     yield from environment.check_environment()
     yield from database.check_database(now)
-    yield from machine.check_machine(now)
+    yield from machine.check_server_machine(now)

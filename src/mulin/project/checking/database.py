@@ -14,7 +14,7 @@ from mulin.core.people.identity_numbers import list_numbers_under_old_keys, list
 from mulin.core.records import appendonly
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.project import command_errors, migrating
 from mulin.project.backup import restore_marker
 from mulin.project.checking import capacity
@@ -32,7 +32,7 @@ def check_database(now: datetime) -> Iterator[Finding]:
             yield _build_partial_restore_finding()
             return
         if not MigrationRecorder(connection).has_table():
-            yield _build_no_database_finding()
+            yield _build_missing_database_finding()
             return
         steps, refusal = count_pending_migrations(), check_unknown_migrations()
     except DatabaseError as error:
@@ -51,12 +51,12 @@ def check_database(now: datetime) -> Iterator[Finding]:
     yield from _check_append_only_triggers()
     yield from _check_table_ownership()
     yield from capacity.check_postgres_capacity()
-    yield from _check_clock_against_register(now)
+    yield from _check_clock_against_latest_entry(now)
     yield from _check_overdue_jobs(now)
     yield from _check_identity_number_keys()
 
 
-def _build_no_database_finding() -> Finding:
+def _build_missing_database_finding() -> Finding:
     return Finding(
         UNSAFE, "migrations", "这里还没有建库。", "There is no database here yet.",
         "请运行 mulin migrate。", "Run `mulin migrate`.",
@@ -121,7 +121,7 @@ def _check_table_ownership() -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _check_clock_against_register(now: datetime) -> Iterator[Finding]:
+def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
     last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
     if last is not None and last - now > CLOCK_TOLERANCE:
         yield Finding(
@@ -129,7 +129,7 @@ def _check_clock_against_register(now: datetime) -> Iterator[Finding]:
             f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
             "请先把钟对准（timedatectl set-ntp true），再开机办事。", "Set the clock right before anything is written.",
         )  # fmt: skip
-    elif (day := find_latest_sealed_day()) and day.date > to_local_date(now):
+    elif (day := find_latest_day_with_checksum()) and day.date > to_local_date(now):
         yield Finding(
             WARNING, "clock-was-ahead", f"钟曾经走快过，到 {day.date} 的校验码提前封了。",
             f"The clock was ahead: the daily codes up to {day.date} were sealed early.",

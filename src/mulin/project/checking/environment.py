@@ -91,7 +91,7 @@ def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Findi
     yield from _check_hosts_and_https()
     yield from check_unknown_variables(environ)
     yield from _check_notification_gateways()
-    yield from _check_films_folder()
+    yield from _check_public_video_folder()
     yield from _check_alert_recipients()
     yield from _check_software_versions()
     yield from _run_django_checks()
@@ -142,7 +142,7 @@ def _check_hosts_and_https() -> Iterator[Finding]:
         )  # fmt: skip
 
 
-def _check_films_folder() -> Iterator[Finding]:
+def _check_public_video_folder() -> Iterator[Finding]:
     """Check that the video folder is writable and apart from the data, because the proxy serves it publicly."""
     if not settings.MULIN_FILMS:
         return

@@ -24,9 +24,9 @@ LOW_DISK_BYTES, VERY_LOW_DISK_BYTES = 2 * 2**30, 200 * 2**20
 OLD_BACKUP, OLD_DRILL = timedelta(days=2), timedelta(days=8)
 
 
-def check_machine(now: datetime) -> Iterator[Finding]:
+def check_server_machine(now: datetime) -> Iterator[Finding]:
     """Yield findings about the server: folder permissions, capacity, storage, backups, tools and fonts."""
-    yield from check_home_permissions(Path(settings.HOME))
+    yield from check_data_folder_permissions(Path(settings.HOME))
     yield from check_disk_space(shutil.disk_usage(settings.HOME).free)
     yield from capacity.check_machine_capacity()
     yield from _check_object_store()
@@ -35,7 +35,7 @@ def check_machine(now: datetime) -> Iterator[Finding]:
     yield from _check_chinese_fonts()
 
 
-def check_home_permissions(folder: Path) -> Iterator[Finding]:
+def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
     """Yield a warning if other accounts on the machine can access the data folder."""
     mode = folder.stat().st_mode & 0o777
     if mode & 0o077:
@@ -95,7 +95,7 @@ def check_backups(now: datetime) -> Iterator[Finding]:
             "mulin backup 会列出来，请从旧的备份里找回。",
             "`mulin backup` names them; look in older sets.",
         )
-    drill = status.find_latest_drill()
+    drill = status.find_latest_restore_drill()
     if drill is None or not drill.good or now - drill.at > OLD_DRILL:
         yield Finding(
             WARNING, "drill", "这一周没有试过把备份装回来。", "No backup was tried out this week.",

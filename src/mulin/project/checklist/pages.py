@@ -40,12 +40,12 @@ class PreviewTable:
         return hashlib.sha256(repr(self.rows).encode()).hexdigest()[:16]
 
 
-def build_checklist_subject(facts: str = "", **context: object) -> ActionSubject:
+def build_checklist_page_context(facts: str = "", **context: object) -> ActionSubject:
     """Return the setup checklist's title, link and template context, for a form page that belongs to it."""
     return ActionSubject(title=_("开通清单"), url=reverse("checklist:steps"), facts=facts, context=lambda: context)
 
 
-def show_preview(
+def show_form_preview_if_unseen(
     request: Request, subject: ActionSubject, action: Action, form: PreviewedForm, preview: PreviewTable
 ) -> HttpResponse | None:
     """Render the form with a preview of its result; return None if the user has already seen this preview."""

@@ -22,7 +22,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
-from mulin.project.checklist.pages import build_checklist_subject
+from mulin.project.checklist.pages import build_checklist_page_context
 from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 
 
@@ -47,16 +47,16 @@ def edit_duty_phones(request: Request) -> HttpResponse:
     places = [get_managed_street_or_404(request.viewer), *list_communities()]
     action = Action(
         _("值班电话"),
-        partial(_save_phones, places, request.viewer),
+        partial(_save_duty_phone_numbers, places, request.viewer),
         partial(PhonesForm, places=places),
         note=_("这些电话是公开的，请写上班时间有人接的。办事处和居（村）委会没有另写电话的，也用这一个。"),
         button=_("保存"),
         success=_("已保存，一分钟内所有页面都会换上。"),
     )
-    return serve_action(request, build_checklist_subject(), action)
+    return serve_action(request, build_checklist_page_context(), action)
 
 
-def _save_phones(places: Sequence[Place], by: Viewer, form: PhonesForm) -> None:
+def _save_duty_phone_numbers(places: Sequence[Place], by: Viewer, form: PhonesForm) -> None:
     now = timezone.now()
     with transaction.atomic():
         for place in places:

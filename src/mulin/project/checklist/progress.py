@@ -21,13 +21,13 @@ from mulin.project.checklist.steps import list_setup_steps
 SETUP_PERMISSION = "access.manage"
 
 
-def begin_setup(*, now: datetime) -> None:
+def begin_installation_setup(*, now: datetime) -> None:
     """Mark a new installation as being set up; do nothing on a second call or on a district server."""
     if not (getattr(settings, "MULIN_DISTRICT", False) or Setup.objects.exists()):
         Setup.objects.create(begun_at=now)
 
 
-def end_setup(now: datetime) -> None:
+def end_installation_setup(now: datetime) -> None:
     """End the setup period: the checklist stops being the landing page but stays in the menu."""
     Setup.objects.filter(ended_at=None).update(ended_at=now)
 
@@ -59,6 +59,6 @@ def choose_landing_page(login: Login) -> str:
     if not may_manage_street(viewer):
         return ""
     if all(step.done for step in list_setup_steps(get_managed_street_or_404(viewer), viewer, now)):
-        end_setup(now)
+        end_installation_setup(now)
         return ""
     return reverse("checklist:steps")

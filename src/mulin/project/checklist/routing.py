@@ -8,9 +8,9 @@ from datetime import date, datetime
 from django.db import transaction
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions.routes import add_route, end_route
+from mulin.apps.voice.actions.routes import add_assignment_route, end_assignment_route
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.rules.routing import choose_route
+from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_responsible_units
@@ -64,7 +64,9 @@ class RoutingTable:
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
         firms, routes = self.list_firms(place), [*self._usual.values(), *self.own]
-        chosen = (choose_route(routes, place.path, category) for category in {row.category for row in routes})
+        chosen = (
+            choose_assignment_route(routes, place.path, category) for category in {row.category for row in routes}
+        )
         named = [row for row in chosen if row and row.unit in firms]
         if named:
             return max(named, key=lambda row: (len(row.place_path), row.pk)).unit
@@ -111,8 +113,10 @@ class RoutingTable:
         with transaction.atomic():
             for key, row in self._usual.items():
                 if key not in kept:
-                    end_route(route=row, by=by, now=now)
+                    end_assignment_route(route=row, by=by, now=now)
             for (place, category), unit in planned.items():
                 if (place, category) not in kept:
                     day = to_local_date(now)
-                    add_route(place=place, category=category, unit=unit, starts_on=day, source=SOURCE, by=by, now=now)
+                    add_assignment_route(
+                        place=place, category=category, unit=unit, starts_on=day, source=SOURCE, by=by, now=now
+                    )

@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.routing import choose_route
+from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.days import to_local_date
@@ -23,9 +23,9 @@ from mulin.core.workbench import Action, serve_action
 from mulin.project.checklist.pages import (
     PreviewedForm,
     PreviewTable,
-    build_checklist_subject,
+    build_checklist_page_context,
     redirect_to_communities_step,
-    show_preview,
+    show_form_preview_if_unseen,
 )
 from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 from mulin.project.checklist.routing import COMMITTEE, FIRM, Routes, RoutingTable
@@ -79,7 +79,7 @@ def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
-def edit_default_routes(request: Request) -> HttpResponse:
+def edit_default_report_routing(request: Request) -> HttpResponse:
     """Propose which organisation handles each report category, preview the effect per place, and save."""
     by, now = request.viewer, timezone.now()
     street, table = get_managed_street_or_404(by), RoutingTable(to_local_date(now))
@@ -88,12 +88,14 @@ def edit_default_routes(request: Request) -> HttpResponse:
     if list_places_missing_unit(street, table.homes):
         messages.warning(request, _("分工要用到办事处和每个社区的居（村）委会，请先登记它们。"))
         return redirect("checklist:units")
-    subject = build_checklist_subject("checklist/routing_facts.html")
+    subject = build_checklist_page_context("checklist/routing_facts.html")
 
     def preview_or_save_routing_rules(form: RoutingForm) -> HttpResponse | None:
         firms, handlers = form.get_firms(), form.get_handlers()
         planned = table.plan_routes(firms, handlers)
-        shown = show_preview(request, subject, action, form, _build_routes_preview(table, planned, firms))
+        shown = show_form_preview_if_unseen(
+            request, subject, action, form, _build_report_routing_preview(table, planned, firms)
+        )
         if shown is None:
             table.save_routes(planned, by=by, now=now)
             messages.success(request, _("已保存。"))
@@ -111,7 +113,9 @@ def edit_default_routes(request: Request) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _build_routes_preview(table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]) -> PreviewTable:
+def _build_report_routing_preview(
+    table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]
+) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
     rows, without = [], []
     for home in table.homes:
@@ -122,7 +126,11 @@ def _build_routes_preview(table: RoutingTable, planned: Routes, firms: dict[Plac
                     taken[unit].append(categories.get_category_name(category) if category else _("其余的事"))
             label = home.title if place == home else f"{home.title} · {place.title}"
             rows += [[label, unit.title, _("、").join(names)] for unit, names in taken.items()]
-            if place.kind == Kind.COMPOUND and not firms.get(place) and not choose_route(table.own, place.path, ""):
+            if (
+                place.kind == Kind.COMPOUND
+                and not firms.get(place)
+                and not choose_assignment_route(table.own, place.path, "")
+            ):
                 without.append(place)
     notes = []
     if without:

@@ -47,14 +47,14 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
     """List the setup steps in dependency order, each with its progress."""
     homes, today = list(list_communities()), to_local_date(now)
     return [
-        _build_communities_step(homes),
-        _build_staff_step(homes, viewer, today),
-        _build_residents_step(homes, viewer),
-        _build_units_step(street, homes),
-        _build_routes_step(homes, today),
-        _build_phones_step(street, homes),
-        _build_backup_step(),
-        _build_first_report_step(viewer),
+        _build_communities_setup_step(homes),
+        _build_staff_setup_step(homes, viewer, today),
+        _build_residents_setup_step(homes, viewer),
+        _build_units_setup_step(street, homes),
+        _build_report_routing_setup_step(homes, today),
+        _build_duty_phones_setup_step(street, homes),
+        _build_backup_setup_step(),
+        _build_first_report_setup_step(viewer),
     ]
 
 
@@ -64,19 +64,19 @@ def format_place_names(places: Sequence[Place]) -> str:
     return _("%(names)s等 %(n)s 处") % {"names": names, "n": len(places)} if places[MAX_PLACES_NAMED:] else names
 
 
-def _describe_incomplete_places(sentence: str, places: Iterable[Place]) -> str:
+def _describe_places_lacking_setup(sentence: str, places: Iterable[Place]) -> str:
     some = list(places)
     return sentence % {"names": format_place_names(some)} if some else ""
 
 
-def _build_link_via_office_role(label: str, name: str, verb: str, viewer: Viewer) -> Link:
+def _build_link_or_role_offer(label: str, name: str, verb: str, viewer: Viewer) -> Link:
     """Link to a page, or first to one offering the office role if the administrator lacks the permission."""
     if viewer.can_somewhere(verb):
         return Link(label, reverse(name))
     return Link(label, reverse("checklist:office", query={"then": name}))
 
 
-def _build_communities_step(homes: list[Place]) -> SetupStep:
+def _build_communities_setup_step(homes: list[Place]) -> SetupStep:
     return SetupStep(
         "communities",
         _("社区和村"),
@@ -87,7 +87,7 @@ def _build_communities_step(homes: list[Place]) -> SetupStep:
     )
 
 
-def _build_staff_step(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
+def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> SetupStep:
     roles = [code for code, role in ROLES.items() if "voice.record" in role.verbs]
     grants = RoleGrant.objects.current(today).filter(role__in=roles, login__is_active=True).select_related("login")
     staffed = {grant.place_id for grant in grants}
@@ -97,7 +97,7 @@ def _build_staff_step(homes: list[Place], viewer: Viewer, today: date) -> SetupS
     waiting = sum(not login.has_usable_password() for login in logins)
     has_colleague = any(login.has_usable_password() and login.pk not in administrators for login in logins)
     link = Link(_("填写工作人员"), reverse("checklist:staff"))
-    lacking = _describe_incomplete_places(
+    lacking = _describe_places_lacking_setup(
         _("还没有自己的工作人员：%(names)s"), (one for one in homes if one.pk not in staffed)
     )
     if waiting and viewer.can_somewhere("access.manage"):
@@ -117,7 +117,7 @@ def _build_staff_step(homes: list[Place], viewer: Viewer, today: date) -> SetupS
     )
 
 
-def _build_residents_step(homes: list[Place], viewer: Viewer) -> SetupStep:
+def _build_residents_setup_step(homes: list[Place], viewer: Viewer) -> SetupStep:
     present = Person.objects.filter(left_on=None, merged_into=None)
     people = present.count()
     kinds = dict(Place.objects.values_list("kind").annotate(count=Count("pk")).order_by())
@@ -127,10 +127,10 @@ def _build_residents_step(homes: list[Place], viewer: Viewer) -> SetupStep:
         "residents",
         _("居民名单"),
         _("传上手头现成的名单，小区、楼栋和门牌照住址一起建好，存之前先给您看。以后登记诉求，写门牌就能找到人。"),
-        _build_link_via_office_role(_("导入居民名单"), "imports:people", "people.edit", viewer),
+        _build_link_or_role_offer(_("导入居民名单"), "imports:people", "people.edit", viewer),
         done=bool(people),
         found=_("居民 %(people)s，楼栋（组）%(buildings)s，门牌 %(doors)s") % figures if people else "",
-        lacking=_describe_incomplete_places(_("还没有居民：%(names)s"), empty) if people else "",
+        lacking=_describe_places_lacking_setup(_("还没有居民：%(names)s"), empty) if people else "",
     )
 
 
@@ -143,7 +143,7 @@ def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Plac
     return [*([] if has_office else [street]), *(one for one in homes if (GroupKind.COMMITTEE, one.pk) not in bodies)]
 
 
-def _build_units_step(street: Place, homes: list[Place]) -> SetupStep:
+def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     count, without = list_responsible_units().count(), list_places_missing_unit(street, homes)
     return SetupStep(
         "units",
@@ -152,11 +152,11 @@ def _build_units_step(street: Place, homes: list[Place]) -> SetupStep:
         Link(_("填写承办单位"), reverse("checklist:units")),
         done=bool(homes) and not without,
         found=_("可以派单的：%(n)s 家") % {"n": count} if count else "",
-        lacking=_describe_incomplete_places(_("还没有办事处或居（村）委会：%(names)s"), without) if count else "",
+        lacking=_describe_places_lacking_setup(_("还没有办事处或居（村）委会：%(names)s"), without) if count else "",
     )
 
 
-def _build_routes_step(homes: list[Place], today: date) -> SetupStep:
+def _build_report_routing_setup_step(homes: list[Place], today: date) -> SetupStep:
     routes = Route.objects.filter(starts_on__lte=today, unit__in=list_responsible_units()).exclude(ends_on__lt=today)
     paths = list(routes.values_list("place_path", flat=True))
     without = [one for one in homes if not any(one.path.startswith(path) for path in paths)]
@@ -167,11 +167,11 @@ def _build_routes_step(homes: list[Place], today: date) -> SetupStep:
         Link(_("查看常用分工"), reverse("checklist:routes")),
         done=bool(homes) and not without,
         found=_("生效的分工：%(n)s 条") % {"n": len(paths)} if paths else "",
-        lacking=_describe_incomplete_places(_("还没有分工：%(names)s"), without) if paths else "",
+        lacking=_describe_places_lacking_setup(_("还没有分工：%(names)s"), without) if paths else "",
     )
 
 
-def _build_phones_step(street: Place, homes: list[Place]) -> SetupStep:
+def _build_duty_phones_setup_step(street: Place, homes: list[Place]) -> SetupStep:
     places = [street, *homes]
     without = [place for place in places if not place.phone]
     count = len(places) - len(without)
@@ -182,7 +182,7 @@ def _build_phones_step(street: Place, homes: list[Place]) -> SetupStep:
         Link(_("填写值班电话"), reverse("checklist:phones")),
         done=bool(homes) and not without,
         found=_("有电话的：%(n)s 处") % {"n": count} if count else "",
-        lacking=_describe_incomplete_places(_("还没有电话：%(names)s"), without) if count else "",
+        lacking=_describe_places_lacking_setup(_("还没有电话：%(names)s"), without) if count else "",
     )
 
 
@@ -196,7 +196,7 @@ def find_last_backup_time() -> datetime | None:
     return backup.at if backup else done.values_list("ended_at", flat=True).first()
 
 
-def _build_backup_step() -> SetupStep:
+def _build_backup_setup_step() -> SetupStep:
     made = find_last_backup_time()
     # The service makes one as soon as it starts, before any resident has been entered.
     first = Person.objects.aggregate(at=Min("added_at"))["at"]
@@ -214,13 +214,13 @@ def _build_backup_step() -> SetupStep:
     )
 
 
-def _build_first_report_step(viewer: Viewer) -> SetupStep:
+def _build_first_report_setup_step(viewer: Viewer) -> SetupStep:
     count = Voice.objects.count()
     return SetupStep(
         "report",
         _("第一条诉求"),
         _("登记一件真事，跟着走一遍：受理、派单、单位办结，最后由居民说解决没有。"),
-        _build_link_via_office_role(_("登记诉求"), "voice:intake", "voice.record", viewer),
+        _build_link_or_role_offer(_("登记诉求"), "voice:intake", "voice.record", viewer),
         done=bool(count),
         found=_("已登记：%(n)s 条") % {"n": count} if count else "",
     )

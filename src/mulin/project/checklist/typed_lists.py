@@ -26,9 +26,9 @@ from mulin.core.workbench import Action, Link, serve_action
 from mulin.project.checklist.pages import (
     PreviewedForm,
     PreviewTable,
-    build_checklist_subject,
+    build_checklist_page_context,
     redirect_to_communities_step,
-    show_preview,
+    show_form_preview_if_unseen,
 )
 from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 from mulin.project.checklist.typed_lines import Cells, SetupLineParser
@@ -86,7 +86,7 @@ def add_communities(request: Request) -> HttpResponse:
         reader.parse_community_line,
         Link(_("楼栋房屋"), reverse("places:list")),
     )
-    return _serve_typed_list(request, typed, reader)
+    return _serve_typed_list_setup_page(request, typed, reader)
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
@@ -106,7 +106,7 @@ def add_staff(request: Request) -> HttpResponse:
         Link(_("账号与权限"), reverse("access:logins")),
         onward="access:slips",
     )
-    return _serve_typed_list(request, typed, reader)
+    return _serve_typed_list_setup_page(request, typed, reader)
 
 
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
@@ -126,18 +126,18 @@ def add_units(request: Request) -> HttpResponse:
         Link(_("单位与组织"), reverse("groups")),
         complete=reader.list_missing_units,
     )
-    return _serve_typed_list(request, typed, reader)
+    return _serve_typed_list_setup_page(request, typed, reader)
 
 
-def _serve_typed_list(request: Request, typed: TypedListPage, reader: SetupLineParser) -> HttpResponse:
-    subject = build_checklist_subject(
+def _serve_typed_list_setup_page(request: Request, typed: TypedListPage, reader: SetupLineParser) -> HttpResponse:
+    subject = build_checklist_page_context(
         "checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}")
     )
 
     def preview_or_save_lines(form: LinesForm) -> HttpResponse | str:
         lines = form.cleaned_data["lines"].splitlines()
         rows, wrong = _parse_typed_lines(typed, lines)
-        sheet, mapped = _build_sheet(typed, rows)
+        sheet, mapped = _build_table_from_typed_rows(typed, rows)
         plan = typed.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapped)
         wrong += [(one.line, one.what) for one in plan.problems]
         if wrong:
@@ -147,7 +147,9 @@ def _serve_typed_list(request: Request, typed: TypedListPage, reader: SetupLineP
             raise Refusal(last)
         if not plan.new + plan.changed:
             raise Refusal(_("没有新的内容：这些都已经登记过了。"))
-        shown = show_preview(request, subject, action, form, _build_rows_preview(typed, reader, rows, plan))
+        shown = show_form_preview_if_unseen(
+            request, subject, action, form, _build_typed_rows_preview(typed, reader, rows, plan)
+        )
         if shown is None:
             _import_typed_rows(request, typed, sheet, mapped)
         return shown or reverse(typed.onward)
@@ -184,14 +186,14 @@ def _describe_line_error(lines: list[str], number: int, why: str) -> str:
     return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": why}
 
 
-def _build_sheet(typed: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
+def _build_table_from_typed_rows(typed: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
     lines = (
         SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in typed.columns)) for number, cells in rows
     )
     return Sheet(typed.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(typed.columns)}
 
 
-def _build_rows_preview(
+def _build_typed_rows_preview(
     typed: TypedListPage, reader: SetupLineParser, rows: list[tuple[int, Cells]], plan: ImportPlan
 ) -> PreviewTable:
     labels = {field.code: str(field.label) for field in typed.kind.fields}

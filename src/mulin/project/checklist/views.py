@@ -21,10 +21,10 @@ from mulin.core.workbench import Action, serve_action
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.schedule import BACKUP
-from mulin.project.checklist.pages import build_checklist_subject
+from mulin.project.checklist.pages import build_checklist_page_context
 from mulin.project.checklist.progress import (
     SETUP_PERMISSION,
-    end_setup,
+    end_installation_setup,
     get_managed_street_or_404,
     is_setup_in_progress,
 )
@@ -70,7 +70,7 @@ def grant_own_office_role(request: Request) -> HttpResponse:
         button=_("由我兼任，继续"),
         success=_("角色已授予，立即生效。"),
     )
-    return serve_action(request, build_checklist_subject(), action)
+    return serve_action(request, build_checklist_page_context(), action)
 
 
 @declare_page_access(verb="system.run", post=True)
@@ -100,7 +100,7 @@ def start_manual_backup(request: Request) -> HttpResponse:
         success="",
     )
     return serve_action(
-        request, build_checklist_subject(plan=plan, unreadable=unreadable, last=find_last_backup_time()), action
+        request, build_checklist_page_context(plan=plan, unreadable=unreadable, last=find_last_backup_time()), action
     )
 
 
@@ -110,7 +110,7 @@ def dismiss_setup_checklist(request: Request) -> HttpResponse:
     get_managed_street_or_404(request.viewer)
 
     def finish_setup(_form: object) -> str:
-        end_setup(timezone.now())
+        end_installation_setup(timezone.now())
         return reverse("desk")
 
     action = Action(
@@ -119,4 +119,4 @@ def dismiss_setup_checklist(request: Request) -> HttpResponse:
         note=_("以后登录直接到“待办”。清单还在菜单的“设置”里，照样自己打勾。"),
         button=_("保存"),
     )
-    return serve_action(request, build_checklist_subject(), action)
+    return serve_action(request, build_checklist_page_context(), action)

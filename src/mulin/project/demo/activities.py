@@ -135,7 +135,7 @@ class ActivitySeeder:
         yield (now := self.get_demo_datetime(day + 8, 8))
         lottery.advance_due_lotteries(now=now)  # most nights of the demo only seal the day
         if row.sign_ups.filter(rank__isnull=False).exists():
-            lottery.record_draw_posted(**self.build_action_kwargs(row, now))
+            lottery.record_lottery_result_posted(**self.build_action_kwargs(row, now))
         for order, one in enumerate(days, 1):
             yield (now := self.get_demo_datetime(one + 1, 9))  # so yesterday's roll is still to be typed
             listed = list(row.sign_ups.filter(state=SignUp.State.IN, occasion=None).order_by("pk"))
@@ -271,7 +271,7 @@ class ActivitySeeder:
                     )
             self.record_activity_money(whole, plan["money"], now, planned=False)
         yield (now := self.get_demo_datetime(first, 19))
-        dates.move_or_cancel_day(
+        dates.move_or_cancel_activity_day(
             day=get_demo_date(self.stage.today, first + 1), why="预报全天大雨", **self.build_action_kwargs(whole, now)
         )
 

@@ -20,7 +20,7 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.records.days import start_of_day
 from mulin.project.demo import stories
-from mulin.project.demo.context import DemoContext, get_story_number
+from mulin.project.demo.context import DemoContext, get_story_reference_number
 from mulin.project.demo.pictures import get_demo_photo
 from mulin.project.demo.schedule import get_demo_date
 
@@ -43,13 +43,13 @@ def compute_next_weekday(weekday: str, after: date) -> date:
     return after + timedelta(days=2 + (wanted - after.weekday() - 2) % 7)
 
 
-def fill_placeholders(text: str, published: date) -> str:
+def fill_article_placeholders(text: str, published: date) -> str:
     """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
 
     def resolve_placeholder(found: re.Match[str]) -> str:
         said = found[1]
         if said.startswith("#"):
-            return get_story_number(said[1:])
+            return get_story_reference_number(said[1:])
         if said.startswith("周"):
             day = compute_next_weekday(said, published)
             return f"{day.month}月{day.day}日星期{said[-1]}"
@@ -91,7 +91,7 @@ class ArticleSeeder:
         known = article_display.build_markup_vocabulary(self.place.path)
         names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
         return ArticleContent(
-            blocks=article_markup.parse_article_markup(fill_placeholders(raw["text"], self.day), known),
+            blocks=article_markup.parse_article_markup(fill_article_placeholders(raw["text"], self.day), known),
             kind=raw.get("kind", "story"),
             byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
             until=last,
@@ -101,7 +101,7 @@ class ArticleSeeder:
     @property
     def person(self) -> Person | None:
         """The resident who is recognisable in the article's last photo and consented to it, if any."""
-        story = next((one for one in stories.load_stories() if one.key == self.raw.get("shown")), None)
+        story = next((one for one in stories.load_all_demo_stories() if one.key == self.raw.get("shown")), None)
         return self.stage.get_speaker(story.first) if story else None
 
     def _add_photos(self, article: Article, now: datetime) -> None:

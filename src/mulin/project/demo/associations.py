@@ -161,17 +161,17 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     stage.done += 9
 
 
-def _seed_annual_accounts(stage: DemoContext) -> Timeline:
+def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     """Publish last year's accounts on 1 January for every association that must publish them."""
     year = stage.today.year
     yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
-    owing = Association.objects.filter(queries.build_owes_account_filter(year - 1)).order_by("pk")
+    owing = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
     for number in owing.values_list("thread__number", flat=True):
         associations.post_annual_account(number=number, year=year - 1, by=stage.cast.get_office_member(2), now=now)
         stage.done += 1
 
 
-def _seed_lessons(stage: DemoContext) -> Timeline:
+def _seed_published_lessons(stage: DemoContext) -> Timeline:
     writer = stage.cast.get_office_member(1)
     for raw in sorted(_load_association_data()["lesson"], key=lambda one: one["day"]):
         yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
@@ -204,13 +204,13 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     stage.done += 6
 
 
-def seed_association_year(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
+def seed_year_of_association_events(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:
     """Yield the timelines of association events, rehearsals, accounts, lessons and praise articles."""
     yield from (
         _seed_association_events(stage),
         _seed_choir_rehearsals(stage),
-        _seed_annual_accounts(stage),
-        _seed_lessons(stage),
+        _seed_annual_financial_reports(stage),
+        _seed_published_lessons(stage),
     )
     yield from (
         _seed_praise_article(stage, raw)

@@ -205,13 +205,13 @@ class LendingSeeder:
         """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
         gone = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
         self.adults = {code: [one for one in some if one.pk not in gone] for code, some in self.adults.items()}
-        cataloguing.add_copies(lines=new, by=SYSTEM, now=now - 3 * DAY)
+        cataloguing.add_copies_to_catalogue(lines=new, by=SYSTEM, now=now - 3 * DAY)
         self.seed_closed_loans(copies, now)
         self.seed_open_loans([one for one in copies if one.item.is_book], now)
         self.seed_reservations(now)
         city, how = self.stations["ZT"], {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
         box = boxes.create_book_box(station=city, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **how)  # type: ignore[arg-type]
-        boxes.send_or_receive_box(box=box, station=city, **how)  # type: ignore[arg-type]
+        boxes.send_or_receive_book_box(box=box, station=city, **how)  # type: ignore[arg-type]
         for code, service, words in self.data["skills"]:
             person = self.pick_adult(code)
             called = f"老{person.name[0]}"
@@ -229,6 +229,8 @@ def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime
     yield (now := start_of_day(get_demo_date(stage.today, OPENED)) + timedelta(hours=9))
     town.open_stations(now)
     books = town.build_book_lines()
-    _items, copies = cataloguing.add_copies(lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now)
+    _items, copies = cataloguing.add_copies_to_catalogue(
+        lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now
+    )
     yield (now := start_of_day(stage.today) + timedelta(hours=7))
     town.seed_current_state(copies, books[:NEW], now)

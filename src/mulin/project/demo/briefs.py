@@ -35,7 +35,7 @@ def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
     return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
 
 
-def _publish_brief(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
+def _publish_demo_briefing(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
     """Publish a briefing on a category's most reported matters; return its number, or "" if there are none."""
     chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
     matters = list(chosen.values_list("thread__number", flat=True)[:MAX_MATTERS])
@@ -48,12 +48,12 @@ def _publish_brief(stage: DemoContext, asking: BriefText, by: Viewer, now: datet
     return number
 
 
-def seed_briefs(stage: DemoContext) -> Iterator[datetime]:
+def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
     """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one."""
     deputy = stage.cast.viewers[DEPUTY]
     now = _get_demo_datetime(stage, 290, 600)
     yield now
-    number = _publish_brief(stage, LIGHTS, deputy, now)
+    number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
     if number:
         now = _get_demo_datetime(stage, 318, 640)
         yield now
@@ -61,4 +61,4 @@ def seed_briefs(stage: DemoContext) -> Iterator[datetime]:
         stage.done += 1
     now = _get_demo_datetime(stage, 355, 630)
     yield now
-    _publish_brief(stage, STREETS, stage.cast.get_office_member(0), now)
+    _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(0), now)

@@ -105,16 +105,20 @@ def _ignore_progress(_what: str, _hundredths: int) -> None:
     """Discard a progress report."""
 
 
-def list_selected_stories(options: DemoOptions) -> list[stories.Story]:
+def list_selected_demo_stories(options: DemoOptions) -> list[stories.Story]:
     """Return the demo's scripted cases (stories) to seed, limited to the communities chosen in the options."""
-    both = (*stories.load_stories(), *year.load_running_stories(), *routine_repairs.load_routine_stories())
+    both = (
+        *stories.load_all_demo_stories(),
+        *year.load_open_matter_stories(),
+        *routine_repairs.load_routine_repair_stories(),
+    )
     chosen = options.communities
     return [story for story in both if chosen is None or story.first.community in chosen]
 
 
-def list_needed_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
+def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
     """Yield the caption and random seed (salt) of every photo that the demo's stories and articles need."""
-    for story in list_selected_stories(options):
+    for story in list_selected_demo_stories(options):
         yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
     for raw in articles.load_articles():
         yield from ((caption, "") for caption in raw.get("photos", ()))
@@ -130,7 +134,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
     """
     start = year.compute_setup_time(options.today)
-    chosen = list_selected_stories(options)
+    chosen = list_selected_demo_stories(options)
     preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
     with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
         progress("地方和居民 · places and people", 1)
@@ -139,18 +143,18 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         walking_network.seed_network_and_facilities(ground, now=start)
         households = people.generate_households(
             town,
-            list(stories.list_named_voices(chosen)),
+            list(stories.list_non_anonymous_story_voices(chosen)),
             residents=options.residents,
             seed=options.seed,
             year=options.today.year,
-            visited=diaries.list_visited_doors(),
+            visited=diaries.list_doors_in_demo_diaries(),
         )
         known = people.create_demo_residents(ground, households, now=start)
         progress("单位和登录 · units and logins", 8)
         groups = units.create_demo_units(ground, start)
         stage = DemoContext(ground, known, staff.create_demo_staff(ground, groups, now=start), options.today)
         stage.done += 2 * len(stage.cast.viewers)
-        stage.done += units.seed_category_routes(ground, groups, by=stage.cast.get_office_member(0), now=start)
+        stage.done += units.seed_report_routing_rules(ground, groups, by=stage.cast.get_office_member(0), now=start)
         length = timedelta(days=366)
 
         def report_month_progress(night: datetime) -> None:
@@ -160,7 +164,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
         now = start_of_day(options.today) + year.MORNING
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
-        grids.add_grids_and_lists(stage, now)
+        grids.seed_grids_and_saved_lists(stage, now)
         sheets.seed_form_templates(stage, now)
         idempotency.claim_form_token(BUILT_KEY, now=now)
         idempotency.store_form_token_result(BUILT_KEY, built.text)

@@ -88,7 +88,7 @@ def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: date
     """Record that helper and recipient agree to each proposed care pair, and were told who the other is."""
     willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
     pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
-    private_notices.mark_told_by_worker(
+    private_notices.mark_notifications_told_in_person(
         [notices.build_notice_reference(pair) for pair in pairs], by=desk.worker, now=now
     )
     desk.stage.done += 2

@@ -16,7 +16,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import SignInLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day, to_local_date
-from mulin.project.demo.context import DemoContext, get_story_number
+from mulin.project.demo.context import DemoContext, get_story_reference_number
 from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
@@ -48,25 +48,27 @@ DUTY_TEXT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，�
 
 def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:
     """Seed the demo's community centre story: a discussion meeting, a council decision and a follow-up task."""
-    yield from _seed_members_talk(stage)
+    yield from _seed_party_members_forum(stage)
     council = MeetingSeeder(stage, XZ, get_demo_evening(stage, COUNCIL_DAY))
     yield from _seed_council_decision(stage, council)
 
 
-def _seed_members_talk(stage: DemoContext) -> Iterator[datetime]:
+def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
     members = sample_adult_residents(stage, XZ, 14, "members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
     talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
     with talk.batch_writes(now):
-        talk.add_agenda_items([get_story_number(STORY)], "hear", now)
+        talk.add_agenda_items([get_story_reference_number(STORY)], "hear", now)
         talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
     yield (now := talk.begins - timedelta(minutes=6))
     seats = talk.enter_sign_in_sheet([SignInLine(person=person, capacity="party") for person in members], now)
     yield (now := talk.begins)
     talk.open_meeting_session(now)
     yield (now := now + timedelta(minutes=7))
-    deliberation.record_remark(number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now)
+    deliberation.record_meeting_remark(
+        number=talk.number, words=OPENING_REMARK, item=1, seat=seats[0], by=talk.by, now=now
+    )
     for seat, (side, gist) in zip(seats[1:], TALK_SPEECHES, strict=False):
         yield (now := now + timedelta(minutes=5))
         talk.record_speech(seat, side, gist, now)
@@ -87,7 +89,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     council.create_meeting("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
     number = council.number
     with council.batch_writes(now):
-        council.add_agenda_items([get_story_number(STORY)], "decide", now)
+        council.add_agenda_items([get_story_reference_number(STORY)], "decide", now)
         council.add_to_roll(members, "party", now)
         leaders = list(list_office_holders(stage.cast.groups[OFFICE], to_local_date(now)))
         asked = [meetings.invite_to_meeting(number=number, office=office, by=by, now=now) for office in leaders]
@@ -127,7 +129,9 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     resolution = resolved.thread.number
     due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
-    deliberation.add_duty(number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now)
+    deliberation.add_resolution_duty(
+        number=resolution, owner=stage.cast.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
+    )
     deliberation.post_resolution(number=resolution, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now)
     yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE_DAY)) + timedelta(hours=10))

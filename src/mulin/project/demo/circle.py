@@ -19,7 +19,7 @@ from mulin.core.records.days import start_of_day, to_local_date
 from mulin.project.demo.context import DemoContext
 from mulin.project.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.project.demo.schedule import get_demo_date
-from mulin.project.demo.street_layout import list_north_gates
+from mulin.project.demo.street_layout import list_compound_gates_closed_at_night
 
 DATA = Path(__file__).with_suffix(".toml")
 FIRST_WEEK, ASKED, NIGHT = 5, 352, "每天 5:30-22:00"
@@ -71,7 +71,7 @@ class FacilitySchedule:
 
     def _schedule_night_gate_map_edits(self, code: str) -> None:
         by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
-        for name, spot in list_north_gates(self.town.get_community_layout(code)):
+        for name, spot in list_compound_gates_closed_at_night(self.town.get_community_layout(code)):
             gate = partial(
                 map_corrections.add_map_correction,
                 kind="gate",
@@ -92,7 +92,7 @@ class FacilitySchedule:
                 for raw in wanted:
                     texts = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
-                    errands.add_errand(facility=station, by=by, now=now, **names, **texts)
+                    errands.add_facility_errand(facility=station, by=by, now=now, **names, **texts)
 
         self.days.append((FIRST_WEEK, add_services_to_stations))
 
@@ -102,8 +102,8 @@ class FacilitySchedule:
         number = siting.request_siting_study(
             asked=SitingQuestion("canteen", who="old"), place=street, by=office, now=now
         ).thread.number
-        siting.compute_study(number=number, now=now)
-        siting.publish_study(number=number, by=office, now=now)
+        siting.compute_siting_study(number=number, now=now)
+        siting.publish_siting_study(number=number, by=office, now=now)
 
     def _seed_community_centre_room_plan(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
@@ -120,9 +120,9 @@ class FacilitySchedule:
             people=9600,
             source="香樟家园恳谈会上举手数的",
         )
-        number = siting.request_room_plan(asked=asked, place=estate, by=office, now=now).thread.number
-        siting.compute_study(number=number, now=now)
-        siting.publish_study(number=number, by=office, now=now)
+        number = siting.request_community_centre_room_plan(asked=asked, place=estate, by=office, now=now).thread.number
+        siting.compute_siting_study(number=number, now=now)
+        siting.publish_siting_study(number=number, by=office, now=now)
 
     def _open_facility(self, raw: dict[str, Any], now: datetime) -> None:
         spot = interpolate_point(self.town.get_community_layout(raw["community"]).outline, *raw["at"])
@@ -152,7 +152,7 @@ class FacilitySchedule:
         )
 
     def _record_facility_problem_check(self, raw: dict[str, Any], now: datetime) -> None:
-        error_reports.record_facility_check(
+        error_reports.record_facility_error_check(
             facility=self._get_facility(raw), right=raw["right"], by=self._get_worker(raw), now=now
         )
 

@@ -105,12 +105,12 @@ def _build_lease(stage: DemoContext, code: str, order: int, line: tuple[Any, ...
     )
 
 
-def _open_collective_books(stage: DemoContext, code: str, now: datetime) -> Books:
+def _open_collective_account_books(stage: DemoContext, code: str, now: datetime) -> Books:
     home, how = stage.ground.communities[code], _build_secretary_kwargs(stage, code, now)
     village = home.kind == "village"
     place = home if village else Place.objects.filter(parent=home, kind="compound").earliest("path")
     name, kind = ("股份经济合作社", "collective") if village else ("业主委员会", "owners")
-    books = bookkeeping.open_books(place=place, kind=kind, name=place.name + name, **how)
+    books = bookkeeping.open_account_books(place=place, kind=kind, name=place.name + name, **how)
     lines = VILLAGE_ASSETS if village else ESTATE_ASSETS
     rows = [
         Asset(
@@ -169,11 +169,11 @@ def _collect_due_rent(stage: DemoContext, code: str, books: Books, now: datetime
         rent_payments.record_rent_payments(books=books, payments=came, **_build_secretary_kwargs(stage, code, now))
 
 
-def seed_collective_books(stage: DemoContext, code: str) -> Timeline:
+def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     """Open a village collective's ledger and post a statement for each quarter, the current one yesterday."""
     yield (now := _get_datetime_days_ago(stage, OPENED))
     with write_to_register(by=SYSTEM, now=now):
-        books = _open_collective_books(stage, code, now)
+        books = _open_collective_account_books(stage, code, now)
     yield (now := _get_datetime_days_ago(stage, OPENED - 12))
     spent = [
         money.MoneyLineInput(
@@ -204,7 +204,7 @@ def _draft_contract(books: Books, asset: str, how: dict[str, Any], years: int, *
     return contracts.create_contracts(books=books, contracts=[(row, [books.assets.get(name=asset)])], **how)[0]
 
 
-def _get_collective_books(stage: DemoContext, code: str) -> Books:
+def _get_collective_account_books(stage: DemoContext, code: str) -> Books:
     return Books.objects.get(place_path=stage.ground.communities[code].path)
 
 
@@ -212,12 +212,12 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
     """Seed a cheap 15-year pond lease that is refused without a resolution, and a small hire that passes."""
     yield (now := _get_datetime_days_ago(stage, 6))
     books, how, today = (
-        _get_collective_books(stage, "LJ"),
+        _get_collective_account_books(stage, "LJ"),
         _build_secretary_kwargs(stage, "LJ", now),
         to_local_date(now),
     )
     rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
-    bookkeeping.create_local_rule(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
+    bookkeeping.create_local_finance_thresholds(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
     signed: dict[str, Any] = {
         "signed_on": today,
         "starts_on": stage.today + timedelta(days=40),
@@ -230,12 +230,12 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
         # Meant to be refused: the lease needs a resolution, so it is put to the members instead.
         contracts.sign_contract(contract=pond, **signed)
     except Refusal:
-        resolutions.propose_to_meeting(row=pond, procedure="member_assembly", **how)
+        resolutions.propose_draft_to_meeting(row=pond, procedure="member_assembly", **how)
     machine = _draft_contract(books, "插秧机", how, 1, tenant="菱角农机服务队", yearly=3000_00, **terms)
     contracts.sign_contract(contract=machine, minutes="理事会记录本第 7 页", minutes_on=today, **signed)
 
 
-def _seed_rent_talk(stage: DemoContext, old: Contract) -> Iterator[datetime]:
+def _seed_factory_rent_meeting(stage: DemoContext, old: Contract) -> Iterator[datetime]:
     talk, people = (
         MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, 19)),
         sample_adult_residents(stage, "HT", 5, "factory"),
@@ -271,14 +271,17 @@ def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[A
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     """Seed the re-letting of an old factory at four times the rent, and a payout voted by the delegates."""
     yield _get_datetime_days_ago(stage, 111)
-    books, delegates = _get_collective_books(stage, "HT"), sample_adult_residents(stage, "HT", DELEGATES, "delegates")
+    books, delegates = (
+        _get_collective_account_books(stage, "HT"),
+        sample_adult_residents(stage, "HT", DELEGATES, "delegates"),
+    )
     if len(delegates) < DELEGATES:  # a demo with few residents
         return
     old = books.contracts.get(what="老厂房")
-    yield from _seed_rent_talk(stage, old)
+    yield from _seed_factory_rent_meeting(stage, old)
     yield (now := _get_datetime_days_ago(stage, 90))
     how, starts_on = _build_secretary_kwargs(stage, "HT", now), old.ends_on + rent.DAY
-    resolutions.propose_expiring_contracts(now=now)
+    resolutions.put_expiring_contracts_on_agenda(now=now)
     talk = books.group.place.meetings.filter(agenda__about=old.thread.number, kind="talk").get().thread.number
     terms = {"tenant": old.tenant, "yearly": 126_000_00, "months": 6, "rise": 300, "found": Contract.Found.RENEWED}
     new = _draft_contract(books, "老厂房", how, 5, starts_on=starts_on, because=talk, **terms)
@@ -290,8 +293,8 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     statements.record_statement_posting(
         statement=listed, on=to_local_date(now), where=WALL, photo=_get_notice_photo(), **how
     )
-    resolutions.propose_to_meeting(row=new, procedure="member_assembly", **how)
-    number = resolutions.propose_to_meeting(row=plan, procedure="member_assembly", **how).thread.number
+    resolutions.propose_draft_to_meeting(row=new, procedure="member_assembly", **how)
+    number = resolutions.propose_draft_to_meeting(row=plan, procedure="member_assembly", **how).thread.number
     sitting = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 70, 19), number)
     with sitting.batch_writes(now):
         meetings.call_meeting(
@@ -314,7 +317,9 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     sitting.post_drafted_minutes(now)
     how = _build_secretary_kwargs(stage, "HT", now)
     for one, what in resolved.items():
-        deliberation.add_duty(number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how)
+        deliberation.add_resolution_duty(
+            number=one, owner=stage.cast.groups["HT:committee"], what=what, due=starts_on, **how
+        )
         deliberation.post_resolution(number=one, where=WALL, **how)
     yield (now := _get_datetime_days_ago(stage, 45))
     how = _build_secretary_kwargs(stage, "HT", now)
@@ -329,7 +334,7 @@ def seed_collective_assets(stage: DemoContext, communities: set[str]) -> Iterato
     """Yield the collective asset timelines of the given communities."""
     for code in ("HT", "LJ", "ZW", "CP", "GH"):
         if code in communities:
-            yield seed_collective_books(stage, code)
+            yield seed_collective_account_books(stage, code)
     if "HT" in communities:
         yield seed_renegotiated_lease(stage)
     if "LJ" in communities:

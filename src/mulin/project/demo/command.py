@@ -50,7 +50,7 @@ def run_demo_command(args: argparse.Namespace) -> int:
         _print_line(_describe_existing_demo(built, args))
     else:
         try:
-            _build_and_report(args)
+            _build_demo_and_print_summary(args)
         except build.DemoIsWrong as wrong:
             return _print_error(f"演示没有通过核对。 The demo does not verify.\n{wrong}")
     if args.newspapers:
@@ -101,7 +101,7 @@ def _migrate_old_demo() -> None:
         call_command("migrate", verbosity=0, interactive=False)
 
 
-def _build_and_report(args: argparse.Namespace) -> None:
+def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
@@ -111,7 +111,7 @@ def _build_and_report(args: argparse.Namespace) -> None:
     today = year.compute_demo_end_time(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.DemoOptions(to_local_date(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
-    pictures.prerender_photos(build.list_needed_photos(options))
+    pictures.prerender_photos(build.list_needed_demo_photos(options))
     built = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else _ignore_progress)
     if sys.stderr.isatty():
         sys.stderr.write("\r" + " " * 78 + "\r")

@@ -13,7 +13,7 @@ from typing import Any
 from mulin.apps.diary.actions import entries as diary
 from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.models import DiaryEntry, Way
-from mulin.apps.diary.queries.entries import list_residents_at_entry
+from mulin.apps.diary.queries.entries import list_residents_at_diary_address
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -34,7 +34,7 @@ def load_diary_entries(community: str) -> list[dict[str, Any]]:
     return list(stories.read_toml_file(FOLDER / f"diary_{community.lower()}.toml")["entry"])
 
 
-def list_visited_doors() -> dict[str, list[str]]:
+def list_doors_in_demo_diaries() -> dict[str, list[str]]:
     """Return the flats (doors) that workers visit in the demo's diaries, by community code."""
     return {community: [raw["door"] for raw in load_diary_entries(community) if "door" in raw] for community in WRITERS}
 
@@ -109,7 +109,7 @@ class DiarySeeder:
 
     def _tag_oldest_resident_in_diary(self, entry: DiaryEntry, now: datetime) -> Person | None:
         """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
-        people = list_residents_at_entry(entry, self.worker)[1][:1]
+        people = list_residents_at_diary_address(entry, self.worker)[1][:1]
         if people:
             diary.tag_diary_entry(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
             self.stage.done += 1
@@ -119,7 +119,7 @@ class DiarySeeder:
         self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
     ) -> None:
         """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
-        slip = diary.create_voice_from_entry(
+        slip = diary.create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=raw["voice"],
             place=entry.place,

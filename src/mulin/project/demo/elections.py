@@ -10,7 +10,7 @@ from typing import Any
 from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling, voters
 from mulin.apps.election.models import Election, Seat
 from mulin.apps.election.queries import voter_register
-from mulin.apps.election.queries.election_file import load_election_file
+from mulin.apps.election.queries.election_file import load_election_with_state
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
@@ -77,7 +77,7 @@ def _nominate_candidates(
 
 def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
-    chance, ballot, made = random.Random("ballots"), load_election_file(row).state.votes[-1].ballot, []  # noqa: S311
+    chance, ballot, made = random.Random("ballots"), load_election_with_state(row).state.votes[-1].ballot, []  # noqa: S311
     for _ in range(many - 2):
         marks = ""
         for post in ballot.posts:
@@ -88,7 +88,7 @@ def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
     return [*made, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
 
 
-def _count_at_table(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
+def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
     """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
     heard = dict(enumerate(papers, 1))
     counting.record_typed_ballots(seat=seats["first"], readings=heard, now=now)
@@ -106,12 +106,12 @@ def _seed_election_day(
     keepers = [one.name for one in crew]
     yield (now := row.starts_at - timedelta(minutes=30))
     for box in (1, 2, 3, 4):
-        ballot_boxes.record_box_custody(
+        ballot_boxes.record_ballot_box_custody(
             box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how
         )
     yield (now := row.starts_at + timedelta(hours=7))
-    ballot_boxes.record_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
-    file = load_election_file(row)
+    ballot_boxes.record_ballot_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
+    file = load_election_with_state(row)
     stations = voter_register.StationAssigner(file)
     served = [stations.find_voter_box(one.holder or one) for one in voter_register.list_voters_by_door(file)]
     returned = 0
@@ -124,7 +124,7 @@ def _seed_election_day(
             "left": voting - issued + (SPARE_BALLOTS - 1) * first,
             "returned": issued - first,
         }
-        ballot_boxes.record_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
+        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
         returned += figures["returned"]
     ballot_boxes.begin_ballot_count(mixed=True, now=now, **how)
     for four in (crew[:4], crew[4:8]):
@@ -133,9 +133,9 @@ def _seed_election_day(
     yield (now := now + timedelta(hours=1))
     papers = _generate_ballots(row, returned)
     for table in row.tables.all():
-        _count_at_table({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
+        _count_one_tables_ballots({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
     results.announce_vote_result(now=now, **how)
-    if not load_election_file(row).state.open_seats:
+    if not load_election_with_state(row).state.open_seats:
         results.install_elected_officers(where="村务公开栏", now=now, **how)
     stage.done += 22
 
@@ -173,13 +173,15 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     post_notices("list")
     yield (now := now + timedelta(days=2))
     voters.object_to_voter_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
-    voters.rule_on_list_objection(order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how)
+    voters.rule_on_voter_list_objection(
+        order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how
+    )
     voters.register_voters(people=[forgotten], ground="away", now=now, **how)
     post_notices("rulings", "list")
     yield (now := starts_at - timedelta(days=6))
     with write_to_register(by=by, now=now):
         _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
-    parts = [one for one, _title in voter_register.list_community_subplaces(load_election_file(row))]
+    parts = [one for one, _title in voter_register.list_community_subplaces(load_election_with_state(row))]
     for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
         ballot_boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
     ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
@@ -189,7 +191,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
             voter=line[people[giver].pk], holder=line[people[holder].pk], on=to_local_date(now), now=now, **how
         )
     for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
-        voters.assign_mobile_box(voter=oldest.uuid, box=4, now=now, **how)
+        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=4, now=now, **how)
     post_notices("candidates", "proxies", "voting")
     ballot_boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
     stage.done += 24

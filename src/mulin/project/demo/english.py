@@ -47,7 +47,7 @@ def _read_toml(file: Path) -> dict[str, Any]:
 
 
 @cache
-def load_subtitles() -> dict[str, str]:
+def load_demo_translations() -> dict[str, str]:
     """Return the English translations of the demo's texts, keyed by the Chinese text."""
     found = {zh: en for section in _read_toml(HERE / "english.toml").values() for zh, en in section.items()}
     found |= {row[4]: row[5] for row in _read_toml(HERE / "everyday" / "routine.toml")["matters"]}
@@ -57,23 +57,23 @@ def load_subtitles() -> dict[str, str]:
 
 
 @cache
-def _compile_subtitles() -> tuple[re.Pattern[str], dict[str, str]]:
+def _compile_translation_pattern() -> tuple[re.Pattern[str], dict[str, str]]:
     """Compile a pattern matching only whole demo texts, so that a visitor's text is never half translated."""
-    escaped = {escape(zh): escape(en) for zh, en in load_subtitles().items()}
+    escaped = {escape(zh): escape(en) for zh, en in load_demo_translations().items()}
     # Longest first, because a regular expression takes the first alternative that matches.
     texts = "|".join(map(re.escape, sorted(escaped, key=len, reverse=True)))
     return re.compile(f"(?<![{HAN}，。、])(?:{texts})(?![{HAN}，。、])"), escaped
 
 
-def add_subtitles(page: str) -> str:
+def translate_demo_texts_in_html(page: str) -> str:
     """Replace the demo's Chinese texts with English in the text nodes of an HTML page."""
-    pattern, english = _compile_subtitles()
+    pattern, english = _compile_translation_pattern()
 
     def translate_phrase_across_tags(found: re.Match[str]) -> str:
         return english.get(MARKUP.sub("", found[0]), found[0])
 
     def translate_truncated_text(found: re.Match[str]) -> str:
-        whole = next((en for zh, en in load_subtitles().items() if zh.startswith(unescape(found[1]))), "")
+        whole = next((en for zh, en in load_demo_translations().items() if zh.startswith(unescape(found[1]))), "")
         return escape(Truncator(whole).words(len(found[1]) // 2, truncate="…")) or found[0]
 
     def translate_text_node(text: str) -> str:
@@ -101,5 +101,5 @@ class SubtitleMiddleware:
             and not request.path.startswith(BILINGUAL)
             and find_disclosure(response) is None  # no file, and no page to print
         ):
-            response.content = add_subtitles(response.content.decode(response.charset))
+            response.content = translate_demo_texts_in_html(response.content.decode(response.charset))
         return response

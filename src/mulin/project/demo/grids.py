@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from django.urls import reverse
 
-from mulin.apps.care.actions.rounds import create_visiting_rounds, record_stop_outcomes
+from mulin.apps.care.actions.rounds import create_visiting_rounds, record_round_stop_outcomes
 from mulin.core.access.actions.grids import create_grid
 from mulin.core.access.actions.saved_views import create_saved_view
 from mulin.core.people.facts import Condition, Selection
@@ -18,7 +18,7 @@ GRIDS, HOME = 3, "GH"
 VERY_OLD = Condition("age", ("80",))
 
 
-def _create_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
+def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
     """Divide a community's buildings into grids of neighbouring ones, assigned to its workers in turn."""
     community = stage.ground.communities[code]
     rows = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
@@ -37,16 +37,16 @@ def _create_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
     ]
 
 
-def _build_grid_condition(grid: Grid) -> Condition:
+def _build_management_grid_filter(grid: Grid) -> Condition:
     return Condition("grid", (str(grid.uuid),))
 
 
-def add_grids_and_lists(stage: DemoContext, now: datetime) -> None:
+def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and a round of visits in the first."""
-    grids = {code: _create_grids(stage, code, now) for code in stage.ground.communities}[HOME]
+    grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
     worker, yesterday = stage.cast.get_worker(HOME, 0), now - timedelta(days=1)
     lists = {
-        f"{grids[-1].name}独居": (_build_grid_condition(grids[-1]), Condition("mark", ("alone",))),
+        f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
         "今年满 60 岁": (Condition("birthday", ("60-year",)),),
     }
@@ -55,12 +55,12 @@ def add_grids_and_lists(stage: DemoContext, now: datetime) -> None:
             create_saved_view(
                 name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
             )
-    if people := list(Selection((VERY_OLD, _build_grid_condition(grids[0]))).run(worker, yesterday).people):
+    if people := list(Selection((VERY_OLD, _build_management_grid_filter(grids[0]))).run(worker, yesterday).people):
         due = stage.today + timedelta(days=6)
         (made,) = create_visiting_rounds(
             kind="visit", title="高龄老人探访", people=people, due_on=due, by=worker, now=yesterday
         )
         stops = list(made.stops.select_related("round").order_by("pk"))
-        record_stop_outcomes(
+        record_round_stop_outcomes(
             stops=stops[: len(stops) // 2], outcome="reached", by=worker, now=yesterday + timedelta(hours=3)
         )

@@ -76,7 +76,7 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     yield now
     worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
-    number = tickets.record_ticket(
+    number = tickets.record_hotline_ticket(
         ticket=tickets.HotlineTicket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
         words=call.words,
         community=stage.ground.communities[COMMUNITY],

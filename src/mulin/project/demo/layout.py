@@ -36,7 +36,7 @@ class CommunityPlan:
         return self.kind == "village"
 
 
-def _build_city_plan(code: str, name: str, name_en: str, *parts: str) -> CommunityPlan:
+def _build_urban_community_plan(code: str, name: str, name_en: str, *parts: str) -> CommunityPlan:
     return CommunityPlan(code, "city", name, name_en, tuple(zip(parts, (16, 16, 12), strict=True)))
 
 
@@ -54,18 +54,20 @@ GRID: tuple[tuple[CommunityPlan, ...], ...] = (
     ),
     (
         CommunityPlan("CP", "village", "茶坡村", "Chapo Village", (("坡上", 4), ("坡下", 4))),
-        _build_city_plan("WT", "梧桐苑社区", "Wutongyuan Community", "梧桐苑", "凤栖里", "机床厂宿舍"),
-        _build_city_plan("ZT", "紫藤园社区", "Zitengyuan Community", "紫藤园", "藤花里", "邮电新村"),
-        _build_city_plan("PP", "枇杷弄社区", "Pipanong Community", "枇杷弄", "枇杷二弄", "粮站院"),
+        _build_urban_community_plan("WT", "梧桐苑社区", "Wutongyuan Community", "梧桐苑", "凤栖里", "机床厂宿舍"),
+        _build_urban_community_plan("ZT", "紫藤园社区", "Zitengyuan Community", "紫藤园", "藤花里", "邮电新村"),
+        _build_urban_community_plan("PP", "枇杷弄社区", "Pipanong Community", "枇杷弄", "枇杷二弄", "粮站院"),
         CommunityPlan(
             "XZ", "estate", "香樟家园社区", "Xiangzhang Estate", (("香樟一期", 28), ("香樟二期", 28), ("香樟三期", 24))
         ),
     ),
     (
         CommunityPlan("ZW", "village", "竹湾村", "Zhuwan Village", (("上竹湾", 4), ("下竹湾", 4))),
-        _build_city_plan("GH", "桂花新村社区", "Guihua Xincun Community", "桂花新村", "桂花北院", "丝厂宿舍"),
-        _build_city_plan("YX", "银杏里社区", "Yinxingli Community", "银杏里", "银杏东里", "师范新村"),
-        _build_city_plan("SL", "石榴坊社区", "Shiliufang Community", "石榴坊", "石榴西坊", "酱园弄"),
+        _build_urban_community_plan(
+            "GH", "桂花新村社区", "Guihua Xincun Community", "桂花新村", "桂花北院", "丝厂宿舍"
+        ),
+        _build_urban_community_plan("YX", "银杏里社区", "Yinxingli Community", "银杏里", "银杏东里", "师范新村"),
+        _build_urban_community_plan("SL", "石榴坊社区", "Shiliufang Community", "石榴坊", "石榴西坊", "酱园弄"),
         CommunityPlan("XS", "estate", "新桑家园社区", "Xinsang Estate", (("新桑南区", 26), ("新桑北区", 24))),
     ),
 )
@@ -180,12 +182,12 @@ def compute_longitude_e7(spot: Spot) -> int:
 def generate_town_layout(seed: int) -> Town:
     """Generate the demo town's layout; the same seed always gives the same town."""
     chance = random.Random(f"{seed} town")  # noqa: S311
-    corner = {(c, r): _jitter_grid_corner(c, r, chance) for r in range(len(ROWS)) for c in range(len(COLUMNS))}
+    corner = {(c, r): _randomly_shift_block_corner(c, r, chance) for r in range(len(ROWS)) for c in range(len(COLUMNS))}
     areas = []
     for r, row in enumerate(GRID):
         for c, plan in enumerate(row):
             quad = tuple(
-                _offset_from_canal(corner[(c + right, r + up)], r + up, above=r > 0)
+                _move_corner_to_canal_bank(corner[(c + right, r + up)], r + up, above=r > 0)
                 for right, up in ((0, 0), (1, 0), (1, 1), (0, 1))
             )
             areas.append(CommunityLayout(plan, quad, tuple(_generate_compounds(plan, quad, chance))))
@@ -208,7 +210,7 @@ def generate_town_layout(seed: int) -> Town:
     return Town(tuple(areas), (*south, *reversed(north)), tuple(roads), tuple(bridges))
 
 
-def _jitter_grid_corner(column: int, row: int, chance: random.Random) -> Spot:
+def _randomly_shift_block_corner(column: int, row: int, chance: random.Random) -> Spot:
     x, y = COLUMNS[column], ROWS[row]
     across, up = chance.randint(-70, 70), chance.randint(-70, 70)
     inside = 0 < column < len(COLUMNS) - 1, 0 < row < len(ROWS) - 1
@@ -216,7 +218,7 @@ def _jitter_grid_corner(column: int, row: int, chance: random.Random) -> Spot:
     return x + across * inside[0], y + up * inside[1]
 
 
-def _offset_from_canal(spot: Spot, row: int, *, above: bool) -> Spot:
+def _move_corner_to_canal_bank(spot: Spot, row: int, *, above: bool) -> Spot:
     """Move a corner of a demo town block that lies on the canal back to the bank."""
     if row != 1:
         return spot

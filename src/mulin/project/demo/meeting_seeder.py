@@ -94,7 +94,7 @@ class MeetingSeeder:
             NewRollLine(capacity, person, affected=index < affected, named=index % 6 != 4)  # most agree to be named
             for index, person in enumerate(people)
         ]
-        meetings.add_to_roll(number=self.number, lines=lines, by=self.by, now=now)
+        meetings.add_to_meeting_roll(number=self.number, lines=lines, by=self.by, now=now)
         self._count_actions()
 
     def invite_units(self, come: Iterable[str], away: Iterable[str], now: datetime) -> None:
@@ -167,7 +167,7 @@ class MeetingSeeder:
 
     def record_item_outcome(self, order: int, became: str, now: datetime, at: datetime | None = None) -> None:
         """Record the outcome of an agenda item."""
-        meetings.record_item_result(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
+        meetings.record_agenda_item_result(number=self.number, order=order, text=became, by=self.by, now=now, at=at)
         self._count_actions()
 
     def close_meeting(self, now: datetime) -> None:

@@ -65,7 +65,7 @@ def register_newspaper_job() -> None:
 def _print_backdated_issue(place: Place, site: str, until: datetime) -> None:
     """Lay out and print one newspaper issue as it would have been made at `until`."""
     shape = IssueSettings(name=DEFAULT_NAME, day=to_local_date(until), motto=DEFAULT_MOTTO, leaflet=True)
-    issue = issues.create_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
+    issue = issues.create_newspaper_issue(place=place, shape=shape, by=SYSTEM, now=until, since=until - QUARTER)
     Issue.objects.filter(pk=issue.pk).update(site=site)
-    issues.lay_out_issue(uuid=issue.uuid, version=issue.version, now=until)
-    issue_publishing.print_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=timezone.now())
+    issues.lay_out_newspaper_issue(uuid=issue.uuid, version=issue.version, now=until)
+    issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=SYSTEM, now=timezone.now())

@@ -21,7 +21,7 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.records.days import start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
-from mulin.project.demo.context import DemoContext, get_story_number
+from mulin.project.demo.context import DemoContext, get_story_reference_number
 from mulin.project.demo.meeting_seeder import (
     NEXT_MORNING,
     NOTICE_LOCATION,
@@ -123,17 +123,17 @@ def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
 def seed_parking_story(stage: DemoContext, story: Story) -> Iterator[datetime]:
     """Seed the meetings, duties and assessments that follow the forty parking complaints."""
     yield get_demo_evening(stage, TALK_DAY) - timedelta(days=3, hours=2)
-    matter = get_story_number(STORY)
-    yield from _seed_parking_talk(stage, matter)
+    matter = get_story_reference_number(STORY)
+    yield from _seed_parking_discussion_meeting(stage, matter)
     hearing = MeetingSeeder(stage, XZ, get_demo_evening(stage, HEARING_DAY))
     yield from _seed_parking_hearing(stage, hearing, matter)
     council = MeetingSeeder(stage, XZ, get_demo_evening(stage, FIRST_COUNCIL_DAY))
-    yield from _seed_parking_council(stage, council, matter)
-    yield from _seed_duty_deliveries(stage, matter)
+    yield from _seed_parking_council_meeting(stage, council, matter)
+    yield from _seed_fulfilled_parking_duties(stage, matter)
     yield from _seed_appraisal_meeting(stage, story, matter)
 
 
-def _seed_parking_talk(stage: DemoContext, matter: str) -> Iterator[datetime]:
+def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterator[datetime]:
     talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
     now = talk.begins - timedelta(days=3, hours=2)
     talk.create_meeting("talk", "停车，先把话说完", now)
@@ -171,7 +171,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
         hearing.add_agenda_items([matter], "hear", now)
         hearing.add_to_roll(people, "representative", now, affected=7)
         hearing.invite_units(["XZ:property", "street:construction"], [], now)
-        meetings.publish_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
+        meetings.publish_agenda_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
         hearing.announce_meeting(
             "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
         )
@@ -202,7 +202,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
     stage.done += 2 * len(given) + 1
 
 
-def _seed_parking_council(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
+def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
     """Seed a council that loses its quorum at 19:42 and passes the motion a week later."""
     members = sample_adult_residents(stage, XZ, MEMBERS, "parking council")
     yield (now := council.begins - timedelta(days=4))
@@ -211,7 +211,7 @@ def _seed_parking_council(stage: DemoContext, council: MeetingSeeder, matter: st
         council.add_agenda_items([matter], "decide", now)
         council.add_to_roll(members, "member", now)
         council.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
-        meetings.publish_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
+        meetings.publish_agenda_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
         council.announce_meeting(
             "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
         )
@@ -289,7 +289,7 @@ def _seed_parking_resolution(
     number = row.thread.number
     for owed in DUTIES:
         due = get_demo_date(stage.today, IN_FORCE_DAY + owed.days)
-        deliberation.add_duty(
+        deliberation.add_resolution_duty(
             number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
         )
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
@@ -299,14 +299,14 @@ def _seed_parking_resolution(
     stage.done += 3 + len(DUTIES)
 
 
-def _seed_duty_deliveries(stage: DemoContext, matter: str) -> Iterator[datetime]:
+def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Record the parking resolution's three duties as fulfilled, two on time and one late."""
     for owed in DUTIES:
         yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + owed.took, 900))
-        _deliver_duty(stage, matter, owed, now)
+        _record_commitment_fulfilled(stage, matter, owed, now)
 
 
-def _deliver_duty(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
+def _record_commitment_fulfilled(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
     unit_actions.deliver_commitment(
         number=matter,
         commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
@@ -341,20 +341,22 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
     with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
             lit = index % 3 == 0  # a third of them have light enough
-            _record_duty_appraisal(meeting, seat, duties[2], lit, now)
+            _record_attendee_rating_of_duty(meeting, seat, duties[2], lit, now)
         for duty in duties[:2]:
             for seat in seats[:3]:
-                _record_duty_appraisal(meeting, seat, duty, True, now)
+                _record_attendee_rating_of_duty(meeting, seat, duty, True, now)
     yield (now := now + timedelta(minutes=6))
     meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.close_meeting(now)
     yield (now := meeting.begins + NEXT_MORNING)
     meeting.post_drafted_minutes(now)
-    yield from _seed_final_fix(stage, matter, len(people))
+    yield from _seed_final_parking_solution(stage, matter, len(people))
 
 
-def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solved: bool, now: datetime) -> None:  # noqa: FBT001
-    deliberation.record_appraisal(
+def _record_attendee_rating_of_duty(
+    meeting: MeetingSeeder, seat: UUID, duty: Duty, solved: bool, now: datetime
+) -> None:  # noqa: FBT001
+    deliberation.record_duty_appraisal(
         number=meeting.number,
         item=1,
         seat=seat,
@@ -368,7 +370,7 @@ def _record_duty_appraisal(meeting: MeetingSeeder, seat: UUID, duty: Duty, solve
     meeting.stage.done += 1
 
 
-def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
+def _seed_final_parking_solution(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
     """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
     yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
     due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
@@ -376,7 +378,7 @@ def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[da
         number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
     )
     yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.took, 950))
-    _deliver_duty(stage, matter, DUTY_AFTER_REOPENING, now)
+    _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
     now = _get_demo_datetime(stage, APPRAISAL_DAY + 12 + DUTY_AFTER_REOPENING.took, 540)
     by = stage.cast.viewers[CALLBACK]
     for first in range(0, voices, CALLS_PER_BATCH):
@@ -385,7 +387,7 @@ def _seed_final_fix(stage: DemoContext, matter: str, voices: int) -> Iterator[da
             for index in range(first, min(first + CALLS_PER_BATCH, voices)):
                 solved = index % 9 != 4
                 evaluations.record_evaluation(
-                    voice=get_story_number(STORY, index),
+                    voice=get_story_reference_number(STORY, index),
                     heard=True,
                     solved=solved,
                     satisfied=4 if solved else 3,

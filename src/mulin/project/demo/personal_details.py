@@ -15,8 +15,8 @@ from django.db import connection
 
 from mulin.core.parsing.identity_numbers import compute_identity_check_digit
 from mulin.core.people import encryption, mark_kinds
-from mulin.core.people.actions.mark_kinds import approve_mark_kind, propose_mark_kind
-from mulin.core.people.actions.marks import set_mark_checked
+from mulin.core.people.actions.mark_kinds import approve_resident_mark_kind, propose_resident_mark_kind
+from mulin.core.people.actions.marks import set_resident_mark_reviewed
 from mulin.core.people.choices import HukouKind, Relation, Sex
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.project.demo.context import DemoContext
@@ -39,7 +39,7 @@ def _guess_sex(name: str) -> str:
     return "" if not leaning or name in MINORITY else Sex.FEMALE if leaning > 0 else Sex.MALE
 
 
-def _choose_relation_to_head(person: Person, home: Sequence[Person], year: int) -> str:
+def _choose_relation_to_household_head(person: Person, home: Sequence[Person], year: int) -> str:
     head = home[0]
     if person is head:
         return Relation.HEAD
@@ -68,7 +68,7 @@ def _set_household_details(home: Sequence[Person], kind: str, today: date, chanc
         # A resident of about 18 may have been entered as a voter by birth year alone.
         if person.birth_year and age not in {0, 17, 18, 19} and chance.random() < 0.97:
             person.birth_date = date(person.birth_year, 1, 1) + timedelta(days=chance.randrange(365))
-        person.relation = _choose_relation_to_head(person, home, today.year)
+        person.relation = _choose_relation_to_household_head(person, home, today.year)
         person.ethnicity = _ETHNICITIES.get(person.name, "汉族" if age >= 60 or rents else "")
         person.hukou_kind = HukouKind.NEWCOMER if rents else HukouKind.RURAL if kind == "village" else HukouKind.LOCAL
         person.hukou_address = hometown
@@ -102,9 +102,9 @@ def _generate_identity_numbers(people: Sequence[Person], now: datetime, by: str)
             yield encryption.encrypt_identity_number(row, first + compute_identity_check_digit(first))
 
 
-def _create_local_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
+def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
     then = now - timedelta(days=340)
-    kind = propose_mark_kind(
+    kind = propose_resident_mark_kind(
         place=stage.ground.communities[SHOWCASE_COMMUNITY],
         name="空巢",
         purpose="子女不在身边的老两口，节日和极端天气时安排探访",
@@ -113,14 +113,14 @@ def _create_local_mark_kind(stage: DemoContext, now: datetime) -> MarkKind:
         by=stage.cast.get_worker(SHOWCASE_COMMUNITY, 0),
         now=then,
     )
-    approve_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
+    approve_resident_mark_kind(kind=kind, by=stage.cast.get_office_member(0), now=then + timedelta(days=1))
     return kind
 
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
     """Give demo residents personal details, status tags (marks), and identity numbers where forms need them."""
     today, chance = stage.today, random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
-    plans, own = {plan.code: plan for plan in COMMUNITIES}, _create_local_mark_kind(stage, now)
+    plans, own = {plan.code: plan for plan in COMMUNITIES}, _create_empty_nester_mark_kind(stage, now)
     homes: dict[int, list[Person]] = defaultdict(list)
     for person in Person.objects.filter(left_on=None).exclude(household=None).order_by("pk"):
         homes[person.household_id or 0].append(person)
@@ -138,13 +138,13 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
             drawn += [Mark(person=one, kind=own.code) for one in home]
         for mark in drawn:
             checked_on = today - timedelta(days=chance.randint(5, 300))
-            set_mark_checked(
+            set_resident_mark_reviewed(
                 mark, mark_kinds.BUILTIN_KINDS.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on
             )
         marks += drawn
     shown, alone = stage.ground.communities[SHOWCASE_COMMUNITY].path, mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
-        set_mark_checked(
+        set_resident_mark_reviewed(
             mark, alone, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)
         )  # due within the week
     people = [person for home in homes.values() for person in home]

@@ -80,7 +80,7 @@ def _find_first_keyword(words: str, caption: str) -> int:
     return min(found) if found else len(caption)
 
 
-def choose_object_painters(caption: str) -> list[ObjectPainter]:
+def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
     """Return the drawing functions for at most three objects named in a caption, in order of mention."""
     named = [(_find_first_keyword(words, caption), index) for index, (words, _) in enumerate(PAINTERS_BY_KEYWORD)]
     chosen = [PAINTERS_BY_KEYWORD[index][1] for at, index in sorted(named) if at < len(caption)]
@@ -152,7 +152,7 @@ def _render_photo(caption: str, salt: str) -> bytes:
     image = Image.new("RGB", SIZE)
     b = Brush(image, ImageDraw.Draw(image), chance)
     floor = _draw_background(b, caption)
-    chosen = [thing for thing in choose_object_painters(caption) if thing is not outdoors.draw_water] or [
+    chosen = [thing for thing in choose_drawing_functions_for_caption(caption) if thing is not outdoors.draw_water] or [
         outdoors.draw_bamboo
     ]
     middle = SIZE[0] / 2

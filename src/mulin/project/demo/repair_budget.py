@@ -38,7 +38,7 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     number = held.number
     with held.batch_writes(now):
         meetings.add_agenda_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
-        meetings.publish_item_material(number=number, order=1, text=OPTIONS, by=by, now=now)
+        meetings.publish_agenda_item_material(number=number, order=1, text=OPTIONS, by=by, now=now)
         held.add_to_roll(members, "member", now)
         held.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
     yield (now := held.begins)
@@ -72,7 +72,9 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
     decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
-    deliberation.add_duty(number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now)
+    deliberation.add_resolution_duty(
+        number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
+    )
     deliberation.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
     held.post_drafted_minutes(now)
     yield (now := now + timedelta(days=4))

@@ -117,7 +117,7 @@ class VisitScheduler:
             )
             for visit in made
         ]
-        weekly_visits.record_visit_slips(slips=slips, by=self.worker, now=now)
+        weekly_visits.record_paper_visit_reports(slips=slips, by=self.worker, now=now)
         self.stage.done += 1
         if outcomes and not last:
             self.schedule_at(now + HOUR, self.finish_follow_ups)

@@ -17,9 +17,9 @@ DUE = 6  # days from the promise
 DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and "overdue" are not delivered
 
 
-def _list_speakers(community: str) -> list[StoryVoice]:
+def _list_named_story_residents(community: str) -> list[StoryVoice]:
     """Return the named residents who report in a community's demo stories, except in the tour's story."""
-    told = (story.first for story in stories.load_stories() if story is not stories.get_tour_story())
+    told = (story.first for story in stories.load_all_demo_stories() if story is not stories.get_tour_story())
     return [said for said in told if said.community == community and said.speaker and said.door and not said.unit]
 
 
@@ -36,10 +36,10 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
 
 
 @cache
-def load_routine_stories() -> tuple[Story, ...]:
+def load_routine_repair_stories() -> tuple[Story, ...]:
     """Load the demo's small routine repairs as scripted cases (stories)."""
     rows, categories = stories.read_toml_file(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
-    speakers = {community: cycle(_list_speakers(community)) for community in {row[0] for row in rows}}
+    speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
     found = []
     for community, day, category, course, title, _english, words, promised, done in rows:
         channel = ("counter", "phone", "visit")[day % 3]

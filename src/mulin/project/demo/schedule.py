@@ -45,7 +45,7 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
         for beat in by_day[day]:
             at = start_of_day(get_demo_date(today, day)) + timedelta(minutes=minute, seconds=chance.randint(0, 59))
             timed.append(StoryEvent(at, beat.what, beat.voice, beat.step))
-            minute += _pick_gap_minutes(story, beat, chance)
+            minute += _pick_minutes_between_story_events(story, beat, chance)
     decided = iter([_compute_meeting_time(beat.at) for beat in timed if beat.step and beat.step.do == "meeting_done"])
     return [
         StoryEvent(beat.at, beat.what, beat.voice, beat.step, next(decided))
@@ -60,7 +60,7 @@ def _compute_meeting_time(minuted: datetime) -> datetime:
     return start_of_day(minuted.date()) - timedelta(hours=5)
 
 
-def _pick_gap_minutes(story: Story, beat: StoryEvent, chance: random.Random) -> int:
+def _pick_minutes_between_story_events(story: Story, beat: StoryEvent, chance: random.Random) -> int:
     if story.klass in URGENT_CLASSES:
         return chance.randint(3, 11)
     if beat.what != "step" or (beat.step and beat.step.do == "judge"):
@@ -94,7 +94,7 @@ def _order_story_events(story: Story) -> Iterator[tuple[int, StoryEvent]]:
         yield spoken, StoryEvent(no_time, "join", index)
 
 
-def pick_heard_time(said: StoryVoice, recorded: datetime, chance: random.Random) -> datetime:
+def pick_time_report_was_made(said: StoryVoice, recorded: datetime, chance: random.Random) -> datetime:
     """Return when a resident made a demo report: at or before its recording, depending on the channel."""
     morning = start_of_day(recorded.date())
     if said.channel in {"talk", "diary"}:

@@ -11,8 +11,8 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from mulin.apps.sheets.actions import fills
-from mulin.apps.sheets.queries.fills import open_stored_fill
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.fills import open_stored_form_file
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.project.demo.context import DemoContext
 
 ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
@@ -29,7 +29,7 @@ APPLICATION = (
 )
 
 
-def _save_reproducibly(document: Any) -> bytes:
+def _save_document_with_fixed_timestamps(document: Any) -> bytes:
     """Return an Office document's bytes with fixed timestamps, so that every build gives the same file."""
     made, out = io.BytesIO(), io.BytesIO()
     document.save(made)
@@ -59,7 +59,7 @@ def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, wid
     return book
 
 
-def build_allowance_list() -> bytes:
+def build_old_age_allowance_spreadsheet() -> bytes:
     """Build the old-age allowance spreadsheet, with a drop-down, a formula in each row and a total."""
     from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
 
@@ -68,14 +68,14 @@ def build_allowance_list() -> bytes:
     book = _build_workbook(ALLOWANCE, rows, "说明：出生年月写成1940.03的样子。", (6, 10, 6, 22, 11, 6, 24, 14, 20))
     sexes = ",".join("男女")
     book.active.add_data_validation(DataValidation(type="list", formula1=f'"{sexes}"', sqref="C4:C8"))
-    return _save_reproducibly(book)
+    return _save_document_with_fixed_timestamps(book)
 
 
-def build_count_table(communities: Sequence[str]) -> bytes:
+def build_blank_population_spreadsheet(communities: Sequence[str]) -> bytes:
     """Build a blank population spreadsheet with a row for each community."""
     total = ("合计", *(f"=SUM({letter}4:{letter}{len(communities) + 3})" for letter in "BCDEF"))
     rows = [COUNT_HEADS, *((name,) for name in communities), total]
-    return _save_reproducibly(
+    return _save_document_with_fixed_timestamps(
         _build_workbook("人口情况统计表", rows, "说明：没有数据的不填。", (20, 10, 15, 15, 11, 11))
     )
 
@@ -91,7 +91,7 @@ def build_application_form() -> bytes:
         for cell, text in zip(row.cells, texts, strict=True):
             cell.text = text
     document.add_paragraph("申请人签字：")
-    return _save_reproducibly(document)
+    return _save_document_with_fixed_timestamps(document)
 
 
 def seed_form_templates(stage: DemoContext, now: datetime) -> None:
@@ -100,20 +100,20 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     names = [place.name for place in stage.ground.communities.values()]
     plans = [
         ("高龄津贴申请审批表.docx", build_application_form(), 120),
-        ("人口情况统计表.xlsx", build_count_table(names), 100),
-        ("高龄津贴花名册.xlsx", build_allowance_list(), 91),
+        ("人口情况统计表.xlsx", build_blank_population_spreadsheet(names), 100),
+        ("高龄津贴花名册.xlsx", build_old_age_allowance_spreadsheet(), 91),
     ]
     for name, data, days in plans:
         then = now - timedelta(days=days)
         fill = fills.start_form_fill(upload=fills.Upload(name, data), place=home, by=worker, now=then)
-        opened = open_stored_fill(fill, worker, then)
+        opened = open_stored_form_file(fill, worker, then)
         assert opened is not None  # noqa: S101 - it was made this moment
         going = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
         opened = replace(opened, setup=replace(opened.setup, **going) if "津贴" in name else opened.setup)  # type: ignore[arg-type]
         if fill.title == ALLOWANCE:
-            plan = build_fill_plan(opened)
+            plan = compute_form_fill_values(opened)
             fills.log_form_handover(opened, plan, **going)
-            fills.mark_fill_done(fill, opened, plan)
+            fills.mark_form_fill_done(fill, opened, plan)
         fills.remember_form_setup(fill=fill, opened=opened, by=worker, now=then)
         if fill.done_at is None:
             fill.delete()

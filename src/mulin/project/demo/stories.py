@@ -68,13 +68,13 @@ class Story:
 _VOICE_FIELDS = {item.name for item in fields(StoryVoice)}
 
 
-def _parse_voice(raw: dict[str, Any], community: str) -> StoryVoice:
+def _parse_demo_story_voice(raw: dict[str, Any], community: str) -> StoryVoice:
     return StoryVoice(
         community=community, **{name: value for name, value in raw.items() if name in _VOICE_FIELDS - {"community"}}
     )
 
 
-def _parse_story(raw: dict[str, Any]) -> Story:
+def _parse_demo_story(raw: dict[str, Any]) -> Story:
     known = _VOICE_FIELDS | {"key", "title", "public", "class", "category", "ask", "step", "also"}
     english = {name: value for name, value in raw.items() if name.endswith("_en")}
     strange = set(raw) - known - set(english)
@@ -88,23 +88,23 @@ def _parse_story(raw: dict[str, Any]) -> Story:
     )
     return Story(
         key=raw["key"],
-        first=_parse_voice(raw, raw["community"]),
+        first=_parse_demo_story_voice(raw, raw["community"]),
         title=raw["title"],
         public=raw["public"].strip(),
         klass=raw["class"],
         category=raw["category"],
         ask=raw["ask"],
         steps=steps,
-        also=tuple(_parse_voice(other, raw["community"]) for other in raw.get("also", ())),
+        also=tuple(_parse_demo_story_voice(other, raw["community"]) for other in raw.get("also", ())),
         english=english,
     )
 
 
 @cache
-def load_stories(folder: Path = FOLDER) -> tuple[Story, ...]:
+def load_all_demo_stories(folder: Path = FOLDER) -> tuple[Story, ...]:
     """Load all demo stories, ordered by community and then as written."""
     order = {plan.code: index for index, plan in enumerate(COMMUNITIES)}
-    found = [story for file in sorted(folder.glob("*.toml")) for story in read_stories(file)]
+    found = [story for file in sorted(folder.glob("*.toml")) for story in parse_demo_story_file(file)]
     return tuple(sorted(found, key=lambda story: order[story.first.community]))
 
 
@@ -112,17 +112,17 @@ def read_toml_file(file: Path) -> dict[str, Any]:
     return tomllib.loads(file.read_text("utf-8"))
 
 
-def read_stories(file: Path) -> tuple[Story, ...]:
+def parse_demo_story_file(file: Path) -> tuple[Story, ...]:
     """Parse the demo stories of one TOML file."""
-    return tuple(_parse_story(raw) for raw in read_toml_file(file)["story"])
+    return tuple(_parse_demo_story(raw) for raw in read_toml_file(file)["story"])
 
 
 def get_tour_story() -> Story:
     """Return the demo story that the guided tour follows."""
-    return next(story for story in load_stories() if story.key == "flagship")
+    return next(story for story in load_all_demo_stories() if story.key == "flagship")
 
 
-def list_named_voices(stories: Iterable[Story]) -> Iterator[StoryVoice]:
+def list_non_anonymous_story_voices(stories: Iterable[Story]) -> Iterator[StoryVoice]:
     """Yield every resident's report (voice) in the demo stories whose speaker gives a name."""
     for story in stories:
         for said in (story.first, *story.also):

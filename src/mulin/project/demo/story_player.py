@@ -13,7 +13,7 @@ from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import ANONYMOUS as PASSER_BY
 from mulin.core.gate import Viewer
 from mulin.project.demo.context import FORM_KEY_PREFIX, build_story_form_token
-from mulin.project.demo.schedule import StoryEvent, pick_heard_time, schedule_story_events
+from mulin.project.demo.schedule import StoryEvent, pick_time_report_was_made, schedule_story_events
 from mulin.project.demo.stories import BadStory, StoryStep, StoryVoice
 from mulin.project.demo.story_steps import StorySteps, get_code_for_label
 
@@ -68,7 +68,7 @@ class StoryPlayer(StorySteps):
             place=place,
             speaker=speaker,
             where=parse_problem_location(said.where, home=place),
-            heard_at=pick_heard_time(said, self.now, self.chance),
+            heard_at=pick_time_report_was_made(said, self.now, self.chance),
             words_public=said.consent,
             with_slip=speaker is not ANONYMOUS,
             key=build_story_form_token(self.story.key, index),

@@ -105,7 +105,7 @@ class StorySteps:
         """Record that the responsible unit proposes to hand the matter to another unit."""
         unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
         self._update_matter(
-            unit_actions.propose_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
+            unit_actions.propose_matter_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
         )
 
     def _step_take_over(self, step: StoryStep, _beat: StoryEvent) -> None:
@@ -113,7 +113,9 @@ class StorySteps:
         by = self.cast.get_unit_responder(self.cast.groups[step.fact["to"]], self.turn)
         self.owners.add(self.cast.groups[step.fact["to"]])
         self._update_matter(
-            unit_actions.answer_handover(number=self.number, agreed=True, text=step.text(), by=by, now=self.now)
+            unit_actions.accept_or_refuse_handover(
+                number=self.number, agreed=True, text=step.text(), by=by, now=self.now
+            )
         )
 
     def _step_assign(self, step: StoryStep, _beat: StoryEvent) -> None:
@@ -228,7 +230,7 @@ class StorySteps:
         """Record the responsible unit's explanation of why the matter cannot be solved."""
         self.owners.add(self.held.holder)
         self._update_matter(
-            unit_actions.explain_cannot_be_done(
+            unit_actions.explain_why_matter_unsolvable(
                 number=self.number,
                 text=step.text(),
                 ground=step.text("ground"),
@@ -285,7 +287,7 @@ class StorySteps:
 
     def _step_call(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible organisation asks community staff to phone the resident."""
-        self.call = unit_actions.request_call_to_speaker(
+        self.call = unit_actions.request_call_to_reporting_resident(
             number=self.number, text=step.text(), by=self._get_assignee_staff(), now=self.now
         )
         self.stage.done += 1
@@ -334,7 +336,7 @@ class StorySteps:
                     number=number, person=self.stage.get_speaker(said), at=came, by=by, now=self.now
                 )
                 self.stage.done += 1
-        meetings.record_item_result(number=number, order=1, text=step.text(), by=by, now=self.now)
+        meetings.record_agenda_item_result(number=number, order=1, text=step.text(), by=by, now=self.now)
         meetings.close_meeting(number=number, summary=step.text(), by=by, now=self.now)
         self.held.refresh_from_db()
         self.stage.done += 3

@@ -71,17 +71,17 @@ def build_walking_network(town: Town) -> reach.RawWays:
                 drawn.add_way(course, flags=int(flags))
             if plan.code in ALLEY:
                 stops = (PAVEMENT, *(part.middle for part in _compute_house_rows(area)), FAR)
-                drawn.add_way([_get_block_point(area, stop, 500) for stop in stops], ALLEY[plan.code])
+                drawn.add_way([_get_point_in_town_block(area, stop, 500) for stop in stops], ALLEY[plan.code])
             for wall in _generate_walls(area):
                 drawn.add_way(wall, flags=int(Way.WALL))
             if c + 1 < len(row):
-                _add_block_crossings(drawn, area, blocks[row[c + 1].code], east=True)
+                _add_crossings_between_blocks(drawn, area, blocks[row[c + 1].code], east=True)
             if 0 < r < len(GRID) - 1:
-                _add_block_crossings(drawn, area, blocks[GRID[r + 1][c].code], east=False)
+                _add_crossings_between_blocks(drawn, area, blocks[GRID[r + 1][c].code], east=False)
     for (name, _line), (column, across, steps) in zip(town.bridges, BRIDGES, strict=True):
         south, north = (blocks[GRID[bank][column].code] for bank in (0, 1))
         drawn.add_way(
-            [_get_block_point(south, across, FAR), _get_block_point(north, across, PAVEMENT)],
+            [_get_point_in_town_block(south, across, FAR), _get_point_in_town_block(north, across, PAVEMENT)],
             name,
             int(Way.FOOTPATH | steps),
         )
@@ -101,7 +101,7 @@ def build_walking_network(town: Town) -> reach.RawWays:
     )
 
 
-def _get_block_point(area: CommunityLayout, across: int, up: int) -> Spot:
+def _get_point_in_town_block(area: CommunityLayout, across: int, up: int) -> Spot:
     return interpolate_point(area.outline, across, up)
 
 
@@ -121,11 +121,11 @@ def _list_gate_positions(area: CommunityLayout) -> Iterator[tuple[int, int]]:
                 yield part.middle, side
 
 
-def list_north_gates(area: CommunityLayout) -> Iterator[tuple[str, Spot]]:
+def list_compound_gates_closed_at_night(area: CommunityLayout) -> Iterator[tuple[str, Spot]]:
     """Yield the compound name and position of each city compound gate that closes at night."""
     if area.plan.kind == "city":
         for part, rows in zip(area.parts, _compute_house_rows(area), strict=True):
-            yield part.name, _get_block_point(area, rows.middle, 1000 - WALL)
+            yield part.name, _get_point_in_town_block(area, rows.middle, 1000 - WALL)
 
 
 def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row: int) -> None:
@@ -138,20 +138,22 @@ def _add_pavement(drawn: NetworkBuilder, area: CommunityLayout, column: int, row
     )
     names = ROADS_ACROSS[row], SOUTH_BANK if row == 0 else ROADS_ACROSS[row + 1]
     for up, stops, name in zip((PAVEMENT, FAR), (south, north), names, strict=True):
-        drawn.add_way([_get_block_point(area, stop, up) for stop in sorted(stops)], name, int(flags))
+        drawn.add_way([_get_point_in_town_block(area, stop, up) for stop in sorted(stops)], name, int(flags))
     for over, name in ((PAVEMENT, ROADS_UP[column]), (FAR, ROADS_UP[column + 1])):
-        drawn.add_way([_get_block_point(area, over, up) for up in sorted(across)], name, int(flags))
+        drawn.add_way([_get_point_in_town_block(area, over, up) for up in sorted(across)], name, int(flags))
 
 
-def _add_block_crossings(drawn: NetworkBuilder, one: CommunityLayout, other: CommunityLayout, *, east: bool) -> None:
+def _add_crossings_between_blocks(
+    drawn: NetworkBuilder, one: CommunityLayout, other: CommunityLayout, *, east: bool
+) -> None:
     """Add street crossings between two blocks: corner lights and a zebra, or unmarked ones beside a village."""
     quiet = one.plan.village or other.plan.village
     for stop in (PAVEMENT, 500, FAR):
         kind = Point.UNMARKED if quiet else Point.MARKED if stop == 500 else Point.SIGNALS
         ends = (
-            (_get_block_point(one, FAR, stop), _get_block_point(other, PAVEMENT, stop))
+            (_get_point_in_town_block(one, FAR, stop), _get_point_in_town_block(other, PAVEMENT, stop))
             if east
-            else (_get_block_point(one, stop, FAR), _get_block_point(other, stop, PAVEMENT))
+            else (_get_point_in_town_block(one, stop, FAR), _get_point_in_town_block(other, stop, PAVEMENT))
         )
         drawn.add_crossing(*ends, kind)
 
@@ -193,11 +195,11 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
         for side, up in ((0, WALL), (1, 1000 - WALL)):
             ends = [left, *(at + gap for at, on in gates if on == side and left < at < right for gap in (-6, 6)), right]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
-                yield [_get_block_point(area, start, up), _get_block_point(area, end, up)]
+                yield [_get_point_in_town_block(area, start, up), _get_point_in_town_block(area, end, up)]
         for over in (left, right):
             ends = [WALL, *(494, 506) * (area.plan.code in ALLEY), 1000 - WALL]
             for start, end in zip(ends[::2], ends[1::2], strict=True):
-                yield [_get_block_point(area, over, start), _get_block_point(area, over, end)]
+                yield [_get_point_in_town_block(area, over, start), _get_point_in_town_block(area, over, end)]
 
 
 def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
@@ -215,12 +217,21 @@ def _generate_lanes(area: CommunityLayout) -> Iterator[tuple[list[Spot], int]]:
             else {other.right + 5 for other in found[max(index - 1, 0) : index + 1]} - {found[-1].right + 5}
         )
         for up in part.lanes:
-            yield [_get_block_point(area, over, up) for over in sorted({*houses, *alleys, part.middle})], int(plain)
+            yield (
+                [_get_point_in_town_block(area, over, up) for over in sorted({*houses, *alleys, part.middle})],
+                int(plain),
+            )
         gates = {side for middle, side in _list_gate_positions(area) if middle == part.middle}
         alley = [500] * (area.plan.code in ALLEY)
         spine = [*[PAVEMENT] * (0 in gates), *sorted([*part.lanes, *alley]), *[FAR] * (1 in gates)]
         for number, ends in enumerate(pairwise(spine)):
             steps = area.plan.kind == "mixed" and index == 0 and number == 2
-            yield [_get_block_point(area, part.middle, up) for up in ends], int(plain | (Way.STEPS if steps else 0))
+            yield (
+                [_get_point_in_town_block(area, part.middle, up) for up in ends],
+                int(plain | (Way.STEPS if steps else 0)),
+            )
     for one, other in pairwise(found) if not walls else ():
-        yield [_get_block_point(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})], int(plain)
+        yield (
+            [_get_point_in_town_block(area, one.right + 5, up) for up in sorted({*one.lanes, *other.lanes})],
+            int(plain),
+        )

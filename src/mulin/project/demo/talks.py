@@ -11,7 +11,7 @@ from typing import Any
 from uuid import UUID
 
 from mulin.core.records.writing import write_to_register
-from mulin.project.demo.context import DemoContext, get_story_number
+from mulin.project.demo.context import DemoContext, get_story_reference_number
 from mulin.project.demo.meeting_seeder import NEXT_MORNING, MeetingSeeder, get_demo_evening, sample_adult_residents
 from mulin.project.demo.stories import read_toml_file
 
@@ -47,7 +47,7 @@ class TalkSpec:
     away: tuple[str, ...] = ()
 
 
-def _parse_talk(raw: dict[str, Any]) -> TalkSpec:
+def _parse_demo_forum_meeting(raw: dict[str, Any]) -> TalkSpec:
     items = tuple(
         TalkItem(item["about"], tuple((side, gist) for side, gist in item["said"]), item["became"])
         for item in raw["item"]
@@ -57,9 +57,11 @@ def _parse_talk(raw: dict[str, Any]) -> TalkSpec:
 
 
 @cache
-def load_talks() -> tuple[TalkSpec, ...]:
+def load_demo_forum_meetings() -> tuple[TalkSpec, ...]:
     """Load all demo residents' forums (discussion meetings) from their TOML files, in date order."""
-    found = [_parse_talk(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read_toml_file(file)["talk"]]
+    found = [
+        _parse_demo_forum_meeting(raw) for file in sorted(FOLDER.glob("*.toml")) for raw in read_toml_file(file)["talk"]
+    ]
     return tuple(sorted(found, key=lambda talk: talk.day))
 
 
@@ -67,11 +69,11 @@ def _compute_speech_duration(gist: str) -> timedelta:
     return timedelta(minutes=3, seconds=len(gist))
 
 
-def _compute_item_duration(item: TalkItem) -> timedelta:
+def _compute_agenda_item_duration(item: TalkItem) -> timedelta:
     return sum((_compute_speech_duration(gist) for _side, gist in item.said), SETTLING)
 
 
-def _record_talk_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
+def _record_forum_meeting_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> list[UUID]:
     """Record a forum's sign-ins, speeches and outcomes at their own times; return residents' attendance ids."""
     at = held.begins
     seats = held.sign_in_attendees(
@@ -88,35 +90,35 @@ def _record_talk_session(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> 
     return seats
 
 
-def _announce_talk(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
-    held.add_agenda_items([get_story_number(item.about) for item in talk.items], "hear", now)
+def _announce_forum_meeting(held: MeetingSeeder, talk: TalkSpec, now: datetime) -> None:
+    held.add_agenda_items([get_story_reference_number(item.about) for item in talk.items], "hear", now)
     held.invite_units(talk.units, talk.away, now)
     held.answer_invitations(now)
     held.announce_meeting(talk.room, talk.notice, now, since=held.begins - POSTED)
 
 
-def seed_talk(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
+def seed_forum_meeting(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
     """Seed one demo residents' forum: its notice three days ahead, invitations, session and signed minutes."""
     begins = get_demo_evening(stage, talk.day)
     held, ends = (
         MeetingSeeder(stage, talk.community, begins),
-        begins + sum(map(_compute_item_duration, talk.items), CLOSING),
+        begins + sum(map(_compute_agenda_item_duration, talk.items), CLOSING),
     )
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
         with write_to_register(by=held.by, now=ends):
             held.create_meeting("talk", talk.title, ends)
             with held.batch_writes(ends):
-                _announce_talk(held, talk, ends)
-                held.post_drafted_minutes(ends, signed=_record_talk_session(held, talk, ends))
+                _announce_forum_meeting(held, talk, ends)
+                held.post_drafted_minutes(ends, signed=_record_forum_meeting_session(held, talk, ends))
         return
     yield (now := begins - POSTED)
     held.create_meeting("talk", talk.title, now)
     with held.batch_writes(now):
-        _announce_talk(held, talk, now)
+        _announce_forum_meeting(held, talk, now)
     yield ends
     with held.batch_writes(ends):
-        seats = _record_talk_session(held, talk, ends)
+        seats = _record_forum_meeting_session(held, talk, ends)
     yield (now := begins + NEXT_MORNING)
     held.post_drafted_minutes(now)
     yield (now := begins + SIGNED)

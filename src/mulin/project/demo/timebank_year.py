@@ -58,7 +58,9 @@ class TimebankSeeder:
         for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
             said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
             with suppress(Refusal):
-                return helping.plan_help(plan=said, place_path=served.place_path, by=self.get_staff_member(0), now=now)
+                return helping.schedule_help_session(
+                    plan=said, place_path=served.place_path, by=self.get_staff_member(0), now=now
+                )
         raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
@@ -90,7 +92,7 @@ class TimebankSeeder:
             row = self.approve_help(row, begun + 20 * HOUR)
             if row.state == Help.State.HELD:  # the two help each other
                 yield begun + 21 * HOUR
-                claims.review_held_help(row=row, accept=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
+                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
 
     def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
@@ -104,7 +106,7 @@ class TimebankSeeder:
             row = self.approve_help(row, begun + 25 * HOUR)
             if looked and row.state == Help.State.HELD:
                 yield begun + 26 * HOUR
-                claims.review_held_help(row=row, accept=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
+                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
 
     def seed_forged_claim(self) -> Timeline:
         """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
@@ -141,7 +143,9 @@ class TimebankSeeder:
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
-        transfers.donate_to_pool(holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key)
+        transfers.donate_minutes_to_public_pool(
+            holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key
+        )
         now += 48 * HOUR
         yield now
         row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
@@ -186,7 +190,7 @@ def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[
     stage.done += 1 + len(members)
 
 
-def seed_batch_approvals(stage: DemoContext) -> Timeline:
+def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
     """Seed the office's batch approvals of confirmed hours, leaving the last few days pending.
 
     Two plans for the same afternoon are not a forgery, but only one of them is credited.
@@ -215,7 +219,7 @@ def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Tim
         other.approve_help(row, begun + 16 * HOUR)
 
 
-def seed_hour_settlement(stage: DemoContext) -> Timeline:
+def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
     """Seed one settlement of the time bank hours that the communities owe each other."""
     now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
     yield now
@@ -225,14 +229,14 @@ def seed_hour_settlement(stage: DemoContext) -> Timeline:
     for code, place in stage.ground.communities.items():
         if place.path in community_balances.parse_settlement_lines(row):
             settlements.sign_settlement(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
-    settlements.post_settlement(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
+    settlements.post_settlement_to_ledger(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
     stage.done += 2
 
 
 def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
     """Yield the time bank timelines of every community in which a story's resident has a neighbour card."""
-    yield seed_batch_approvals(stage)
-    yield seed_hour_settlement(stage)
+    yield seed_timebank_batch_approvals(stage)
+    yield seed_timebank_hours_settlement(stage)
     before: TimebankSeeder | None = None
     for (community, name), viewer in stage.cards.items():
         served = next(

@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 
 from django.utils.translation import gettext_noop
 
-from mulin.apps.voice.actions.routes import add_route
+from mulin.apps.voice.actions.routes import add_assignment_route
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group, GroupKind
@@ -67,7 +67,7 @@ CATEGORY_ROUTES = (
 COMPOUND_CATEGORIES = ("shared", "property")
 
 
-def seed_category_routes(ground: DemoPlaces, groups: dict[str, Group], *, by: Viewer, now: datetime) -> int:
+def seed_report_routing_rules(ground: DemoPlaces, groups: dict[str, Group], *, by: Viewer, now: datetime) -> int:
     """Seed rules for which unit handles each report category per place; return their count.
 
     The office handles the rest.
@@ -77,7 +77,7 @@ def seed_category_routes(ground: DemoPlaces, groups: dict[str, Group], *, by: Vi
         unit = groups.get(f"{plan.code}:property") or groups[f"{plan.code}:committee"]
         lines += [(ground.communities[plan.code], category, unit) for category in COMPOUND_CATEGORIES]
     for place, category, unit in lines:
-        add_route(
+        add_assignment_route(
             place=place,
             category=category,
             unit=unit,

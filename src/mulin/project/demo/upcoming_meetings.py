@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from mulin.core.meetings import actions as meetings
 from mulin.core.records.days import start_of_day
-from mulin.project.demo.context import DemoContext, get_story_number
+from mulin.project.demo.context import DemoContext, get_story_reference_number
 from mulin.project.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
 
 NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
@@ -21,7 +21,7 @@ REPAIR_BUDGET_TEXT = (
 )
 
 
-def seed_council_today(stage: DemoContext) -> Iterator[datetime]:
+def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
     council = MeetingSeeder(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
     yield (now := council.begins - timedelta(days=4, hours=-1))
@@ -30,8 +30,10 @@ def seed_council_today(stage: DemoContext) -> Iterator[datetime]:
         meetings.add_agenda_item(
             number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now
         )
-        council.add_agenda_items([get_story_number("locker-beep")], "hear", now)
-        meetings.publish_item_material(number=council.number, order=1, text=REPAIR_BUDGET_TEXT, by=council.by, now=now)
+        council.add_agenda_items([get_story_reference_number("locker-beep")], "hear", now)
+        meetings.publish_agenda_item_material(
+            number=council.number, order=1, text=REPAIR_BUDGET_TEXT, by=council.by, now=now
+        )
         council.add_to_roll(sample_adult_residents(stage, "GH", MEMBERS, "small repairs"), "member", now)
         council.invite_units(["GH:property"], [], now)
         council.announce_meeting(
@@ -45,7 +47,7 @@ def seed_council_today(stage: DemoContext) -> Iterator[datetime]:
     council.answer_invitations(now)
 
 
-def seed_upcoming_talk(stage: DemoContext) -> Iterator[datetime]:
+def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
     talk = MeetingSeeder(stage, "YX", start_of_day(stage.today) + timedelta(days=4) + EVENING)
     yield (now := talk.begins - timedelta(days=5, hours=3))

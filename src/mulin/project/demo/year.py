@@ -102,11 +102,11 @@ class Simulation:
             if left < FINAL_FULL_TICKS or left % FULL_TICK_INTERVAL == 0 or left == YEAR - 1:
                 run_minute_tick(night)
             else:
-                run_reduced_nightly_jobs(night)
+                run_essential_demo_nightly_jobs(night)
             progress(night)
 
 
-def run_reduced_nightly_jobs(now: datetime) -> None:
+def run_essential_demo_nightly_jobs(now: datetime) -> None:
     """Run only the nightly jobs that leave a dated register entry; the rest wait for the next full run."""
     today = to_local_date(now)
     running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
@@ -126,16 +126,18 @@ def load_everyday_voices(name: str) -> list[dict[str, Any]]:
 
 
 @cache
-def load_running_stories() -> tuple[Story, ...]:
+def load_open_matter_stories() -> tuple[Story, ...]:
     """Load the stories of matters still open today and of recent bursts of similar voices."""
-    return tuple(story for name in ("running", "bursts") for story in stories.read_stories(EVERYDAY / f"{name}.toml"))
+    return tuple(
+        story for name in ("running", "bursts") for story in stories.parse_demo_story_file(EVERYDAY / f"{name}.toml")
+    )
 
 
 def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
     """Simulate the whole demo year, up to 7:30 on the day of the build."""
     today = stage.today
     clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
-    issue_demo_cards(stage, told, now=clock.now)
+    issue_demo_neighbour_cards(stage, told, now=clock.now)
     for story in told:
         clock.add_timeline(StoryPlayer(story, stage).run_story())
     small = EverydayVoiceSeeder(stage, {story.first.community for story in told})
@@ -146,7 +148,7 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
     for index, raw in enumerate(load_everyday_voices("waiting")):
         if raw["community"] in small.communities:
             clock.add_timeline(small.seed_unhandled_voice(index, raw))
-    clock.add_timeline(seed_notification_rounds(stage, clock.now))
+    clock.add_timeline(seed_weekly_calls_and_visits(stage, clock.now))
     clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, small.communities))
     for play in (
         *diaries.seed_diaries(stage, small.communities),
@@ -160,11 +162,11 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
         clock.add_timeline(play)
     clock.add_timeline(surveys.seed_needs_survey(stage))
     clock.add_timeline(surveys.seed_canteen_survey(stage))
-    clock.add_timeline(briefs.seed_briefs(stage))
+    clock.add_timeline(briefs.seed_briefings_on_matters(stage))
     clock.add_timeline(distances.seed_yearly_surveys(stage))
     clock.add_timeline(distances.seed_monthly_indicators(stage))
     clock.add_timeline(elections.seed_village_election(stage))
-    clock.add_timeline(methods.seed_working_methods(stage))
+    clock.add_timeline(methods.seed_demo_working_methods(stage))
     clock.add_timeline(circle.seed_facility_events(stage, small.communities))
     clock.add_timeline(borrowing.seed_lending(stage, small.communities))
     clock.add_timeline(community_branding.seed_branding_and_signs(stage, small.communities))
@@ -175,7 +177,7 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
     ):
         clock.add_timeline(play)
     for play in (
-        *associations.seed_association_year(stage, small.communities),
+        *associations.seed_year_of_association_events(stage, small.communities),
         *activities.seed_activities(stage, small.communities),
     ):
         clock.add_timeline(play)
@@ -187,13 +189,13 @@ def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Calla
 
 def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
     """Yield the timelines of the communities' talks, upcoming meetings and two long meeting stories."""
-    for talk in talks.load_talks():
+    for talk in talks.load_demo_forum_meetings():
         if talk.community in communities:
-            yield talks.seed_talk(stage, talk)
+            yield talks.seed_forum_meeting(stage, talk)
     if "GH" in communities:
-        yield upcoming_meetings.seed_council_today(stage)
+        yield upcoming_meetings.seed_todays_council_meeting(stage)
     if "YX" in communities:
-        yield upcoming_meetings.seed_upcoming_talk(stage)
+        yield upcoming_meetings.seed_upcoming_forum_meeting(stage)
         yield repair_budget.seed_repair_budget_council(stage)
     for story in told:
         if story.key == parking.STORY:
@@ -202,7 +204,7 @@ def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[st
             yield centre.seed_community_centre(stage)
 
 
-def seed_notification_rounds(stage: DemoContext, start: datetime) -> Timeline:
+def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timeline:
     """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
     friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
     workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
@@ -228,7 +230,7 @@ def seed_notification_rounds(stage: DemoContext, start: datetime) -> Timeline:
         friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
 
 
-def issue_demo_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
+def issue_demo_neighbour_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
     """Issue a neighbour card to the first resident who writes online in each of three communities."""
     for story in told:
         said = story.first

@@ -47,7 +47,7 @@ def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
         raise NoAnswer(error.problem) from error
 
 
-def _require_unused_address(address: str, street: Street | None) -> None:
+def _require_unused_street_url(address: str, street: Street | None) -> None:
     other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
     require(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
 
@@ -59,20 +59,20 @@ def _reload_active_street(street: Street) -> Street:
     return found
 
 
-def _save_new_revision(street: Street) -> None:
+def _save_street_and_increment_revision(street: Street) -> None:
     # A poll that began under the earlier revision is then discarded.
     street.revision += 1
     street.save()
 
 
-def _find_known_street(status: dict[str, Any], address: str) -> Street | None:
+def _find_previously_connected_street(status: dict[str, Any], address: str) -> Street | None:
     """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
     named = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
     latest = named.order_by(F("removed_at").desc(nulls_first=True))
     return Street.objects.filter(identity=status["identity"]).first() or latest.first()
 
 
-def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street:
+def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime) -> Street:
     """Connect the sub-district that answers at a URL, and poll it once.
 
     A sub-district already connected at this URL gets the new token. A removed one is restored, and is
@@ -82,8 +82,8 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
     address, token = parse_street_url(address), parse_api_token(token)
     status = _fetch_street_identity(address, token)
     with district_transaction(by, now) as acts:
-        street = _find_known_street(status, address)
-        _require_unused_address(address, street)
+        street = _find_previously_connected_street(status, address)
+        _require_unused_street_url(address, street)
         if street is None or street.removed_at:
             street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
             street.position = (Street.objects.aggregate(last=Max("position"))["last"] or 0) + 1
@@ -96,18 +96,18 @@ def add_street(*, address: str, token: str, by: Viewer, now: datetime) -> Street
         elif polling.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
         street.address, street.token, street.removed_at = address, polling.encrypt_token(token), None
-        _save_new_revision(street)
+        _save_street_and_increment_revision(street)
     polling.poll_streets([street], now)
     return Street.objects.get(pk=street.pk)
 
 
-def change_street_address(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
+def change_street_server_url(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     address, token = parse_street_url(address), parse_api_token(token) if token else polling.decrypt_token(street)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     require(token, Problem.KEY_LOST.label)
-    _require_unused_address(address, street)  # before asking: another street is not sent this one's token
+    _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
     status = _fetch_street_identity(address, token)
     with district_transaction(by, now) as acts:
         street = _reload_active_street(street)
@@ -115,9 +115,9 @@ def change_street_address(*, street: Street, address: str, token: str = "", by: 
             status["identity"] == street.identity,
             _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
         )
-        _require_unused_address(address, street)
+        _require_unused_street_url(address, street)
         street.address, street.token = address, polling.encrypt_token(token)
-        _save_new_revision(street)
+        _save_street_and_increment_revision(street)
         acts.add_entry("district.moved", street=str(street.uuid))
     polling.poll_streets([street], now)
 
@@ -134,24 +134,24 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
             not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
         )
         street.token = polling.encrypt_token(token)
-        _save_new_revision(street)
+        _save_street_and_increment_revision(street)
         acts.add_entry("district.rekeyed", street=str(street.uuid))
     polling.poll_streets([street], now)
 
 
-def remove_street(*, street: Street, by: Viewer, now: datetime) -> None:
+def disconnect_street_server(*, street: Street, by: Viewer, now: datetime) -> None:
     """Stop polling a sub-district and delete its token; its recorded daily check codes and alarms are kept."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     with district_transaction(by, now) as acts:
         street = Street.objects.get(pk=street.pk)
         if street.removed_at is None:
             street.removed_at, street.token = now, ""
-            _save_new_revision(street)
+            _save_street_and_increment_revision(street)
             street.deliveries.filter(state=OfferState.QUEUED).delete()
             acts.add_entry("district.removed", street=str(street.uuid))
 
 
-def reorder_street(*, street: Street, position: int, by: Viewer) -> None:
+def change_street_display_position(*, street: Street, position: int, by: Viewer) -> None:
     """Move a sub-district to a position in the fixed display order, counted from 1."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     with transaction.atomic():
@@ -190,7 +190,7 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
         )
 
 
-def forward_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
+def forward_working_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
     """Queue a working-method card for other sub-districts, skipping those already sent this revision."""
     require_sitewide_permission(by, VIEW_PERMISSION)
     require(streets, _("请选择至少一个街道。"))

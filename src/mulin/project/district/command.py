@@ -19,14 +19,14 @@ def add_district_parser(commands: Any) -> None:
     )
     one = steps.add_parser("token", help="on a street: print a new key for the district")
     one.add_argument("--name", default="区级汇总", help="whose key it is")
-    one.set_defaults(run=run_district_command, step=_issue_district_key)
+    one.set_defaults(run=run_district_command, step=_issue_district_api_key)
     steps.add_parser("revoke", help="on a street: revoke every district key").set_defaults(
-        run=run_district_command, step=_revoke_district_keys
+        run=run_district_command, step=_revoke_district_api_keys
     )
     one = steps.add_parser("add", help="on the district: add a street; its key is read from standard input")
     one.add_argument("address", metavar="URL")
     one.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="keep trying while the street starts")
-    one.set_defaults(run=run_district_command, step=_add_street_with_retry)
+    one.set_defaults(run=run_district_command, step=_connect_street_with_retry)
 
 
 def run_district_command(args: argparse.Namespace) -> int:
@@ -46,7 +46,7 @@ def run_district_command(args: argparse.Namespace) -> int:
     return 0
 
 
-def _issue_district_key(args: argparse.Namespace) -> str:
+def _issue_district_api_key(args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.access.actions import create_api_key  # noqa: PLC0415
@@ -59,7 +59,7 @@ def _issue_district_key(args: argparse.Namespace) -> str:
     ).token
 
 
-def _revoke_district_keys(_args: argparse.Namespace) -> str:
+def _revoke_district_api_keys(_args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.access.actions import revoke_api_key  # noqa: PLC0415
@@ -73,7 +73,7 @@ def _revoke_district_keys(_args: argparse.Namespace) -> str:
     return f"作废了 {len(keys)} 把区里的密钥。 District keys revoked: {len(keys)}."
 
 
-def _add_street_with_retry(args: argparse.Namespace) -> str:
+def _connect_street_with_retry(args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
@@ -88,7 +88,7 @@ def _add_street_with_retry(args: argparse.Namespace) -> str:
     )
     while True:
         try:
-            street = actions.add_street(address=args.address, token=token, by=SYSTEM, now=timezone.now())
+            street = actions.connect_street_server(address=args.address, token=token, by=SYSTEM, now=timezone.now())
         except actions.NoAnswer as silence:
             if silence.problem not in starting or time.monotonic() >= until:
                 raise

@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import entry_text
 from mulin.core.refusals import Refusal
@@ -41,7 +41,7 @@ def lock_district() -> None:
 
 def district_transaction(by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction on the district's register thread, which serialises all changes to sub-districts."""
-    return write_place_entries(get_top_place().path, kind=KIND, title="区级汇总", by=by, now=now)
+    return write_place_register_entries(get_top_place().path, kind=KIND, title="区级汇总", by=by, now=now)
 
 
 def register_entry_text() -> None:

@@ -50,20 +50,20 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
         raise NoAnswerError(Problem.INVALID) from error
 
 
-def fetch_street_reading(question: PollRequest) -> PollResult:
+def fetch_street_poll_data(question: PollRequest) -> PollResult:
     """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
     reading, address, token, months = PollResult(), question.address, question.token, question.months
     if not token:
         return PollResult(Problem.KEY_LOST)
     try:
         reading.status = fetch_street_status(address, token)
-        reading.history = validation.validate_history_response(
+        reading.history = validation.validate_register_history_response(
             client.request_street_api(address, token, f"/history?entry={question.entry}")
         )
         counted = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
-        reading.figures = validation.validate_figures_response(counted, months)
+        reading.figures = validation.validate_case_statistics_response(counted, months)
         measured = client.request_street_api(address, token, f"/distances?month={months[-2]}")
-        reading.distances = validation.validate_distances_response(measured, months[-2])
+        reading.distances = validation.validate_indicators_response(measured, months[-2])
     except NoAnswerError as error:
         reading.problem = error.problem
     except InvalidAnswerError:
@@ -71,14 +71,14 @@ def fetch_street_reading(question: PollRequest) -> PollResult:
     else:
         with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
             for delivery, file in question.cards.items():
-                reading.delivered[delivery] = _deliver_method_card(question, file)
+                reading.delivered[delivery] = _send_working_method_card_to_street(question, file)
             reading.methods = validation.conform_to_schema(
                 client.request_street_api(address, token, "/methods"), api_schemas.METHODS
             )
     return reading
 
 
-def _deliver_method_card(question: PollRequest, file: str) -> str:
+def _send_working_method_card_to_street(question: PollRequest, file: str) -> str:
     try:
         answer = client.request_street_api(question.address, question.token, "/offers", {"file": file})
     except NoAnswerError as error:

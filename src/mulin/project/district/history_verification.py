@@ -21,7 +21,7 @@ class CodeComparison:
     gone: list[date] = field(default_factory=list)
 
 
-def compare_daily_codes(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]) -> CodeComparison:
+def compare_daily_check_codes(witnessed: Iterable[tuple[date, str]], sent: Mapping[date, str]) -> CodeComparison:
     """Compare a sub-district's daily check codes with the recorded rows, given in the order they were seen.
 
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
@@ -43,21 +43,23 @@ def compare_daily_codes(witnessed: Iterable[tuple[date, str]], sent: Mapping[dat
     return found
 
 
-def record_history_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -> None:
+def record_register_history_alarm(street: Street, kind: Alarm.Kind, now: datetime, **facts: Any) -> None:
     """Create an alarm about a sub-district, and record it in the district's own register."""
     with district_transaction(SYSTEM, now) as acts:
         alarm = Alarm.objects.create(street=street, kind=kind, raised_at=now, **facts)
         acts.add_entry("district.alarm", street=str(street.uuid), alarm=str(alarm.uuid), kind=kind.value)
 
 
-def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *, replaced: bool = False) -> None:
+def record_and_compare_check_codes(
+    street: Street, history: Mapping[str, Any], now: datetime, *, replaced: bool = False
+) -> None:
     """Record a sub-district's new check codes and latest register hash; raise an alarm if its history changed.
 
     The caller has locked `street` and saves it. The head covers what was written since the last sealed
     day: the entry that was last before must still have its hash.
     """
     sent = {date.fromisoformat(row["day"]): row["code"] for row in history["days"]}
-    found = compare_daily_codes(street.codes.order_by("pk").values_list("day", "code"), sent)
+    found = compare_daily_check_codes(street.codes.order_by("pk").values_list("day", "code"), sent)
     WitnessedCode.objects.bulk_create(
         WitnessedCode(street=street, day=day, code=code, seen_at=now) for day, code in found.rows.items()
     )
@@ -67,7 +69,7 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
     rewritten = street.head_seq and not (same_head and history["entry_hash"] == street.head_hash)
     if replaced or shorter or rewritten or days:
         kind = Alarm.Kind.SHORTENED if shorter or found.gone else Alarm.Kind.CHANGED
-        record_history_alarm(
+        record_register_history_alarm(
             street,
             Alarm.Kind.REPLACED if replaced else kind,
             now,
@@ -79,11 +81,11 @@ def witness_history(street: Street, history: Mapping[str, Any], now: datetime, *
     street.head_seq, street.head_hash = head["seq"], head["hash"]
 
 
-def check_verification_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:
+def raise_alarm_on_new_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:
     """Raise an alarm if a sub-district's verification of its own register finds more faults than before.
 
     An in-place edit changes no daily code.
     """
     before, after = ((one.get("verification") or {}).get("findings", 0) for one in (street.last_status, status))
     if after > before:
-        record_history_alarm(street, Alarm.Kind.UNVERIFIED, now)
+        record_register_history_alarm(street, Alarm.Kind.UNVERIFIED, now)

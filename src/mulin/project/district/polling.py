@@ -24,7 +24,7 @@ from mulin.core.records.days import ZONE
 from mulin.core.refusals import catch_refusal
 from mulin.project.district import history_verification
 from mulin.project.district.entry_text import lock_district
-from mulin.project.district.fetching import PollRequest, PollResult, fetch_street_reading
+from mulin.project.district.fetching import PollRequest, PollResult, fetch_street_poll_data
 from mulin.project.district.models import Delivery, MethodCard, OfferState, Problem, Street
 
 JOB = "district.read"
@@ -52,12 +52,12 @@ def _build_poll_request(street: Street, now: datetime) -> PollRequest:
     return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
 
 
-def _replace_method_cards(street: Street, files: Sequence[str]) -> None:
+def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -> None:
     """Replace a sub-district's stored working-method cards, skipping files this version cannot read."""
     cards: dict[str, dict[str, Any]] = {}
     for file in files:
         with catch_refusal():
-            sent = working_method_file.parse_method_file(file.encode())[0]
+            sent = working_method_file.parse_working_method_file(file.encode())[0]
             cards[sent.uuid] = {"revision": sent.revision, "title": sent.card.title, "home": sent.home, "file": file}
     street.cards.exclude(card__in=list(cards)).delete()
     MethodCard.objects.bulk_create(
@@ -68,7 +68,9 @@ def _replace_method_cards(street: Street, files: Sequence[str]) -> None:
     )
 
 
-def _update_delivery_states(street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]) -> None:
+def _update_method_card_delivery_states(
+    street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]
+) -> None:
     decided = {offer["card"]: offer for offer in offers}
     for pk, card, revision, before in street.deliveries.values_list("pk", "card__card", "revision", "state"):
         offer = decided.get(str(card))
@@ -79,11 +81,11 @@ def _update_delivery_states(street: Street, delivered: Mapping[int, str], offers
 
 def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str, Any], now: datetime) -> None:
     if reading.history is not None:
-        history_verification.witness_history(
+        history_verification.record_and_compare_check_codes(
             street, reading.history, now, replaced=status["identity"] != street.identity
         )
         street.identity = status["identity"]
-    history_verification.check_verification_findings(street, status, now)
+    history_verification.raise_alarm_on_new_findings(street, status, now)
     street.status, street.name, street.name_en = canon.to_canonical_json(status), status["name"], status["name_en"]
     street.token = encrypt_token(decrypt_token(street))  # under the present secret key, should that have changed
     if not reading.problem:
@@ -93,8 +95,8 @@ def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str,
         )
         street.answered_at = now
     if reading.methods is not None:
-        _replace_method_cards(street, reading.methods["files"])
-    _update_delivery_states(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
+        _replace_stored_working_method_cards(street, reading.methods["files"])
+    _update_method_card_delivery_states(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
 
 
 def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None:
@@ -120,7 +122,7 @@ def poll_streets(streets: Sequence[Street], now: datetime) -> None:
     """Poll sub-districts in parallel and store the responses; no transaction stays open while waiting."""
     questions = [_build_poll_request(street, now) for street in streets]
     with ThreadPoolExecutor(CONCURRENT_POLLS) as pool:
-        for street, reading in zip(streets, pool.map(fetch_street_reading, questions), strict=True):
+        for street, reading in zip(streets, pool.map(fetch_street_poll_data, questions), strict=True):
             store_poll_result(street, reading, now)
 
 

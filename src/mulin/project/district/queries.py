@@ -24,7 +24,7 @@ def count_open_alarms() -> int:
     return Alarm.objects.filter(acknowledged_at=None).count() if settings.MULIN_DISTRICT else 0
 
 
-def count_silent_streets(now: datetime) -> int:
+def count_unresponsive_streets(now: datetime) -> int:
     """Count the sub-districts that have sent no figures for a day."""
     silent = Q(answered_at__lt=now - SILENT_AFTER) | Q(answered_at=None, added_at__lt=now - SILENT_AFTER)
     return Street.objects.filter(silent, removed_at=None).count() if settings.MULIN_DISTRICT else 0

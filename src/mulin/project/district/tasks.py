@@ -24,11 +24,11 @@ def _list_open_alarms(viewer: Viewer, _now: datetime) -> QuerySet[Alarm]:
     return rows if settings.MULIN_DISTRICT else rows.none()
 
 
-def _list_waiting_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:
+def _list_undecided_method_card_offers(viewer: Viewer, _now: datetime) -> QuerySet[Offer]:
     return gate.filter_visible(Offer.objects.filter(state=OfferState.WAITING), viewer, "list")
 
 
-def _compute_offer_deadline(received: date) -> date:
+def _compute_method_card_offer_deadline(received: date) -> date:
     return received + TIME_TO_DECIDE
 
 
@@ -50,9 +50,9 @@ def register_tasks() -> None:
             name="district.offer",
             title=_("查看区里推荐的工作法"),
             verb=PUBLISH_PERMISSION,
-            rows=_list_waiting_offers,
+            rows=_list_undecided_method_card_offers,
             day="received_at",
-            due=_compute_offer_deadline,
+            due=_compute_method_card_offer_deadline,
             text="title",
             key="uuid",
             icon="book-open",

@@ -111,7 +111,7 @@ class DistrictIndicator:
         return {**total, "median": compute_histogram_median(amounts)} if sums else None
 
 
-def combine_distance_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
+def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
     """Return the latest month any sub-district stored, with its indicators; other months and versions are ignored."""
     answers = {street: json.loads(street.distances) for street in streets if street.distances}
     latest = max((one["month"] for one in answers.values() if one["month"]), default=None)

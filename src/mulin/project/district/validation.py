@@ -18,7 +18,7 @@ class InvalidAnswerError(ValueError):
     """An error raised when an API response violates its schema or contradicts itself."""
 
 
-def _require_valid(condition: object) -> None:
+def _require_valid_api_response(condition: object) -> None:
     if not condition:
         raise InvalidAnswerError
 
@@ -31,69 +31,69 @@ def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
     """
     if "anyOf" in schema:
         return None if value is None else conform_to_schema(value, schema["anyOf"][0])
-    _require_valid(type(value) is TYPES[schema["type"]])
+    _require_valid_api_response(type(value) is TYPES[schema["type"]])
     if isinstance(value, dict):
-        _require_valid(value.keys() >= schema["properties"].keys())
+        _require_valid_api_response(value.keys() >= schema["properties"].keys())
         return {name: conform_to_schema(value[name], part) for name, part in schema["properties"].items()}
     if isinstance(value, list):
         return [conform_to_schema(item, schema["items"]) for item in value]
     if isinstance(value, str):
         _validate_string(value, schema)
     elif schema["type"] == "integer":
-        _require_valid(schema["minimum"] <= value <= schema["maximum"])
+        _require_valid_api_response(schema["minimum"] <= value <= schema["maximum"])
     return value
 
 
 def _validate_string(text: str, schema: Mapping[str, Any]) -> None:
-    _require_valid(schema.get("minLength", 0) <= len(text) <= schema.get("maxLength", 200))
-    _require_valid("pattern" not in schema or re.fullmatch(schema["pattern"], text))
+    _require_valid_api_response(schema.get("minLength", 0) <= len(text) <= schema.get("maxLength", 200))
+    _require_valid_api_response("pattern" not in schema or re.fullmatch(schema["pattern"], text))
     try:
         canon.to_canonical_json(text)
         if schema.get("format") == "date":
             day = date.fromisoformat(text)
-            _require_valid(day.isoformat() == text and day.year in YEARS)
+            _require_valid_api_response(day.isoformat() == text and day.year in YEARS)
         elif schema.get("format") == "date-time":
             moment = datetime.fromisoformat(text)
-            _require_valid(moment.tzinfo and moment.year in YEARS)
+            _require_valid_api_response(moment.tzinfo and moment.year in YEARS)
     except ValueError as error:
         raise InvalidAnswerError from error
 
 
 def _require_distinct_rows(rows: Sequence[Mapping[str, Any]], *names: str) -> None:
-    _require_valid(len({tuple(row[name] for name in names) for row in rows}) == len(rows))
+    _require_valid_api_response(len({tuple(row[name] for name in names) for row in rows}) == len(rows))
 
 
-def _require_parts_within_totals(rows: Iterable[Mapping[str, Any]]) -> None:
-    _require_valid(
+def _require_counts_within_denominators(rows: Iterable[Mapping[str, Any]]) -> None:
+    _require_valid_api_response(
         all(
             row[part] <= row[whole] for row in rows for part, whole in api_schemas.DENOMINATOR_OF.items() if part in row
         )
     )
 
 
-def validate_history_response(answer: Any) -> dict[str, Any]:
+def validate_register_history_response(answer: Any) -> dict[str, Any]:
     """Validate and return a sub-district's daily check codes and its register's latest entry hash."""
     history: dict[str, Any] = conform_to_schema(answer, api_schemas.HISTORY)
     _require_distinct_rows(history["days"], "day")
     return history
 
 
-def validate_figures_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
+def validate_case_statistics_response(answer: Any, months: Sequence[str]) -> dict[str, Any]:
     """Validate and return a sub-district's counts: exactly the requested months, with no duplicate rows."""
     figures: dict[str, Any] = conform_to_schema(answer, api_schemas.FIGURES)
-    _require_valid(figures["months"] == list(months) == [row["month"] for row in figures["requests"]])
-    _require_valid({row["month"] for row in figures["monthly"]} <= set(months))
+    _require_valid_api_response(figures["months"] == list(months) == [row["month"] for row in figures["requests"]])
+    _require_valid_api_response({row["month"] for row in figures["monthly"]} <= set(months))
     _require_distinct_rows(figures["monthly"], "month", "category")
     _require_distinct_rows(figures["standing"], "category")
-    _require_parts_within_totals([*figures["monthly"], *figures["standing"]])
+    _require_counts_within_denominators([*figures["monthly"], *figures["standing"]])
     return figures
 
 
-def validate_distances_response(answer: Any, latest: str) -> dict[str, Any]:
+def validate_indicators_response(answer: Any, latest: str) -> dict[str, Any]:
     """Validate and return a sub-district's indicators of closeness to residents, for a month up to `latest`."""
     distances: dict[str, Any] = conform_to_schema(answer, api_schemas.DISTANCES)
-    _require_valid(distances["month"] is None or distances["month"] <= latest)
+    _require_valid_api_response(distances["month"] is None or distances["month"] <= latest)
     _require_distinct_rows(distances["figures"], "key")
     sums = [row[name] for row in distances["figures"] for name in ("kept", "recounted") if row[name]]
-    _require_valid(all(one["good"] <= one["n"] for one in sums))
+    _require_valid_api_response(all(one["good"] <= one["n"] for one in sums))
     return distances

@@ -16,5 +16,5 @@ class ImportsConfig(AppConfig):
 
         policies.register_policies()
         personal_data.register_personal_data()
-        undo_values.register_undo_values()
+        undo_values.register_import_undo_data()
         background.register_import_jobs()

@@ -50,7 +50,7 @@ def run_import_job(work: JobRun) -> None:
             _finish_import_record(work)
             raise Refusal(_("上传的名单已经不在了，请再上传一次。"))
         kind = with_coordinate_system(kind, staged.coordinates)
-        sheet = rejected_rows.strip_reasons_and_examples(
+        sheet = rejected_rows.strip_error_column_and_example_rows(
             read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
         )
         community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None

@@ -9,7 +9,13 @@ from datetime import datetime
 from django.db.models import Count
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.cataloguing import MOST_COPIES, ItemDetails, NewCopy, add_copies, update_copy
+from mulin.apps.sharing.actions.cataloguing import (
+    MOST_COPIES,
+    ItemDetails,
+    NewCopy,
+    add_copies_to_catalogue,
+    update_copy_state_and_barcode,
+)
 from mulin.apps.sharing.models import OPEN_STATES, Copy, Station
 from mulin.apps.sharing.queries import stations
 from mulin.apps.sharing.rules import call_numbers, codes
@@ -95,8 +101,8 @@ class BooksImport:
     def _plan_book_row_import(self, row: ImportRow) -> str:
         facts = ItemDetails(
             title=row.parse_field("title", "", _parse_book_title, row.text("title")),
-            author=row.parse_field("author", "", _clean_limited_text, row.text("author"), 120),
-            publisher=row.parse_field("publisher", "", _clean_limited_text, row.text("publisher"), 120),
+            author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), 120),
+            publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), 120),
             year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
             isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
             call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
@@ -166,17 +172,17 @@ class BooksImport:
         """Save the validated book copies, all or none."""
         journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
         for copy, state in self._changing:
-            update_copy(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
-        items, copies = add_copies(lines=self._lines, by=self._by, now=self._now, imported=True)
+            update_copy_state_and_barcode(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
+        items, copies = add_copies_to_catalogue(lines=self._lines, by=self._by, now=self._now, imported=True)
         journal.track_created([*items, *copies])
 
 
-def _clean_limited_text(text: str, most: int) -> str:
+def _clean_text_with_max_length(text: str, most: int) -> str:
     return require_max_length(collapse_whitespace(text), most)
 
 
 def _parse_book_title(text: str) -> str:
-    return codes.normalize_book_title(_clean_limited_text(text, 200))
+    return codes.normalize_book_title(_clean_text_with_max_length(text, 200))
 
 
 def _parse_copy_count(text: str) -> int:

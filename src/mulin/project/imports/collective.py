@@ -20,7 +20,7 @@ from mulin.project.imports import collective_terms
 from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback
-from mulin.project.imports.quantities import format_unit_key
+from mulin.project.imports.quantities import format_measurement_unit_key
 from mulin.project.imports.questions import ImportDraft
 from mulin.project.spreadsheet import Sheet
 from mulin.project.spreadsheet.fields import CONTRACTS, Mapped
@@ -32,7 +32,7 @@ _YEARS = re.compile(rf"({_COUNT})\s?年")
 _YEARS_BESIDE = re.compile(rf"(?P<before>.+?) ?[(,] ?共?{_COUNT}年\)?|{_COUNT}年 ?[(,](?P<behind>[^)]+)\)?")
 
 
-def read_asset_names(draft: ImportDraft) -> None:
+def read_contract_asset_names(draft: ImportDraft) -> None:
     """Attach the asset-name column to each contract row, since asset numbers repeat across inventory forms."""
     columns = [at for at, head in enumerate(draft.sheet.head) if normalize_heading(head) == "资产名称"]
     if columns and columns[0] not in draft.mapped.values():
@@ -84,7 +84,7 @@ class ContractsImport(CollectiveImport):
             one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
 
     def _build_contract(self, row: ImportRow) -> Contract:
-        households = parse_optional_cell(row, "ground", False, collective_terms.is_household_contract)
+        households = parse_optional_cell(row, "ground", False, collective_terms.is_household_land_contract)
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if households else _("租赁")
         rise, years, rise_fen = parse_optional_cell(
@@ -106,7 +106,7 @@ class ContractsImport(CollectiveImport):
                 0,
                 measures.parse_yearly_rent,
                 self.heads.get("yearly", ""),
-                row.text(format_unit_key("yearly")),
+                row.text(format_measurement_unit_key("yearly")),
             ),
             months=parse_optional_cell(row, "months", 12, collective_terms.parse_payment_interval),
             found=parse_optional_cell(row, "found", "", collective_terms.parse_tenant_selection),
@@ -126,7 +126,7 @@ class ContractsImport(CollectiveImport):
         one = self._build_contract(row)
         through = parse_optional_cell(row, "paid_through", None, self.day)
         arrears = parse_optional_cell(
-            row, "arrears", 0, measures.parse_amount_in_fen, row.text(format_unit_key("arrears"))
+            row, "arrears", 0, measures.parse_amount_in_fen, row.text(format_measurement_unit_key("arrears"))
         )
         if row.text("ended") and not row.faults:
             self._mark_contract_ended(row, one)
@@ -156,7 +156,9 @@ class ContractsImport(CollectiveImport):
                 one.counts_from and one.state != Contract.State.DROPPED,
                 _("有欠租的合同要写清哪天解除，家庭承包不记欠租。"),
             )
-            one.arrears = row.parse_field("arrears", 0, contracts.compute_untracked_arrears, one, arrears, self.today)
+            one.arrears = row.parse_field(
+                "arrears", 0, contracts.compute_arrears_before_rent_tracking, one, arrears, self.today
+            )
             row.values["arrears"] = arrears
         if not row.faults:
             lettings.validate_and_reserve(one, let)

@@ -21,7 +21,7 @@ from mulin.project.imports.collective_books import CollectiveImport, OwnerResolv
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.place_index import PlaceIndex
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
-from mulin.project.imports.quantities import format_unit_key
+from mulin.project.imports.quantities import format_measurement_unit_key
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.imports.row_numbers import NameAgreement, find_row_numbers
 from mulin.project.spreadsheet import Sheet, SheetRow
@@ -37,7 +37,7 @@ _USES = {"自用": "自用", "闲置": "闲置", **dict.fromkeys(("出租", "出
 _UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
 
 
-def read_inventory_form(draft: ImportDraft) -> None:
+def read_asset_inventory_columns(draft: ImportDraft) -> None:
     """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
     keys = [normalize_heading(head) for head in draft.sheet.head]
     uses = {column: _USES[key] for column, key in enumerate(keys) if key in _USES}
@@ -121,7 +121,7 @@ class AssetMatcher:
             asset
             for asset in self.inventory.list_by_name(row.name)
             if asset.pk not in self._unmoved
-            and _is_location_compatible(asset, row.where)
+            and _is_asset_location_compatible(asset, row.where)
             and (not asset.code or (self._mostly_known and (taken or build_name_key(asset.code) in self._codes)))
         ]
 
@@ -136,7 +136,9 @@ class AssetMatcher:
         if row.code not in self.numbers:
             return self.inventory.find_matching_asset(row.code, row.name, row.where)
         exact = self._find_exact_matches(row)
-        found = [asset for asset in exact if _is_location_compatible(asset, row.where)] or ([] if other_list else exact)
+        found = [asset for asset in exact if _is_asset_location_compatible(asset, row.where)] or (
+            [] if other_list else exact
+        )
         found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
         require(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
         return found[0] if found else None
@@ -160,7 +162,7 @@ class AssetMatcher:
         return [asset for asset in self.inventory.rows if asset not in meant and asset.state != Asset.State.GONE]
 
 
-def _is_location_compatible(asset: Asset, where: str) -> bool:
+def _is_asset_location_compatible(asset: Asset, where: str) -> bool:
     return not (where and asset.where) or build_name_key(where) == build_name_key(asset.where)
 
 
@@ -183,7 +185,7 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
     other_list = False
     if clashes := [clash for one in matchings for clash in one.find_number_clashes()]:
         another = any(one.looks_like_another_list() for one in matchings)
-        other_list = draft.ask_question(_build_numbering_question(clashes, another=another)) == OTHER_LIST
+        other_list = draft.ask_question(_build_asset_number_clash_question(clashes, another=another)) == OTHER_LIST
     missing = {one: one.find_unlisted_assets(other_list=other_list) for one in matchings if not draft.sheet.partial}
     if lacking := [asset for some in missing.values() for asset in some]:
         stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
@@ -191,11 +193,11 @@ def ask_about_stored_assets(draft: ImportDraft) -> None:
             one.inventory.list_by_code(asset.code)[1:] for one, some in missing.items() for asset in some
         )
         draft.ask_question(
-            _build_completeness_question(lacking, part=other_list or shared_numbers or len(lacking) == stored)
+            _build_unlisted_assets_question(lacking, part=other_list or shared_numbers or len(lacking) == stored)
         )
 
 
-def _build_numbering_question(clashes: list[tuple[AssetRow, Asset]], *, another: bool) -> ImportQuestion:
+def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *, another: bool) -> ImportQuestion:
     row, asset = clashes[0]
     text = _(
         "第 %(line)s 行的 %(code)s 号是“%(name)s”，已经登记的 %(code)s 号是“%(stored)s”"
@@ -211,7 +213,7 @@ def _build_numbering_question(clashes: list[tuple[AssetRow, Asset]], *, another:
     )
 
 
-def _build_completeness_question(lacking: list[Asset], *, part: bool) -> ImportQuestion:
+def _build_unlisted_assets_question(lacking: list[Asset], *, part: bool) -> ImportQuestion:
     names = _("、").join(asset.name for asset in lacking[:3]) + ("…" if lacking[3:] else "")
     return ImportQuestion(
         EXTENT,
@@ -274,8 +276,12 @@ class AssetsImport(CollectiveImport):
         facts = said | {
             "kind": parse_optional_cell(row, "kind", "", collective_terms.parse_asset_kind, row.text("name")),
             "state": parse_optional_cell(row, "state", "", collective_terms.parse_asset_state),
-            "area": parse_optional_cell(row, "area", None, _parse_area_hundredths, row.text(format_unit_key("area"))),
-            "fen": parse_optional_cell(row, "fen", None, _parse_amount_in_fen, row.text(format_unit_key("fen"))),
+            "area": parse_optional_cell(
+                row, "area", None, _parse_area_hundredths, row.text(format_measurement_unit_key("area"))
+            ),
+            "fen": parse_optional_cell(
+                row, "fen", None, _parse_amount_in_fen, row.text(format_measurement_unit_key("fen"))
+            ),
         }
         if row.faults:
             return ""

@@ -23,7 +23,7 @@ from mulin.core.refusals import Refusal, require
 from mulin.project.imports.collective_books import CollectiveImport, clean_cell_text, parse_optional_cell
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
-from mulin.project.imports.quantities import append_column_unit, format_unit_key
+from mulin.project.imports.quantities import append_column_measurement_unit, format_measurement_unit_key
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.imports.states import ENDED
 from mulin.project.spreadsheet import Sheet, SheetRow
@@ -34,12 +34,12 @@ PAYEE_KEY = "paid"  # under which a row says that it is its household's payee
 _COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
 
 
-def apply_share_unit(draft: ImportDraft) -> None:
+def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
     """Treat share figures as units of 10,000 (万股) where the column heading or the sheet's title says so."""
     head = draft.sheet.head[draft.mapped["shares"]]
     if "万股" in head or re.search(r"单位[:：]\s*万股", draft.sheet.title):
         for line in (*draft.sheet.lines, *draft.sheet.totals):
-            draft.set_text(line.number, format_unit_key("shares"), "万")
+            draft.set_text(line.number, format_measurement_unit_key("shares"), "万")
 
 
 def _passes_luhn(digits: str) -> bool:
@@ -47,7 +47,7 @@ def _passes_luhn(digits: str) -> bool:
     return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
 
 
-def ask_about_rounded_accounts(draft: ImportDraft) -> None:
+def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
     """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
     written = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
     long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > SPREADSHEET_PRECISION}
@@ -210,7 +210,7 @@ class StakesImport(CollectiveImport):
                 "shares",
                 0,
                 measures.parse_shares,
-                append_column_unit(row.text("shares"), row.text(format_unit_key("shares"))),
+                append_column_measurement_unit(row.text("shares"), row.text(format_measurement_unit_key("shares"))),
             ),
             starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
             why=row.parse_field("why", "", clean_cell_text, row.text("why"), 120) or "成员名册",

@@ -59,7 +59,7 @@ _FOUND = {
 }
 
 
-def _match_choice(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
+def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
     key, named = build_name_key(text), list(choices)
     for code, label in named:
         if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
@@ -75,13 +75,15 @@ def parse_asset_kind(text: str, name: str) -> str:
     endings = (code for code, pattern in _ENDINGS.items() if re.search(f"(?:{pattern})$", last))
     anywhere = (code for code, pattern in _KINDS.items() if re.search(pattern, said))
     found = next((code.value for code in chain(endings, anywhere)), "")
-    return found or _match_choice(text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices)
+    return found or _match_text_to_choice_code(
+        text, {code.value: pattern for code, pattern in _KINDS.items()}, Kind.choices
+    )
 
 
 @lru_cache(maxsize=64)
 def parse_asset_state(text: str) -> str:
     """Parse an asset's state of use: idle, let or self-used."""
-    return _match_choice(
+    return _match_text_to_choice_code(
         text, {State.GONE.value: "(?!)", **{code.value: words for code, words in USES.items()}}, State.choices
     )
 
@@ -89,15 +91,15 @@ def parse_asset_state(text: str) -> str:
 @lru_cache(maxsize=64)  # a column repeats a few words
 def parse_payment_interval(text: str) -> int:
     """Parse how often rent is paid, as a number of months; 0 means a single payment."""
-    return _match_choice(text, _MONTHS, Contract.MONTHS)
+    return _match_text_to_choice_code(text, _MONTHS, Contract.MONTHS)
 
 
 @lru_cache(maxsize=64)
 def parse_tenant_selection(text: str) -> str:
     """Parse how the tenant was selected: trading platform, tender, renewal or negotiation."""
-    return _match_choice(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)
+    return _match_text_to_choice_code(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)
 
 
-def is_household_contract(text: str) -> bool:
+def is_household_land_contract(text: str) -> bool:
     """Return whether a contract type means land contracted to households rather than a lease."""
     return re.search("(?<!非)家庭(?!农场)|(?<!non-)household", text.lower()) is not None

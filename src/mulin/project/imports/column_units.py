@@ -14,7 +14,7 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
-from mulin.project.imports.quantities import AREA, MONEY, Measure, format_unit_key, list_quantity_columns
+from mulin.project.imports.quantities import AREA, MONEY, Measure, format_measurement_unit_key, list_quantity_columns
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.spreadsheet import SheetRow
 from mulin.project.spreadsheet.import_field import normalize_heading
@@ -58,7 +58,7 @@ class UnitEvidence:
     contradicted: bool = False
 
 
-def _normalize_unit_name(word: str, measure: Measure) -> str:
+def _normalize_measurement_unit(word: str, measure: Measure) -> str:
     """Return the standard name of the unit of measurement that a word means, or "" if it is unsupported."""
     unit = parsing.find_area_unit(word) if measure is AREA else word.rstrip("元圆") + YUAN
     return unit if unit in measure.units else ""
@@ -71,7 +71,9 @@ def _quote_match_in_context(text: str, found: re.Match[str]) -> str:
     )
 
 
-def _collect_units_from_text(text: str, code: str, measure: Measure, where: str, evidence: UnitEvidence) -> None:
+def _collect_measurement_units_from_text(
+    text: str, code: str, measure: Measure, where: str, evidence: UnitEvidence
+) -> None:
     """Record the units of measurement named in a heading, title, sheet name or note, and where each stood."""
     said = {
         "head": _("列名写着“%(text)s”。"),
@@ -81,7 +83,7 @@ def _collect_units_from_text(text: str, code: str, measure: Measure, where: str,
     }
     text, stated = text[:LONGEST_TEXT], dict[str, str]()
     for found in _MENTION[measure.name].finditer(text):
-        before, unit = text[max(found.start() - 3, 0) : found.start()], _normalize_unit_name(found[0], measure)
+        before, unit = text[max(found.start() - 3, 0) : found.start()], _normalize_measurement_unit(found[0], measure)
         sentence = said[where] % {"text": _quote_match_in_context(text, found)}
         counted = _FIGURE_BEFORE.search(before) is not None
         alone = (where == "head" or _BEFORE.search(before)) and _BEHIND.match(text, found.end()) and not counted
@@ -98,11 +100,11 @@ def _collect_units_from_text(text: str, code: str, measure: Measure, where: str,
 
 
 @lru_cache(maxsize=256)
-def _infer_unit_from_format(form: str, measure_name: str) -> str:
+def _infer_unit_from_number_format(form: str, measure_name: str) -> str:
     r"""Infer the stored number's unit from a cell's number format, which may display it scaled down.
 
     >>> formats = ('0.00"万元"', '0!.0,"万"', '0\\.0000"万元"', '#,##0"元"', "0!.0,")
-    >>> [_infer_unit_from_format(form, "money") for form in formats]
+    >>> [_infer_unit_from_number_format(form, "money") for form in formats]
     ['万元', '元', '元', '元', '元']
     """
     form = form.partition(";")[0]
@@ -112,11 +114,11 @@ def _infer_unit_from_format(form: str, measure_name: str) -> str:
     commas = re.search(r"0(,+)(?![#0,])", form)
     divisor = 10 ** ((len(point[1]) if point else 0) + 3 * (len(commas[1]) if commas else 0))
     shown = re.search("[万千亿]|元", form)
-    size = parsing.MONEY_UNITS[_normalize_unit_name(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
+    size = parsing.MONEY_UNITS[_normalize_measurement_unit(shown[0], MONEY)] if shown else divisor if divisor > 1 else 0
     return next((unit for unit, yuan in parsing.MONEY_UNITS.items() if yuan * divisor == size), "")
 
 
-def _collect_row_units(
+def _collect_row_measurement_units(
     draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
 ) -> None:
     """Record each row's unit of measurement, from its number format or from a unit column."""
@@ -127,10 +129,10 @@ def _collect_row_units(
     for line in bare:
         found: dict[str, int | None] = {}
         if form := line.cells[column].format:
-            found[_infer_unit_from_format(form, measure.name)] = None
+            found[_infer_unit_from_number_format(form, measure.name)] = None
         for at in beside:
             text = line.cells[at].text.removeprefix("人民币").removesuffix("/年")
-            if _MENTION[measure.name].fullmatch(text) and (unit := _normalize_unit_name(text, measure)):
+            if _MENTION[measure.name].fullmatch(text) and (unit := _normalize_measurement_unit(text, measure)):
                 found[unit] = at
             elif measure is MONEY and not evidence.hints and _MENTION[measure.name].match(text):
                 evidence.hints.append(
@@ -151,7 +153,7 @@ def _collect_row_units(
                 }
 
 
-def _collect_stray_unit_hints(draft: ImportDraft, bare: Sequence[SheetRow], evidence: UnitEvidence) -> None:
+def _collect_measurement_unit_remarks(draft: ImportDraft, bare: Sequence[SheetRow], evidence: UnitEvidence) -> None:
     """Record a remark such as 单位：万元 in an unmapped column, since it may apply to any figure of its row."""
     unread = set(draft.unread_columns)
     for at, head in enumerate(draft.sheet.head):
@@ -160,7 +162,7 @@ def _collect_stray_unit_hints(draft: ImportDraft, bare: Sequence[SheetRow], evid
             evidence.hints.append(_("“%(column)s”这一列写着“%(text)s”。") % {"column": head, "text": found})
 
 
-def _collect_conflicting_units(
+def _collect_conflicting_measurement_units(
     texts: Sequence[str], bare: Sequence[str], measure: Measure, evidence: UnitEvidence
 ) -> None:
     """Record cells whose stated unit of measurement casts doubt on the column's figures that state none."""
@@ -175,26 +177,28 @@ def _collect_conflicting_units(
             evidence.hints.append(_("别的格子写着%(unit)s。") % {"unit": "万元"})
 
 
-def _gather_unit_evidence(draft: ImportDraft, code: str, measure: Measure, bare: Sequence[SheetRow]) -> UnitEvidence:
+def _gather_measurement_unit_clues(
+    draft: ImportDraft, code: str, measure: Measure, bare: Sequence[SheetRow]
+) -> UnitEvidence:
     sheet, column, evidence = draft.sheet, draft.mapped[code], UnitEvidence()
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
         title = title.replace(head, " ") if len(head) > 3 and _MENTION[measure.name].search(head) else title
     beside = [head for head in sheet.head if _UNIT_LINE.match(head)]  # written behind the last head
-    _collect_units_from_text(sheet.head[column], code, measure, "head", evidence)
-    _collect_units_from_text(" ".join((title, *beside)), code, measure, "title", evidence)
-    _collect_units_from_text(sheet.name, code, measure, "name", evidence)
+    _collect_measurement_units_from_text(sheet.head[column], code, measure, "head", evidence)
+    _collect_measurement_units_from_text(" ".join((title, *beside)), code, measure, "title", evidence)
+    _collect_measurement_units_from_text(sheet.name, code, measure, "name", evidence)
     for note in dict.fromkeys(sheet.notes):
-        _collect_units_from_text(note, code, measure, "note", evidence)
-    _collect_row_units(draft, column, measure, bare, evidence)
+        _collect_measurement_units_from_text(note, code, measure, "note", evidence)
+    _collect_row_measurement_units(draft, column, measure, bare, evidence)
     if measure is MONEY:
-        _collect_stray_unit_hints(draft, bare, evidence)
+        _collect_measurement_unit_remarks(draft, bare, evidence)
     texts = [line.cells[column].text for line in draft.all_lines]
-    _collect_conflicting_units(texts, [line.cells[column].text for line in bare], measure, evidence)
+    _collect_conflicting_measurement_units(texts, [line.cells[column].text for line in bare], measure, evidence)
     return evidence
 
 
-def _preselect_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
+def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
     """Return the unit of measurement that the spreadsheet establishes for a column beyond doubt, or ""."""
     clear, of_rows = set(evidence.clear), set(evidence.rows_say)
     if evidence.contradicted or len(clear) > 1:
@@ -205,7 +209,9 @@ def _preselect_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
     return BY_ROW if of_rows and (not clear or (measure is AREA and not evidence.in_head)) else ""
 
 
-def _list_unit_choices(evidence: UnitEvidence, measure: Measure, wanted: Collection[str]) -> Iterator[tuple[str, str]]:
+def _list_measurement_unit_choices(
+    evidence: UnitEvidence, measure: Measure, wanted: Collection[str]
+) -> Iterator[tuple[str, str]]:
     """Yield the common units of measurement as choices, plus any rare one that the sheet or an answer names."""
     names = {"元": _("元"), "万元": _("万元"), "平方米": _("平方米"), "亩": _("亩")}
     mentioned = "".join(evidence.hints)
@@ -221,7 +227,7 @@ def _list_unit_choices(evidence: UnitEvidence, measure: Measure, wanted: Collect
     yield SEND_BACK, _("不一定，没写单位的行退回")
 
 
-def _build_unit_question(
+def _build_measurement_unit_question(
     draft: ImportDraft, column: int, measure: Measure, bare: Sequence[SheetRow], evidence: UnitEvidence
 ) -> ImportQuestion:
     head = draft.sheet.head[column]
@@ -230,11 +236,11 @@ def _build_unit_question(
     question = ImportQuestion(
         f"unit:{head}",
         text,
-        tuple(_list_unit_choices(evidence, measure, draft.known_answers)),
+        tuple(_list_measurement_unit_choices(evidence, measure, draft.known_answers)),
         alias=f"unit:{measure.name}",
     )
     stated = [*evidence.clear.values(), *evidence.rows_say.values()]
-    if preselected := _preselect_unit(evidence, measure, len(bare)):
+    if preselected := _preselect_measurement_unit(evidence, measure, len(bare)):
         return replace(question, preselected=preselected, evidence="".join(stated))
     found = "".join(list(dict.fromkeys((*stated, *evidence.hints)))[:MOST_QUOTES])
     if stated:
@@ -245,7 +251,7 @@ def _build_unit_question(
     return replace(question, evidence=_("表里没有写单位。"), default=YUAN if measure is MONEY else SEND_BACK)
 
 
-def ask_about_column_units(draft: ImportDraft) -> None:
+def ask_about_measurement_units(draft: ImportDraft) -> None:
     """Ask for the unit of the bare figures in each money or area column, and give each row its unit."""
     for code, column, measure in list_quantity_columns(draft):
         if not measure.units:
@@ -258,11 +264,11 @@ def ask_about_column_units(draft: ImportDraft) -> None:
             if figures:
                 draft.add_note(_("“%(column)s”这一列每一格都写了单位，照写的读。") % {"column": head})
             continue
-        evidence = _gather_unit_evidence(draft, code, measure, bare)
-        answer = draft.ask_question(_build_unit_question(draft, column, measure, bare, evidence))
+        evidence = _gather_measurement_unit_clues(draft, code, measure, bare)
+        answer = draft.ask_question(_build_measurement_unit_question(draft, column, measure, bare, evidence))
         unit = answer if answer in measure.units else ""
         if answer == BY_ROW and len(evidence.clear) == 1:
             unit = next(iter(evidence.clear))
         for line in (*bare, *draft.sheet.totals):
             own_unit = evidence.by_row.get(line.number, "") if answer == BY_ROW else ""
-            draft.set_text(line.number, format_unit_key(code), own_unit or unit)
+            draft.set_text(line.number, format_measurement_unit_key(code), own_unit or unit)

@@ -33,13 +33,13 @@ def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
         if draft.mapped.get(field.code) != guessed.get(field.code):
             continue
         if field.person:
-            _ask_which_person_column(draft, heads, field)
+            _ask_which_person_to_import(draft, heads, field)
         elif field.personal and "name" in draft.mapped:
-            _ask_whose_column(draft, heads, field)
+            _ask_whom_column_describes(draft, heads, field)
         elif (
             not (field.code == "door" and _ask_about_address_column(draft, heads, field)) and field.code in draft.mapped
         ):
-            _ask_about_competing_columns(draft, field, heads.find_columns_named(field, field.keys))
+            _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
 
 
 def _ask_to_choose_column(
@@ -70,7 +70,7 @@ def _filter_available_columns(draft: ImportDraft, field: ImportField, columns: S
     ]
 
 
-def _has_different_values(draft: ImportDraft, field: ImportField, chosen: int, other: int) -> bool:
+def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen: int, other: int) -> bool:
     """Return whether another column adds anything to the chosen one; 1944 and 1944-03-05 count as equal."""
     pairs = (
         (field.normalize_cell(line.cells[chosen]).text, field.normalize_cell(line.cells[other]).text)
@@ -84,7 +84,7 @@ def _has_person_names(draft: ImportDraft, column: int) -> bool:
     return any(len(text := line.cells[column].text) > 1 and text not in _NO_NAMES for line in draft.sheet.lines)
 
 
-def _ask_which_person_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
+def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
     chosen = draft.mapped.get(field.code)
     if chosen is None:
         return
@@ -93,7 +93,7 @@ def _ask_which_person_column(draft: ImportDraft, heads: SheetHeadings, field: Im
     others = [
         column
         for column in _filter_available_columns(draft, field, named)
-        if _has_different_values(draft, field, chosen, column)
+        if _has_different_column_values(draft, field, chosen, column)
     ]
     if others:
         name, text = draft.sheet.head[chosen], _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
@@ -105,12 +105,12 @@ def _ask_which_person_column(draft: ImportDraft, heads: SheetHeadings, field: Im
         )
 
 
-def _ask_about_competing_columns(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
+def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
     chosen, head = draft.mapped[field.code], draft.sheet.head
     others = [
         one
         for one in _filter_available_columns(draft, field, columns)
-        if one != chosen and _has_different_values(draft, field, chosen, one)
+        if one != chosen and _has_different_column_values(draft, field, chosen, one)
     ]
     if not others or field.either:
         return
@@ -145,7 +145,7 @@ def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: I
     return True
 
 
-def _ask_whose_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
+def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
     """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
     subject = draft.mapped["name"]
     owners = heads.find_column_owners(field, subject)
@@ -153,7 +153,7 @@ def _ask_whose_column(draft: ImportDraft, heads: SheetHeadings, field: ImportFie
     own = [column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken]
     if own and (field.code in draft.mapped or len(heads.find_personal_columns(field, subject)) == 1):
         draft.mapped[field.code] = draft.mapped[field.code] if draft.mapped.get(field.code) in own else own[0]
-        _ask_about_competing_columns(draft, field, own)
+        _ask_which_column_holds_field(draft, field, own)
     elif not own:
         if draft.mapped.get(field.code) in owners:
             del draft.mapped[field.code]
@@ -165,11 +165,14 @@ def _ask_whose_column(draft: ImportDraft, heads: SheetHeadings, field: ImportFie
             draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
         elif unsure:
             _ask_to_choose_column(
-                draft, field, unsure, _build_owner_question(draft, heads, field, unsure[0], owners[unsure[0]])
+                draft,
+                field,
+                unsure,
+                _build_column_ownership_question(draft, heads, field, unsure[0], owners[unsure[0]]),
             )
 
 
-def _build_owner_question(
+def _build_column_ownership_question(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
 ) -> ImportQuestion:
     head, subject = draft.sheet.head, draft.mapped["name"]
@@ -177,7 +180,7 @@ def _build_owner_question(
     facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
     text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts
     question = ImportQuestion("", text, ((NONE, _("不读，是别人的")),))
-    shared = _is_value_shared(draft, column, subject, other)
+    shared = _is_value_repeated_per_other_person(draft, column, subject, other)
     if shared is False:
         evidence = _("“%(other)s”是同一位的几行，这一列各不相同。") % facts
         return replace(question, preselected=head[column], evidence=evidence)
@@ -188,7 +191,7 @@ def _build_owner_question(
     return replace(question, default=head[column] if owner is ColumnOwner.LIKELY else "")
 
 
-def _is_value_shared(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
+def _is_value_repeated_per_other_person(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
     """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
     first: dict[str, tuple[str, str]] = {}
     same = Counter[bool]()

@@ -155,7 +155,7 @@ def _resolve_columns_and_answers(
     if absent := list_unmapped_required_fields(kind.fields, columns):
         _print_lines(sheet.told)
         raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
-    given = console.parse_unit_options(args.unit) | answers
+    given = console.parse_measurement_unit_options(args.unit) | answers
     draft = prepare_import_draft(
         kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers
     )
@@ -163,7 +163,7 @@ def _resolve_columns_and_answers(
     _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
     if draft.unread_columns:
         _print_lines([f"没有读的列：{'、'.join(draft.unread_columns)}"])
-    _print_lines(console.describe_questions(draft))
+    _print_lines(console.describe_import_questions(draft))
     console.require_all_answered(draft)
     return draft, last.with_latest_choices(sheet.head, columns, draft)
 
@@ -186,7 +186,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     if args.community and community is None:
         raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
     data = args.file.read_bytes()
-    original = rejected_rows.strip_reasons_and_examples(
+    original = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
     )
     kind, now = IMPORT_TYPES[args.kind], timezone.now()
@@ -227,7 +227,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
             else:
                 history.mark_import_done(source)
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
-    choices = rejected_rows.collect_choices_to_embed(original.head, draft, coordinates)
+    choices = rejected_rows.collect_choices_for_rejects_file(original.head, draft, coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
     build = partial(rejected_rows.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
     return _print_import_result(args, plan, source, partial(_write_errors_file, args, plan, build))

@@ -24,7 +24,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     column = sheet.head.index(sheet.overflow_head)
     fields = {index: code for code, index in draft.mapped.items()}
     chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
-    answer = APART if chosen else draft.ask_question(_build_commas_question(draft, lines, column))
+    answer = APART if chosen else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
     if answer == APART:
         draft.sheet = split_overflow_cells(sheet)
     else:
@@ -46,7 +46,7 @@ def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetR
     return line if cell is None else SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
 
 
-def _build_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
+def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
     facts = {
         "lines": format_line_numbers([line.number for line in lines]),
         "column": draft.sheet.overflow_head,

@@ -28,7 +28,7 @@ def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
     return {key: value for key, _equals, value in (option.rpartition("=") for option in options)}
 
 
-def parse_unit_options(units: Sequence[str]) -> dict[str, str]:
+def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
     """Parse `--unit` options (units of measurement) into answers, keyed by the alias of each one's question."""
     return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
 
@@ -56,7 +56,7 @@ def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) 
         yield f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。"
 
 
-def describe_questions(draft: ImportDraft) -> Iterator[str]:
+def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
     """Yield each import question with its answer, or with the options that would answer it."""
     for key, one in draft.asked.items():
         question = one.question

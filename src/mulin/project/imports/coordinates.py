@@ -62,7 +62,7 @@ def detect_coordinate_system(heads: tuple[str, ...]) -> str:
     return next((str(source) for source in CoordinateSystem if source in signs), maps.pop() if len(maps) == 1 else "")
 
 
-def locate_first_point(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
+def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
     """Return where a list's first point would lie under each coordinate system; empty if it has no points."""
     if "lat" not in mapped:
         return {}

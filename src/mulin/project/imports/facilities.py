@@ -126,7 +126,7 @@ class FacilitiesImport:
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
-        wheels = row.parse_field("step_free", "", _parse_step_free, row.text("step_free"))
+        wheels = row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free"))
         if row.faults:
             return ""
         key = path, need, build_name_key(name)
@@ -207,7 +207,7 @@ def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
     return written.text
 
 
-def _parse_step_free(text: str) -> str:
+def _parse_wheelchair_access(text: str) -> str:
     said = build_name_key(text)
     if said and said not in _STEP_FREE_WORDS:
         raise Wrong("step_free", _("轮椅进不进得去，请写“是”或“否”。"))

@@ -19,7 +19,7 @@ SKIP, READ = "none", "read"
 MOST_QUESTIONS, LONGEST_WORD = 6, 20  # about one column; more unknown words are only counted
 
 
-def get_lookup_viewer(by: Viewer) -> Viewer:
+def get_viewer_for_resident_lookups(by: Viewer) -> Viewer:
     """Return the user as whom residents' details and identity numbers are read; the system may read all."""
     return Viewer(ref=by.ref, grants=(Grant(SENSITIVE), Grant("people.read"))) if by.ref == SYSTEM.ref else by
 

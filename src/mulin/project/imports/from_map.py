@@ -16,7 +16,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.positions import set_building_position
-from mulin.apps.nearby.queries.map_features import load_current_features
+from mulin.apps.nearby.queries.map_features import load_current_map_features
 from mulin.core.forms.fields import TickedKeysField, TokenForm
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_communities
@@ -48,7 +48,7 @@ class MapSelectionForm(TokenForm):
         self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MAX_CHOICES], help_text=more)
 
 
-def _build_nearby_subject() -> ActionSubject:
+def _build_facility_overview_page_link() -> ActionSubject:
     return ActionSubject(title=_("十分钟生活圈"), url=reverse("nearby:overview"))
 
 
@@ -60,7 +60,7 @@ def _redirect_with_message(request: Request, why: str) -> HttpResponse:
 @declare_page_access(verb=MAP_PERMISSION, post=True)
 def import_map_facilities(request: Request) -> HttpResponse:
     """Register the ticked map facilities for one community, as an import that can be undone."""
-    by, found = request.viewer, load_current_features()
+    by, found = request.viewer, load_current_map_features()
     offered = map_matching.list_unregistered_facilities(found.facilities) if found else []
     homes = {home.code: home for home in list_permitted_communities(by, MAP_PERMISSION)}
     if not (offered and homes):
@@ -95,13 +95,13 @@ def import_map_facilities(request: Request) -> HttpResponse:
         button=_("保存"),
         success="",
     )
-    return serve_action(request, _build_nearby_subject(), action)
+    return serve_action(request, _build_facility_overview_page_link(), action)
 
 
 @declare_page_access(verb=MAP_PERMISSION, post=True)
 def import_building_positions(request: Request) -> HttpResponse:
     """Set the positions of registered buildings that match a named building on the map."""
-    by, found = request.viewer, load_current_features()
+    by, found = request.viewer, load_current_map_features()
     pairs = map_matching.match_map_buildings(found.buildings) if found else []
     own = {str(row.uuid): (row, drawn) for row, drawn in pairs if by.can(MAP_PERMISSION, row.path)}
     if not own:
@@ -128,4 +128,4 @@ def import_building_positions(request: Request) -> HttpResponse:
         note=_("只给还没有定位的楼栋补上位置。不对的，可以到“在地图上定位”里移动或取消。"),
         button=_("保存"),
     )
-    return serve_action(request, _build_nearby_subject(), action)
+    return serve_action(request, _build_facility_overview_page_link(), action)

@@ -26,7 +26,7 @@ NO_GRID = frozenset((*EMPTY_WORDS, "未划入网格", "未划分", "待定"))
 MAX_NAMES_SHOWN = 8
 
 
-def read_grid_column(draft: ImportDraft) -> None:
+def read_management_grid_column(draft: ImportDraft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
     if "name" not in draft.mapped:
         return
@@ -34,23 +34,25 @@ def read_grid_column(draft: ImportDraft) -> None:
         words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
         unread = [word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word]
         homes = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
-        names = {word: name for word in words if word not in unread and (name := _clean_grid_name(word, homes))}
+        names = {
+            word: name for word in words if word not in unread and (name := _clean_management_grid_name(word, homes))
+        }
         report_ignored_values(draft, column, unread)
         for line in draft.sheet.lines:
             if name := names.get(line.cells[column].text, ""):
                 draft.set_text(line.number, GRID, name)
-        draft.add_preview_column(column, _("网格"), partial(_get_grid_name, names))
+        draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names))
         if some := list(dict.fromkeys(names.values())):
             said = _("按“%(column)s”把楼栋和门牌划入网格，还没有的网格会新建：%(names)s。没有门牌的行不划。")
             named = _("、").join(some[:MAX_NAMES_SHOWN]) + "…" * (len(some) > MAX_NAMES_SHOWN)
             draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
 
 
-def _get_grid_name(names: dict[str, str], word: str) -> str:
+def _get_management_grid_name(names: dict[str, str], word: str) -> str:
     return names.get(word, "")
 
 
-def _clean_grid_name(word: str, homes: list[str]) -> str:
+def _clean_management_grid_name(word: str, homes: list[str]) -> str:
     """Strip a leading community name from a management grid's name, and expand a bare number."""
     name = collapse_whitespace(word)
     name = next(

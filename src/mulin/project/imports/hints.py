@@ -35,7 +35,7 @@ def _format_example_hint(example: str) -> str:
     return _("比如 %(example)s") % {"example": example}
 
 
-def _build_place_hints() -> Hints:
+def _build_place_import_column_hints() -> Hints:
     return {
         "kind": _format_enum_hint(PlaceKind),
         "code": _("社区和村用 2 到 8 个大写字母，比如 GH；楼栋和户用号码"),
@@ -43,7 +43,7 @@ def _build_place_hints() -> Hints:
     }
 
 
-def _build_unit_hints() -> Hints:
+def _build_unit_import_column_hints() -> Hints:
     return {
         "kind": _format_enum_hint(GroupKind),
         "community": _("社区或村的名称、代号；街道一级的不用写"),
@@ -51,7 +51,7 @@ def _build_unit_hints() -> Hints:
     }
 
 
-def _build_login_hints() -> Hints:
+def _build_login_import_column_hints() -> Hints:
     return {
         "role": _format_choices_hint(get_role_labels().values(), several=True),
         "community": _("社区或村的名称、代号；街道一级的不用写"),
@@ -60,7 +60,7 @@ def _build_login_hints() -> Hints:
     }
 
 
-def _build_facility_hints() -> Hints:
+def _build_facility_import_column_hints() -> Hints:
     needs = Need.objects.filter(ends_on=None).order_by("order")
     return {
         "need": _format_choices_hint(dict.fromkeys(need.title for need in needs)),
@@ -69,7 +69,7 @@ def _build_facility_hints() -> Hints:
     }
 
 
-def _build_book_hints() -> Hints:
+def _build_book_import_column_hints() -> Hints:
     return {
         "call_number": _format_example_hint("I247.5/12"),
         "barcode": _("空着就给一个新的，过后打印标签"),
@@ -77,7 +77,7 @@ def _build_book_hints() -> Hints:
     }
 
 
-def _build_care_hints(reader: type[HelpersImport | CareNeedsImport]) -> Hints:
+def _build_care_import_column_hints(reader: type[HelpersImport | CareNeedsImport]) -> Hints:
     coded = {
         code: _format_choices_hint(words.values(), several=code in MULTIPLE_CHOICE_FIELDS)
         for code, words in reader.coded.items()
@@ -85,7 +85,7 @@ def _build_care_hints(reader: type[HelpersImport | CareNeedsImport]) -> Hints:
     return {**coded, "agreed": _("签了字写“是”")}
 
 
-def _build_asset_hints() -> Hints:
+def _build_asset_import_column_hints() -> Hints:
     return {
         "kind": _format_enum_hint(Asset.Kind),
         "state": _format_enum_hint(Asset.State),
@@ -93,7 +93,7 @@ def _build_asset_hints() -> Hints:
     }
 
 
-def _build_contract_hints() -> Hints:
+def _build_contract_import_column_hints() -> Hints:
     return {
         "assets": _("资产的编号或名称，几项用顿号隔开"),
         "months": _format_choices_hint(label for _months, label in Contract.MONTHS),
@@ -105,15 +105,15 @@ def _build_contract_hints() -> Hints:
 
 
 HINT_BUILDERS: dict[str, Callable[[], Hints]] = {
-    "places": _build_place_hints,
-    "units": _build_unit_hints,
-    "logins": _build_login_hints,
-    "facilities": _build_facility_hints,
-    "assets": _build_asset_hints,
-    "contracts": _build_contract_hints,
-    "books": _build_book_hints,
-    "helpers": lambda: _build_care_hints(HelpersImport),
-    "homes": lambda: _build_care_hints(CareNeedsImport),
+    "places": _build_place_import_column_hints,
+    "units": _build_unit_import_column_hints,
+    "logins": _build_login_import_column_hints,
+    "facilities": _build_facility_import_column_hints,
+    "assets": _build_asset_import_column_hints,
+    "contracts": _build_contract_import_column_hints,
+    "books": _build_book_import_column_hints,
+    "helpers": lambda: _build_care_import_column_hints(HelpersImport),
+    "homes": lambda: _build_care_import_column_hints(CareNeedsImport),
 }
 
 

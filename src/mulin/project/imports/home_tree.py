@@ -40,13 +40,13 @@ _PART = re.compile("(?:.期|[^小]区)$")
 Homes = dict[int, ParsedHome]  # by line
 
 
-def plan_missing_homes(draft: ImportDraft) -> None:
+def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     """Ask about unclear addresses, and give each row in a new building its position in the place tree."""
     if draft.open_questions or not {"door", "building"} & draft.mapped.keys():
         return
     atlas = PlaceIndex(doors=False, buildings=True)
     _infer_row_communities(draft, atlas)
-    _ask_about_sheet_name(draft, atlas)
+    _ask_if_worksheet_names_estate(draft, atlas)
     if draft.community and not _may_create_places(draft, draft.community) and not atlas.has_buildings(draft.community):
         said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
         draft.add_note(said % {"place": draft.community.title})
@@ -70,7 +70,7 @@ def _infer_row_communities(draft: ImportDraft, atlas: PlaceIndex) -> None:
                 draft.set_text(line.number, "community", longest)
 
 
-def _ask_about_sheet_name(draft: ImportDraft, atlas: PlaceIndex) -> None:
+def _ask_if_worksheet_names_estate(draft: ImportDraft, atlas: PlaceIndex) -> None:
     """Ask whether a sheet named after an estate applies to its rows that name no estate."""
     name = collapse_whitespace(draft.sheet.name)
     if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):

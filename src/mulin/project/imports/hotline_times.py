@@ -20,7 +20,7 @@ _SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")
 _UNITS = {"工作日": "working_days", "小时": "hours"}
 
 
-def find_handover_column(head: tuple[str, ...]) -> int | None:
+def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
     """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
     keys = [normalize_heading(one) for one in head]
     return next((keys.index(name) for name in _HANDOVER if name in keys), None)
@@ -28,7 +28,7 @@ def find_handover_column(head: tuple[str, ...]) -> int | None:
 
 def mark_handover_column_read(draft: ImportDraft) -> None:
     """Keep the column of hotline tickets' hand-over times out of the preview's list of unread columns."""
-    if (column := find_handover_column(draft.sheet.head)) is not None:
+    if (column := find_ticket_handover_time_column(draft.sheet.head)) is not None:
         draft.mark_columns_read(column)
 
 

@@ -13,7 +13,7 @@ from mulin.project.imports.resident_details import StoredDetails
 from mulin.project.imports.resident_index import ResidentIndex
 
 
-def match_resident_by_number(
+def match_resident_by_identity_number(
     residents: ResidentIndex, further: StoredDetails, row: ImportRow, said: PersonInRow, *, gone: bool
 ) -> MatchResult:
     """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
@@ -25,7 +25,7 @@ def match_resident_by_number(
             holders,
             key=lambda one: (one.name == said.name, one.path == said.path, not _is_in_other_community(one, said)),
         )
-        return _confirm_number_match(nearest, residents.get_display_name(nearest), said, gone=gone)
+        return _confirm_identity_number_match(nearest, residents.get_display_name(nearest), said, gone=gone)
     answer = residents.match_row(said, gone=gone)
     # A resident registered under a different number is never the row's person, however well the rest fits.
     if answer.person and further.has_another_number(row, answer.person.pk):
@@ -43,7 +43,9 @@ def _is_in_other_community(one: RegisteredPerson, said: PersonInRow) -> bool:
     return get_community_path(one.path) != get_community_path(said.path)
 
 
-def _confirm_number_match(holder: RegisteredPerson, name: str, said: PersonInRow, *, gone: bool) -> MatchResult:
+def _confirm_identity_number_match(
+    holder: RegisteredPerson, name: str, said: PersonInRow, *, gone: bool
+) -> MatchResult:
     """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
     if said.same is False or (holder.name != said.name and not said.same):
         text = _("这个身份证号已经登记给%(name)s。是同一位，在“同一位”这一列写“是”，就照名单改；不是，请核对号码。")

@@ -20,17 +20,17 @@ from mulin.project.gc_tuning import reduce_garbage_collection
 from mulin.project.imports import collective, collective_assets, collective_members, history, people, state_words
 from mulin.project.imports.books import BooksImport
 from mulin.project.imports.care import CareNeedsImport, HelpersImport
-from mulin.project.imports.column_units import ask_about_column_units
+from mulin.project.imports.column_units import ask_about_measurement_units
 from mulin.project.imports.columns import ask_about_ambiguous_columns
 from mulin.project.imports.commas import ask_about_extra_commas
 from mulin.project.imports.dittos import fill_ditto_marks
 from mulin.project.imports.facilities import FacilitiesImport
-from mulin.project.imports.grids import read_grid_column
-from mulin.project.imports.home_tree import plan_missing_homes
+from mulin.project.imports.grids import read_management_grid_column
+from mulin.project.imports.home_tree import plan_places_for_new_addresses
 from mulin.project.imports.hotline_times import mark_handover_column_read
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.logins import LoginsImport
-from mulin.project.imports.merged_cells import resolve_merged_quantities
+from mulin.project.imports.merged_cells import resolve_quantities_in_merged_cells
 from mulin.project.imports.models import Import
 from mulin.project.imports.people import PeopleImport
 from mulin.project.imports.personal_details import read_personal_details
@@ -102,7 +102,7 @@ class ImportType:
     last_steps: tuple[ImportStep, ...] = ()
 
 
-COMMON_STEPS = (ask_about_column_units, ask_about_wrong_totals, resolve_merged_quantities)
+COMMON_STEPS = (ask_about_measurement_units, ask_about_wrong_totals, resolve_quantities_in_merged_cells)
 # The lists in which a row called 合计 is a total whatever else it holds. In the others it may be somebody's name.
 TYPES_WITH_TOTAL_ROWS = {"places", "units", "facilities", "books", "assets", "contracts", "stakes"}
 IMPORT_TYPES = {
@@ -117,7 +117,12 @@ IMPORT_TYPES = {
             PeopleImport,
             batch=1000,
             remarks=people.list_resident_warnings,
-            last_steps=(fill_ditto_marks, read_personal_details, read_grid_column, plan_missing_homes),
+            last_steps=(
+                fill_ditto_marks,
+                read_personal_details,
+                read_management_grid_column,
+                plan_places_for_new_addresses,
+            ),
         ),
         ImportType("units", _("单位名单"), "places.edit", UNITS, UnitsImport),
         ImportType("logins", _("登录名单"), "access.manage", LOGINS, LoginsImport),
@@ -144,7 +149,7 @@ IMPORT_TYPES = {
             KEEPER_PERMISSION,
             ASSETS,
             collective_assets.AssetsImport,
-            steps=(collective_assets.read_inventory_form,),
+            steps=(collective_assets.read_asset_inventory_columns,),
             last_steps=(collective_assets.ask_about_stored_assets,),
         ),
         ImportType(
@@ -153,7 +158,7 @@ IMPORT_TYPES = {
             KEEPER_PERMISSION,
             CONTRACTS,
             collective.ContractsImport,
-            steps=(collective.read_asset_names,),
+            steps=(collective.read_contract_asset_names,),
         ),
         ImportType(
             "stakes",
@@ -161,8 +166,8 @@ IMPORT_TYPES = {
             KEEPER_PERMISSION,
             STAKES,
             collective_members.StakesImport,
-            steps=(collective_members.apply_share_unit, collective_members.assign_row_households),
-            last_steps=(collective_members.choose_household_payees, collective_members.ask_about_rounded_accounts),
+            steps=(collective_members.detect_shares_in_ten_thousands, collective_members.assign_row_households),
+            last_steps=(collective_members.choose_household_payees, collective_members.ask_about_rounded_bank_accounts),
         ),
     )
 }

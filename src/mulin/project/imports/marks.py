@@ -21,7 +21,7 @@ from mulin.core import parsing
 from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.facts import Fact, FactType
-from mulin.core.people.mark_rules import require_allowed_subject
+from mulin.core.people.mark_rules import require_no_forbidden_topic
 from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.refusals import Refusal
 from mulin.project.imports.fact_columns import (
@@ -52,7 +52,7 @@ class ImportedMark(NamedTuple):
     ends_on: str = ""
 
 
-def load_imported_marks(text: str) -> list[ImportedMark]:
+def load_imported_resident_marks(text: str) -> list[ImportedMark]:
     """Deserialise the resident's status tags (marks, such as living alone) attached to an import row."""
     return [ImportedMark(*one) for one in json.loads(text or "[]")]
 
@@ -63,7 +63,7 @@ def _parse_optional_day(text: str) -> date | None:
     return None
 
 
-def _parse_mark_details(name: str, text: str) -> ImportedMark:
+def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
     said, details = ImportedMark(name, holds=True), []
     for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
@@ -85,21 +85,21 @@ def _parse_mark_details(name: str, text: str) -> ImportedMark:
                 details.append(part)
     if said.ends_on and said.ends_on < said.starts_on:
         raise Refusal(text)
-    return said._replace(value=_clean_mark_value("，".join(details)))
+    return said._replace(value=_clean_resident_mark_value("，".join(details)))
 
 
-def _clean_mark_value(text: str) -> str:
-    require_allowed_subject(text)
+def _clean_resident_mark_value(text: str) -> str:
+    require_no_forbidden_topic(text)
     return clean_unencrypted_text(text, LONGEST_VALUE)
 
 
-def _get_mark_name(fact: Fact) -> str:
+def _get_resident_mark_name(fact: Fact) -> str:
     return NEWCOMER if fact.key == NEWCOMER else fact.headings[0]
 
 
-def _parse_mark_flag(fact: Fact, text: str) -> ImportedMark | None:
+def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
     """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
-    name, found = _get_mark_name(fact), _ASIDE.fullmatch(text)
+    name, found = _get_resident_mark_name(fact), _ASIDE.fullmatch(text)
     if found is None:
         raise Refusal(text)
     if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
@@ -110,24 +110,24 @@ def _parse_mark_flag(fact: Fact, text: str) -> ImportedMark | None:
     return (
         None
         if holds is None
-        else _parse_mark_details(name, found["aside"] or "")
+        else _parse_resident_mark_details(name, found["aside"] or "")
         if holds
         else ImportedMark(name, holds=False)
     )
 
 
-def _parse_mark_item(flags: Sequence[Fact], text: str) -> ImportedMark:
+def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
     """Parse one of a cell's resident status tags: 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）, say."""
     found = _ASIDE.fullmatch(text)
     word = found["name"] if found else ""
     if found and (fact := facts.find_fact_by_heading(word, flags)):
-        return _parse_mark_details(_get_mark_name(fact), found["aside"] or "")
+        return _parse_resident_mark_details(_get_resident_mark_name(fact), found["aside"] or "")
     if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact_by_heading("残疾", flags)):
-        return ImportedMark(_get_mark_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
+        return ImportedMark(_get_resident_mark_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
     raise Refusal(text)
 
 
-def _parse_mark_column(
+def _parse_resident_mark_column(
     draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
 ) -> dict[str, list[ImportedMark]]:
     """Map each distinct text of a column to the resident status tags (marks) that it states."""
@@ -139,13 +139,15 @@ def _parse_mark_column(
         for item in _ITEM.findall(word) if fact.key == "mark" else [word]:
             try:
                 if fact.key == "mark":
-                    read[word].append(_parse_mark_item(flags, item.strip()))
+                    read[word].append(_parse_one_resident_mark(flags, item.strip()))
                 elif fact.type is FactType.YES_NO:
-                    read[word] += filter(None, [_parse_mark_flag(fact, item)])
+                    read[word] += filter(None, [_parse_resident_mark_yes_no(fact, item)])
                 elif owner is not fact:
-                    read[word].append(_parse_mark_detail_cell(owner, item))
+                    read[word].append(_parse_resident_mark_detail_cell(owner, item))
                 else:
-                    read[word].append(ImportedMark(_get_mark_name(fact), holds=True, value=_clean_mark_value(item)))
+                    read[word].append(
+                        ImportedMark(_get_resident_mark_name(fact), holds=True, value=_clean_resident_mark_value(item))
+                    )
             except Refusal:
                 unknown[item.strip()] = None
     if fact.type is not FactType.YES_NO:
@@ -155,24 +157,24 @@ def _parse_mark_column(
     for word, answer in ask_about_unknown_values(draft, column, list(unknown), choices).items():
         detail = ""
         with suppress(Refusal):
-            detail = _clean_mark_value(word) if answer == YES else ""
-        read[word] = [ImportedMark(_get_mark_name(fact), answer == YES, detail)]
+            detail = _clean_resident_mark_value(word) if answer == YES else ""
+        read[word] = [ImportedMark(_get_resident_mark_name(fact), answer == YES, detail)]
     return read
 
 
-def _parse_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
+def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     """Parse a cell that details a resident's status tag, such as a disability grade, or holds a plain yes."""
     with suppress(Refusal):
-        if text != "1" and (said := _parse_mark_flag(flag, text)):  # 1 is a grade here
+        if text != "1" and (said := _parse_resident_mark_yes_no(flag, text)):  # 1 is a grade here
             return said
-    return _parse_mark_details(_get_mark_name(flag), text)
+    return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
-def _describe_cell_marks(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
-    return _("、").join(describe_imported_mark(one, labels[one.name]) for one in read.get(text, ()))
+def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
+    return _("、").join(describe_imported_resident_mark(one, labels[one.name]) for one in read.get(text, ()))
 
 
-def describe_imported_mark(said: ImportedMark, label: str) -> str:
+def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
     """Describe a resident's imported status tag (mark) with its label, detail and dates."""
     if not said.holds:
         return _("不是“%(mark)s”") % {"mark": label}
@@ -181,7 +183,7 @@ def describe_imported_mark(said: ImportedMark, label: str) -> str:
     return " ".join(filter(None, (label, said.value, since, until)))
 
 
-def _merge_row_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
+def _merge_row_resident_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
     """Merge a row's values into one per status tag, dropping a tag that one column affirms and another denies."""
     for name in dict.fromkeys(one.name for one in said):
         some = [one for one in said if one.name == name]
@@ -190,22 +192,24 @@ def _merge_row_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
             yield next((one for one in some if one.starts_on or one.ends_on), some[0])._replace(value=value)
 
 
-def read_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
+def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
     """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
     wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
     flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
-    labels = {_get_mark_name(fact): str(fact.label) for fact in wanted}
+    labels = {_get_resident_mark_name(fact): str(fact.label) for fact in wanted}
     columns = {}
     for fact in wanted:
         for column in finder.claim_fact_columns(fact, several=True):
-            read = _parse_mark_column(draft, fact, flags, column)
+            read = _parse_resident_mark_column(draft, fact, flags, column)
             if any(read.values()):
                 columns[column] = read
-                draft.add_preview_column(column, str(fact.label), partial(_describe_cell_marks, labels, read))
+                draft.add_preview_column(
+                    column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, read)
+                )
     newcomers, contradicting = [], []
     for line in draft.sheet.lines if columns else ():
         found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
-        said = list(_merge_row_marks(found))
+        said = list(_merge_row_resident_marks(found))
         contradicting += [line.number] * (len(said) < len({one.name for one in found}))
         newcomers += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
         if marks := [one for one in said if one.name != NEWCOMER]:

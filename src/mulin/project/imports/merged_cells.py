@@ -23,14 +23,14 @@ def find_merged_row_groups(lines: Iterable[SheetRow], column: int) -> list[list[
     return [group for group in groups.values() if len(group) > 1]
 
 
-def resolve_merged_quantities(draft: ImportDraft) -> None:
+def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
     """Join rows that share a merged rent cell into one contract; reject rows that share any other quantity."""
     kept, joined = {line.number for line in draft.sheet.lines}, list[list[SheetRow]]()
     for code, column, _measure in list_quantity_columns(draft):
         for group in find_merged_row_groups(draft.all_lines, column):
             if not draft.get_row_text(group[0], code):
                 continue
-            if code == "yearly" and all(line.number in kept for line in group) and _is_one_contract(draft, group):
+            if code == "yearly" and all(line.number in kept for line in group) and _are_rows_one_contract(draft, group):
                 joined.append(group)
                 continue
             said = _(
@@ -43,7 +43,7 @@ def resolve_merged_quantities(draft: ImportDraft) -> None:
         _join_contract_rows(draft, joined)
 
 
-def _is_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
+def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
     """Return whether rows differ only in their assets; later rows may leave the terms empty."""
     first, assets = group[0], draft.mapped["assets"]
     terms = [code for code in draft.mapped if code != "assets"]

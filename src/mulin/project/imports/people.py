@@ -16,13 +16,13 @@ from mulin.core.gate import Viewer
 from mulin.core.people import phone as phones
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
 from mulin.core.people.actions import bulk_register_people, record_departure
-from mulin.core.people.actions.imported_facts import save_imported_facts
+from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
 from mulin.core.people.match_rows import (
     EMPTY_LIST_INDEX,
     ImportedListIndex,
     PersonInRow,
     RegisteredPerson,
-    is_row_number,
+    is_mere_row_counter,
 )
 from mulin.core.people.matching import MatchDoubt, MatchResult
 from mulin.core.people.models import Mark, Person
@@ -33,12 +33,12 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.project.imports.grids import GridAssignments
-from mulin.project.imports.identity_number_matching import match_resident_by_number
+from mulin.project.imports.identity_number_matching import match_resident_by_identity_number
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.person_columns import ImportedPerson, PersonRowParser
 from mulin.project.imports.place_index import ResolvedHome
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.project.imports.resident_details import DetailChanges, StoredDetails, assign_numbers_and_marks
+from mulin.project.imports.resident_details import DetailChanges, StoredDetails, attach_identity_numbers_and_marks
 from mulin.project.imports.resident_index import ResidentIndex
 from mulin.project.imports.state_words import is_death_remark
 from mulin.project.imports.states import ENDED, ENDED_ON, ENDED_WORDS
@@ -54,11 +54,11 @@ def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     return [
         *_warn_of_masked_phones(sheet, mapped),
         *_warn_of_missing_doors(sheet, mapped),
-        *_warn_of_decimal_doors(sheet, mapped),
+        *_warn_of_decimal_door_numbers(sheet, mapped),
     ]
 
 
-def _warn_of_decimal_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
     """Warn that door 3.10 may have become 3.1, unless a trailing zero shows that the column was kept as text."""
     doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
     decimal = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
@@ -181,7 +181,7 @@ class PeopleImport:
             raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
         leaving = self._read_move_out_or_death(row)
         further.require_unique_number(row)
-        answer = match_resident_by_number(residents, further, row, said, gone=leaving is not None)
+        answer = match_resident_by_identity_number(residents, further, row, said, gone=leaving is not None)
         if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that person has another row
             answer = MatchResult()
         known = answer.person
@@ -297,15 +297,17 @@ class PeopleImport:
                 wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
                 doors = bulk_create_doors(wanted=wanted, by=self._by, now=self._now)
                 journal.track_created(doors.values())
-                listed = [_build_registration_row(row, doors) for row in some]
+                listed = [_build_person_to_register(row, doors) for row in some]
                 new = bulk_register_people(listed=listed, by=self._by, now=self._now)
                 journal.track_created(new)
                 keys = (person.pk for person in new)
                 news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
-                numbers, marks = assign_numbers_and_marks(news)
+                numbers, marks = attach_identity_numbers_and_marks(news)
                 if numbers or marks:
                     journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
-                    journal.track_created(save_imported_facts(numbers=numbers, marks=marks, by=self._by, now=self._now))
+                    journal.track_created(
+                        save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+                    )
             self._grids.write(journal, by=self._by)
 
 
@@ -318,7 +320,7 @@ def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) 
         raise Wrong("door", said % {"door": home.place.title})
 
 
-def _build_registration_row(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
     return PersonToRegister(
         name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
         place=doors[row.home.path] if row.home.door is not None else row.home.place,
@@ -335,6 +337,6 @@ def _build_registration_row(row: _PendingResident, doors: dict[str, Place]) -> P
 
 def _is_resident_unchanged(said: PersonInRow, home: ResolvedHome, known: RegisteredPerson) -> bool:
     """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
-    number = "" if is_row_number(said.number) else said.number
+    number = "" if is_mere_row_counter(said.number) else said.number
     told = (said.year or known.year, said.phone or known.phone, number or known.number)
     return (said.name, home.path, *told, False) == (known.name, known.path, *known[3:7])

@@ -137,7 +137,7 @@ class PersonRowParser:
         year = row.parse_field(
             "id_card", None, _derive_birth_year_from_id, row.text("id_card") or row.text(NUMBER), year, self._now
         )
-        number = row.parse_field("source_key", "", _parse_source_key, row.text("source_key"))
+        number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
         same = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
         home = row.parse_field("community", None, self._get_cached_home, row)
         if row.faults or home is None:
@@ -224,7 +224,7 @@ def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> in
     return born
 
 
-def _parse_source_key(text: str) -> str:
+def _parse_external_record_number(text: str) -> str:
     kept = collapse_whitespace(text)
     if len(kept) > 80:
         raise Wrong("source_key", _("编号最多 80 个字。"))

@@ -72,7 +72,7 @@ def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> E
     return ErasureResult(len(gone))
 
 
-def _run_drop_uploads_job(work: JobRun) -> None:
+def _run_upload_deletion_job(work: JobRun) -> None:
     with work.keep_lease_alive():
         _delete_uploads(
             [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now()
@@ -102,7 +102,7 @@ def register_personal_data() -> None:
         covers=[],
         rank=30,
     )
-    jobs.register(DROP_EARLIER, _run_drop_uploads_job, title=gettext_lazy("删除文件"))
+    jobs.register(DROP_EARLIER, _run_upload_deletion_job, title=gettext_lazy("删除文件"))
     source = gettext_lazy("只等一天，等人决定要不要导入")
     retention.register(
         RetentionCategory("imports.staged", title, 1, source, _list_expired_uploads, _delete_uploads, most=1)

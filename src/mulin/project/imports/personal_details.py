@@ -29,10 +29,10 @@ from mulin.core.refusals import Refusal, catch_refusal
 from mulin.project.imports.fact_columns import (
     FactColumnFinder,
     ask_about_unknown_values,
-    get_lookup_viewer,
+    get_viewer_for_resident_lookups,
     list_distinct_values,
 )
-from mulin.project.imports.marks import read_mark_columns
+from mulin.project.imports.marks import read_resident_mark_columns
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.spreadsheet import SheetRow
 
@@ -49,18 +49,18 @@ def read_personal_details(draft: ImportDraft) -> None:
     """Read everything a residents' list says beyond name, door, phone number and birth year."""
     if "name" not in draft.mapped:
         return
-    viewer = get_lookup_viewer(draft.by)
+    viewer = get_viewer_for_resident_lookups(draft.by)
     finder = FactColumnFinder(draft)
     for fact in facts.get_facts(COLUMNS).values():
         if not fact.verb or viewer.can_somewhere(fact.verb):
             for column in finder.claim_fact_columns(fact, several=fact.key == "hukou"):
                 _read_fact_column(draft, fact, column)
-    for line in read_mark_columns(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
+    for line in read_resident_mark_columns(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
         draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
     if "birth_year" in draft.mapped:
         _read_birth_dates(draft)
     if viewer.can_somewhere(SENSITIVE):
-        _ask_about_number_conflicts(draft, _read_identity_numbers(draft))
+        _ask_about_identity_number_conflicts(draft, _read_identity_numbers(draft))
 
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
@@ -141,11 +141,11 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
         said = _("%(n)s 行的身份证号有几位被遮住了（第一处在第 %(line)s 行），不存；已经登记的号码不变。")
         draft.add_note(said % {"n": len(masked), "line": masked[0]})
     if wrong:
-        _ask_about_invalid_numbers(draft, wrong)
+        _ask_about_invalid_identity_numbers(draft, wrong)
     return numbers
 
 
-def _ask_about_invalid_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
+def _ask_about_invalid_identity_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
     said = _("%(n)s 行的身份证号不能登记。第一处在第 %(line)s 行：%(why)s这些行怎么办？")
     text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
     choices = ((WITHOUT, _("照常导入，不存这些号码")), (BACK, _("退回这些行，改好再导入")))
@@ -154,7 +154,7 @@ def _ask_about_invalid_numbers(draft: ImportDraft, wrong: dict[int, str]) -> Non
             draft.reject_row(at, "id_card", why)
 
 
-def _ask_about_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
+def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
     """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
     differing = {}
     for line in draft.sheet.lines:

@@ -51,7 +51,7 @@ def _parse_place_kind(text: str) -> Kind | None:
     return kind
 
 
-def _is_another_place(known: Place, name: str) -> bool:
+def _is_place_code_match_accidental(known: Place, name: str) -> bool:
     """Return whether a row shares a known place's code only because two lists both number their rows from 1.
 
     The code of a building or door is its number, so a new name is another place only if it has another number.
@@ -130,7 +130,7 @@ class PlacesImport:
         path = f"{above}{code}/"
         self._validate_place_path(kind, code, above, path)
         before = self._atlas.by_path.get(path)
-        if before is not None and _is_another_place(before, name):
+        if before is not None and _is_place_code_match_accidental(before, name):
             said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
             raise Wrong("code", said % {"code": code, "name": before.title})
         phone = row.parse_field(

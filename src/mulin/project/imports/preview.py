@@ -28,7 +28,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.project.imports import history, rejected_rows, remembered_choices, staging, workbooks
 from mulin.project.imports.background import IMPORT_JOB
-from mulin.project.imports.coordinates import detect_coordinate_system, locate_first_point
+from mulin.project.imports.coordinates import detect_coordinate_system, locate_point_per_coordinate_system
 from mulin.project.imports.forms import ColumnMappingForm, QuestionsForm
 from mulin.project.imports.history_views import show_import
 from mulin.project.imports.lists import (
@@ -64,11 +64,11 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
         return _update_upload_options(request, upload)
     try:
-        sheet = rejected_rows.strip_reasons_and_examples(
+        sheet = rejected_rows.strip_error_column_and_example_rows(
             read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
         )
     except WhichSheet as which:
-        return _choose_sheets(request, upload, kind, which.names)
+        return _choose_worksheets_to_import(request, upload, kind, which.names)
     if (
         kind.points
         and not upload.coordinates
@@ -76,10 +76,10 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
     ):
         upload, kind = replace(upload, coordinates=told), with_coordinate_system(kind, told)
         staging.save_upload_metadata(upload)
-    return _preview_or_store_sheet(request, upload, kind, sheet)
+    return _preview_or_import_worksheet(request, upload, kind, sheet)
 
 
-def _choose_sheets(
+def _choose_worksheets_to_import(
     request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
 ) -> HttpResponse:
     """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
@@ -88,16 +88,18 @@ def _choose_sheets(
         request.POST.get("next_sheet"),
     )
     if "all_sheets" in request.POST:
-        upload = workbooks.queue_sheets(upload, offers)
+        upload = workbooks.queue_worksheets_for_import(upload, offers)
         wanted = next(iter(upload.waiting), None)
     if wanted in upload.waiting:
-        return redirect("imports:staged", workbooks.stage_waiting_sheet(upload, wanted, now=timezone.now()).uuid)
+        return redirect(
+            "imports:staged", workbooks.stage_queued_worksheet_as_upload(upload, wanted, now=timezone.now()).uuid
+        )
     barred = [one.name for one in offers if not one.allowed]
     context = {"upload": upload, "kind": kind, "names": names, "barred": barred, "allowed": len(barred) < len(names)}
     return render(request, "imports/which.html", context)
 
 
-def _preview_or_store_sheet(
+def _preview_or_import_worksheet(
     request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
 ) -> HttpResponse:
     """Render the parsed list, or store it if the posted form leaves no question open."""
@@ -127,7 +129,7 @@ def _preview_or_store_sheet(
     if draft and plan:
         context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
         context["readings"] = build_parsed_preview(kind.code, draft, plan)
-    context["doubts"] = [] if form.chosen else _list_unresolved_fields(kind, sheet, last)
+    context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last)
     if draft and plan and not context["doubts"]:
         awaits_map = context.get("maps") and not upload.coordinates
         context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
@@ -141,7 +143,7 @@ def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft:
 
     The job's arguments may hold no free text.
     """
-    choices = rejected_rows.collect_choices_to_embed(sheet.head, draft, upload.coordinates)
+    choices = rejected_rows.collect_choices_for_rejects_file(sheet.head, draft, upload.coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
     staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
 
@@ -244,7 +246,7 @@ def _build_preview_context(
 
 def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
     """Link to a map of the list's first point under each coordinate system, if a base map is available."""
-    where = locate_first_point(sheet, mapped)
+    where = locate_point_per_coordinate_system(sheet, mapped)
     drawn = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
     return [
         (
@@ -257,7 +259,7 @@ def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[
     ]
 
 
-def _list_unresolved_fields(
+def _list_fields_with_ambiguous_columns(
     kind: ImportType, sheet: Sheet, last: remembered_choices.RememberedChoices
 ) -> list[tuple[Any, tuple[str, ...]]]:
     """List the fields that several columns could hold and that no remembered choice settles."""

@@ -35,14 +35,16 @@ def format_money_with_scale(fen: int) -> str:
     return f"{exact}（{'' if rounded * size == fen * 100 else '≈'}{amounts.format_hundredths(rounded)} {unit}）"
 
 
-def append_column_unit(text: str, unit: str) -> str:
+def append_column_measurement_unit(text: str, unit: str) -> str:
     """Append the column's unit to a bare figure; return any other text unchanged."""
     return f"{text}{unit}" if text[-1:].isdecimal() else text
 
 
-def _build_count_measure(name: str, show: Callable[[int], str], *words: str) -> Measure:
+def _build_countable_quantity_type(name: str, show: Callable[[int], str], *words: str) -> Measure:
     return Measure(
-        name, lambda text, unit: parsing.parse_counted_quantity(append_column_unit(text, unit), *words), show
+        name,
+        lambda text, unit: parsing.parse_counted_quantity(append_column_measurement_unit(text, unit), *words),
+        show,
     )
 
 
@@ -58,9 +60,9 @@ MEASURES = {
     "yearly": MONEY,
     "arrears": MONEY,
     "area": AREA,
-    "shares": _build_count_measure("shares", board_text.format_shares, "股", "份"),
-    "count": _build_count_measure("copies", amounts.format_hundredths, "册", "本"),
-    "capacity": _build_count_measure("households", amounts.format_hundredths, "户"),
+    "shares": _build_countable_quantity_type("shares", board_text.format_shares, "股", "份"),
+    "count": _build_countable_quantity_type("copies", amounts.format_hundredths, "册", "本"),
+    "capacity": _build_countable_quantity_type("households", amounts.format_hundredths, "户"),
 }
 
 
@@ -69,6 +71,6 @@ def list_quantity_columns(draft: ImportDraft) -> Iterator[tuple[str, int, Measur
     return ((code, column, MEASURES[code]) for code, column in list(draft.mapped.items()) if code in MEASURES)
 
 
-def format_unit_key(code: str) -> str:
+def format_measurement_unit_key(code: str) -> str:
     """Return the key under which an import row stores the unit of measurement of a field's figure."""
     return f"{code}_unit"

@@ -53,15 +53,15 @@ class RejectedRowsFile(NamedTuple):
     ending: str
 
 
-def _get_reasons_headings() -> set[str]:
+def _get_rejection_reason_headings() -> set[str]:
     with translation.override("en"):
         english = _("哪里不对")
     return {build_name_key(REASONS_HEADING), build_name_key(english)}
 
 
-def strip_reasons_and_examples(sheet: Sheet) -> Sheet:
+def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection and without example rows."""
-    known, sheet = _get_reasons_headings(), _extract_embedded_choices(sheet)
+    known, sheet = _get_rejection_reason_headings(), _extract_embedded_import_choices(sheet)
     keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
     examples = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
     if len(keep) == len(sheet.head) and not examples:
@@ -77,7 +77,7 @@ def strip_reasons_and_examples(sheet: Sheet) -> Sheet:
     )
 
 
-def _extract_embedded_choices(sheet: Sheet) -> Sheet:
+def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
     """Move the line of earlier import choices out of a re-uploaded sheet's title; ignore a corrupted line."""
     title, mark, rest = sheet.title.partition(CHOICES_PREFIX)
     if not mark:
@@ -90,7 +90,9 @@ def _extract_embedded_choices(sheet: Sheet) -> Sheet:
     )
 
 
-def collect_choices_to_embed(head: tuple[str, ...], draft: ImportDraft, coordinates: str = "") -> dict[str, str]:
+def collect_choices_for_rejects_file(
+    head: tuple[str, ...], draft: ImportDraft, coordinates: str = ""
+) -> dict[str, str]:
     """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
     # Mended rows name other buildings, so creating them is asked anew.
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
@@ -100,7 +102,7 @@ def collect_choices_to_embed(head: tuple[str, ...], draft: ImportDraft, coordina
     return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
 
 
-def format_choices_line(choices: Mapping[str, str]) -> str:
+def format_import_choices_line(choices: Mapping[str, str]) -> str:
     """Format the line of the user's import choices that stands above the headings of a rejected-rows file."""
     return CHOICES_PREFIX + json.dumps(choices, ensure_ascii=False)
 
@@ -126,7 +128,7 @@ def build_rejected_rows_file(
 ) -> RejectedRowsFile:
     """Build a file of an import's rejected rows, each with all its reasons.
 
-    `more` are extra columns for answering a question, and `choices` come from `collect_choices_to_embed`. Rows that
+    `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`. Rows that
     share a merged cell in one of the columns `quantities` are returned together.
     """
     why: dict[int, list[str]] = defaultdict(list)
@@ -148,7 +150,7 @@ def build_rejected_rows_file(
     blank = [SheetCell("")] * len(more)
     rows = [[*line.cells, *blank, SheetCell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
     # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
-    carried = format_choices_line(choices) if choices and (more or any(choices.values())) else ""
+    carried = format_import_choices_line(choices) if choices and (more or any(choices.values())) else ""
     above = [text[:MAX_CELL_LENGTH] for text in (sheet.title, carried) if text]
     if not data.startswith(WRITTEN_BY_EXCEL):
         return _build_csv_file(data, above, head, rows)

@@ -14,16 +14,21 @@ from django.utils.translation import gettext_noop
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import extract_birth_date
 from mulin.core.people import encryption, facts
-from mulin.core.people.actions.marks import set_mark_checked
+from mulin.core.people.actions.marks import set_resident_mark_reviewed
 from mulin.core.people.identity_numbers import find_people_by_identity_numbers
-from mulin.core.people.mark_kinds import list_visible_mark_kinds
+from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, MarkKind, Person
 from mulin.core.people.personal_details import PARTICULARS, clean_birth_date, parse_sex_from_identity_number
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.imports.fact_columns import get_lookup_viewer
-from mulin.project.imports.marks import MARKS, ImportedMark, describe_imported_mark, load_imported_marks
+from mulin.project.imports.fact_columns import get_viewer_for_resident_lookups
+from mulin.project.imports.marks import (
+    MARKS,
+    ImportedMark,
+    describe_imported_resident_mark,
+    load_imported_resident_marks,
+)
 from mulin.project.imports.personal_details import COLUMNS, NUMBER
 from mulin.project.imports.plan import FIRST_CHANGES, ImportRow, Wrong
 from mulin.project.spreadsheet import Sheet
@@ -48,12 +53,17 @@ class StoredDetails:
     """The stored details of the residents that an import may refer to, loaded in bulk."""
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
-        self._by, self._reader, self._now, self._today = by, get_lookup_viewer(by), now, to_local_date(now)
+        self._by, self._reader, self._now, self._today = (
+            by,
+            get_viewer_for_resident_lookups(by),
+            now,
+            to_local_date(now),
+        )
         texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
         self.is_empty = not any(_READ & one.keys() for one in texts)
         numbers = {one[NUMBER] for one in texts if NUMBER in one}
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
-        self._kinds = list_visible_mark_kinds(self._reader) if any(MARKS in one for one in texts) else []
+        self._kinds = list_visible_resident_mark_kinds(self._reader) if any(MARKS in one for one in texts) else []
         self._people: dict[int, Person] = {}
         self._numbers: dict[int, str] = {}  # also of the new people of this list, by their negative keys
         self._marks: dict[int, list[Mark]] = defaultdict(list)
@@ -138,7 +148,7 @@ class StoredDetails:
             raise Wrong("birth_year" if row.text("birth_year") else "id_card", str(refusal)) from refusal
 
     def _compare_resident_marks(self, row: ImportRow, person: Person | None, who: str, path: str) -> Iterator[Mark]:
-        for said in load_imported_marks(row.text(MARKS)):
+        for said in load_imported_resident_marks(row.text(MARKS)):
             kind = next((one for one in self._kinds if one.name == said.name and path.startswith(one.place_path)), None)
             if kind is None:
                 self.foreign_kinds[said.name] = None
@@ -146,11 +156,18 @@ class StoredDetails:
             hers = [mark for mark in self._marks.get(person.pk, ()) if mark.kind == kind.code] if person else []
             running = next((mark for mark in hers if (mark.ends_on or self._today) >= self._today), None)
             mark = self._build_resident_mark(said, kind, running)
-            if mark is None or any(_get_mark_values(mark) == _get_mark_values(one) for one in hers):
+            if mark is None or any(
+                _get_resident_mark_value_and_dates(mark) == _get_resident_mark_value_and_dates(one) for one in hers
+            ):
                 continue
-            set_mark_checked(mark, kind, self._by, self._today)
+            set_resident_mark_reviewed(mark, kind, self._by, self._today)
             if person:
-                row.note_change(who, _("标签"), running and _describe_mark(running, kind), _describe_mark(mark, kind))
+                row.note_change(
+                    who,
+                    _("标签"),
+                    running and _describe_resident_mark(running, kind),
+                    _describe_resident_mark(mark, kind),
+                )
                 self._shown["marks"] += [person] * bool(running)
             yield mark
 
@@ -176,16 +193,16 @@ class StoredDetails:
             )
 
 
-def _get_mark_values(mark: Mark) -> tuple[str, date | None, date | None]:
+def _get_resident_mark_value_and_dates(mark: Mark) -> tuple[str, date | None, date | None]:
     return mark.value, mark.starts_on, mark.ends_on
 
 
-def _describe_mark(mark: Mark, kind: MarkKind) -> str:
+def _describe_resident_mark(mark: Mark, kind: MarkKind) -> str:
     days = (day.isoformat() if day else "" for day in (mark.starts_on, mark.ends_on))
-    return describe_imported_mark(ImportedMark(kind.name, True, mark.value, *days), kind.title)
+    return describe_imported_resident_mark(ImportedMark(kind.name, True, mark.value, *days), kind.title)
 
 
-def assign_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:
+def attach_identity_numbers_and_marks(news: Sequence[tuple[int, DetailChanges]]) -> tuple[dict[int, str], list[Mark]]:
     """Attach new identity numbers and status tags to their residents, once these have primary keys."""
     marks = []
     for key, one in news:

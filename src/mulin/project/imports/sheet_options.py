@@ -38,10 +38,10 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
     if not (args.sheet or args.all_sheets) or not args.file.is_file():
         return run(args)
     prepare()
-    from mulin.project.imports.workbooks import find_sheet_community  # noqa: PLC0415
+    from mulin.project.imports.workbooks import find_community_by_worksheet_name  # noqa: PLC0415
 
     if args.sheet:
-        place = None if args.community else find_sheet_community(args.sheet)
+        place = None if args.community else find_community_by_worksheet_name(args.sheet)
         return run(_build_sheet_args(args, args.sheet, place.code if place else args.community))
     try:
         names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
@@ -50,7 +50,7 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
         return 2
     statuses = {}
     for name in names:
-        place = find_sheet_community(name)
+        place = find_community_by_worksheet_name(name)
         sys.stdout.write(f"\n工作表“{name}”{f'，没写社区的行算{place.name}的' if place else ''}：\n")
         statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
     failed = "、".join(name for name, status in statuses.items() if status)

@@ -45,16 +45,16 @@ def is_death_remark(words: str) -> bool:
     return bool(re.search(_DEAD, words)) and not re.search("[迁搬]", words)
 
 
-def _build_care_vocabulary(label: str | Promise, harmless: str) -> StatusVocabulary:
+def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
     gone = replace(_GONE, label=label)
     stopped = replace(gone, words=f"{_STOPPED}|{_MISSING}", default="", default_elsewhere="")
     return replace(PEOPLE, harmless=f"{_PRESENT}|{harmless}", endings=(gone, stopped))
 
 
-HELPERS = _build_care_vocabulary(
+HELPERS = _build_care_import_status_words(
     _("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务"
 )
-HOMES = _build_care_vocabulary(
+HOMES = _build_care_import_status_words(
     _("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)"
 )
 # A membership ends only for a reason that the law names, and moving away is none. So no list ends one.

@@ -202,7 +202,7 @@ def _find_status_columns(draft: ImportDraft, words: StatusVocabulary) -> Iterato
                 fields[index]
             ):
                 yield StatusColumn(index, *sort)
-        elif _is_heading_about_other(key, words):
+        elif _is_heading_about_something_else(key, words):
             continue
         elif _STATE_HEAD.fullmatch(key):
             yield StatusColumn(index, StatusColumnType.STATE)
@@ -212,7 +212,7 @@ def _find_status_columns(draft: ImportDraft, words: StatusVocabulary) -> Iterato
             yield StatusColumn(index, StatusColumnType.REMARK)
 
 
-def _is_heading_about_other(key: str, words: StatusVocabulary) -> bool:
+def _is_heading_about_something_else(key: str, words: StatusVocabulary) -> bool:
     """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
     about = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
     return about is not None and re.search(f"{words.other_heads}|{words.others_before}", about[1]) is not None
@@ -281,11 +281,11 @@ def _group_rows_by_status(
                 cells[found][line.number] = text
         groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells.items()]
         ended.update(line for group in groups if group.ending for line in group.cells)
-        yield from _merge_rare_words([group for group in groups if group.ending])
-        yield from _merge_rare_words([group for group in groups if not group.ending])
+        yield from _merge_rare_status_words([group for group in groups if group.ending])
+        yield from _merge_rare_status_words([group for group in groups if not group.ending])
 
 
-def _merge_rare_words(groups: list[StatusGroup]) -> Iterator[StatusGroup]:
+def _merge_rare_status_words(groups: list[StatusGroup]) -> Iterator[StatusGroup]:
     """Merge the rarer words of a free-text status column by status, to keep the questions few."""
     if len(groups) <= MOST_UNKNOWN + 1 or (groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending):
         yield from groups

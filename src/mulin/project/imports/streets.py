@@ -66,7 +66,7 @@ def _read_map_features(path: Path) -> Iterable[Any]:
     for number, one in enumerate(reach.read_features(path, (*osm_tags.KEYS, *HOUSES))):
         if number % 1000 == 0:
             _print_progress(f"已看 {number} 处")
-        if osm_tags.get_need_from_tags(one.tags) or osm_tags.is_residential_building(one.tags):
+        if osm_tags.get_service_type_from_osm_tags(one.tags) or osm_tags.is_residential_building(one.tags):
             yield one
 
 
@@ -150,7 +150,7 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)
     for one in found:
-        need = osm_tags.get_need_from_tags(one.tags)
+        need = osm_tags.get_service_type_from_osm_tags(one.tags)
         if need not in called:
             continue
         home = _find_nearest_community(homes, one.lon7, one.lat7)
@@ -163,8 +163,8 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
                 lat_e7=one.lat7,
                 lon_e7=one.lon7,
                 phone=one.tags.get("phone", "")[:40],
-                hours=osm_tags.get_hours_from_tags(one.tags)[:200],
-                step_free=osm_tags.get_step_free_from_tags(one.tags),
+                hours=osm_tags.get_hours_from_osm_tags(one.tags)[:200],
+                step_free=osm_tags.get_wheelchair_access_from_osm(one.tags),
                 key=f"osm:{one.kind}/{one.osm_id}",
                 source=source[:200],
                 starts_on=to_local_date(now),

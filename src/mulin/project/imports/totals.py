@@ -12,7 +12,7 @@ from itertools import accumulate
 from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
-from mulin.project.imports.quantities import Measure, format_unit_key, list_quantity_columns
+from mulin.project.imports.quantities import Measure, format_measurement_unit_key, list_quantity_columns
 from mulin.project.imports.questions import ImportDraft, ImportQuestion
 from mulin.project.spreadsheet import SheetRow
 from mulin.project.spreadsheet.data_rows import is_labelled_total
@@ -71,11 +71,11 @@ def ask_about_wrong_totals(draft: ImportDraft) -> None:
         head = draft.sheet.head[column]
         unit = draft.asked.get(f"unit:{head}")
         if unit is None or unit.answer:
-            _ask_to_confirm_differences(draft, head, list(_compare_column_totals(draft, code, measure)))
-    _ask_to_confirm_differences(draft, "rows", list(_compare_row_counts(draft)))
+            _ask_to_confirm_mismatched_totals(draft, head, list(_compare_column_totals(draft, code, measure)))
+    _ask_to_confirm_mismatched_totals(draft, "rows", list(_compare_row_counts(draft)))
 
 
-def _ask_to_confirm_differences(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
+def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
     if differences:
         text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ("…" if differences[MAX_DIFFERENCES_SHOWN:] else "")
         advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
@@ -96,7 +96,7 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
             return
         try:
             quantity = measure.read(
-                text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_unit_key(code))
+                text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_measurement_unit_key(code))
             )
         except Refusal:
             unread += bool(text)
@@ -106,7 +106,7 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
         return
     sums = CandidateSums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
     for total in draft.sheet.totals:
-        readings = _parse_total_candidates(draft, total, code, measure)
+        readings = _parse_possible_total_values(draft, total, code, measure)
         if readings and not any(sums.matches_total(total, written) for written in readings):
             written, added = readings[0], sums.get_expected_total(total)
             said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
@@ -117,12 +117,12 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
             yield said + (_("有 %(n)s 格没看懂，没有算。") % {"n": unread} if unread else "")
 
 
-def _parse_total_candidates(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
+def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
     """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
     column, found = draft.mapped[code], []
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
-    unit = draft.get_row_text(total, format_unit_key(code))
+    unit = draft.get_row_text(total, format_measurement_unit_key(code))
     units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
     for one in units if text else ():
         with suppress(Refusal):

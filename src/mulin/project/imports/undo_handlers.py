@@ -23,11 +23,14 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.actions import update_group
 from mulin.core.groups.models import Group
 from mulin.core.groups.undoing import delete_unused_groups, reopen_group
-from mulin.core.people.actions.imported_facts import delete_imported_facts, restore_mark
+from mulin.core.people.actions.imported_facts import (
+    delete_imported_id_numbers_and_marks,
+    restore_resident_mark_before_import,
+)
 from mulin.core.people.actions.undoing import delete_unused_people, restore_person_fields
 from mulin.core.people.models import Mark, Person
 from mulin.core.places.actions import rename_place, set_place_location
-from mulin.core.places.imported_grids import remove_imported_grids, restore_grid_link
+from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.removal import delete_unused_places
 from mulin.core.refusals import Refusal
@@ -57,12 +60,12 @@ def _revert_person(row: Person, old: Values, by: Viewer, now: datetime) -> None:
 
 
 def _remove_imported_facts(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    delete_imported_facts(rows=rows, by=by, now=now)
+    delete_imported_id_numbers_and_marks(rows=rows, by=by, now=now)
     return {}
 
 
-def _revert_mark(row: Mark, old: Values, by: Viewer, now: datetime) -> None:
-    restore_mark(mark=row, values=old, by=by, now=now)
+def _revert_resident_mark(row: Mark, old: Values, by: Viewer, now: datetime) -> None:
+    restore_resident_mark_before_import(mark=row, values=old, by=by, now=now)
 
 
 def _remove_imported_places(rows: Sequence[Place], by: Viewer, now: datetime) -> dict[int, str]:
@@ -78,12 +81,12 @@ def _revert_place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
         set_place_location(place=row, lat_e7=was["lat_e7"], lon_e7=was["lon_e7"], shape=was["shape"], by=by, now=now)
 
 
-def _remove_imported_grids(rows: Sequence[Any], by: Viewer, _now: datetime) -> dict[int, str]:
+def _remove_imported_management_grids(rows: Sequence[Any], by: Viewer, _now: datetime) -> dict[int, str]:
     return remove_imported_grids(rows=rows, by=by)
 
 
-def _revert_grid_link(row: Any, old: Values, by: Viewer, _now: datetime) -> None:
-    restore_grid_link(link=row, grid=old["grid_id"], by=by)
+def _revert_management_grid_assignment(row: Any, old: Values, by: Viewer, _now: datetime) -> None:
+    restore_previous_grid_of_place(link=row, grid=old["grid_id"], by=by)
 
 
 def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
@@ -125,7 +128,7 @@ def _mark_voice_as_mistake(row: Voice, *, by: Viewer, now: datetime) -> None:
         void_mistaken_voice(number=row.thread.number, by=by, now=now)
 
 
-def _build_collective_remover(
+def _build_collective_rows_undo_handler(
     remove: Callable[..., Sequence[Any]], why: str | Promise
 ) -> Callable[..., dict[int, str]]:
     def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
@@ -149,12 +152,14 @@ def _drop_imported_contract(row: Contract, *, by: Viewer, now: datetime) -> None
     contracts.void_contract(contract=row, why="导入有误，撤销了", by=by, now=now)
 
 
-def _remove_imported_copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+def _remove_imported_book_copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
     return cataloguing.delete_imported_copies(copies=rows, by=by, now=now)
 
 
-def _revert_copy_state(row: Any, old: Values, by: Viewer, now: datetime) -> None:
-    cataloguing.update_copy(copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now)
+def _revert_book_copy_state(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    cataloguing.update_copy_state_and_barcode(
+        copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now
+    )
 
 
 def _revert_account_disabling(row: Any, old: Values, by: Viewer, now: datetime) -> None:
@@ -163,11 +168,11 @@ def _revert_account_disabling(row: Any, old: Values, by: Viewer, now: datetime) 
         enable_login(row, by=by, now=now)
 
 
-def _remove_imported_items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
+def _remove_imported_catalogue_items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
     return cataloguing.delete_imported_items(items=rows)
 
 
-def _build_row_by_row_remover(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
+def _build_row_by_row_undo(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
     """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
 
     def remove_each_row(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
@@ -190,26 +195,27 @@ def _reject_unsupported_revert(*_what: object) -> None:
 UNDO_HANDLERS = {
     "people.Person": UndoHandler(_remove_imported_people, _revert_person),
     "people.IdentityNumber": UndoHandler(_remove_imported_facts, _reject_unsupported_revert),
-    "people.Mark": UndoHandler(_remove_imported_facts, _revert_mark),
+    "people.Mark": UndoHandler(_remove_imported_facts, _revert_resident_mark),
     "people.Consent": UndoHandler(_remove_imported_care_rows, _revert_care_row),
     "places.Place": UndoHandler(_remove_imported_places, _revert_place),
-    "places.Grid": UndoHandler(_remove_imported_grids, _reject_unsupported_revert),
-    "places.GridPlace": UndoHandler(_remove_imported_grids, _revert_grid_link),
+    "places.Grid": UndoHandler(_remove_imported_management_grids, _reject_unsupported_revert),
+    "places.GridPlace": UndoHandler(_remove_imported_management_grids, _revert_management_grid_assignment),
     "places.Facility": UndoHandler(_close_imported_facilities, _revert_facility),
     "groups.Group": UndoHandler(_remove_imported_groups, _revert_group),
-    "access.Login": UndoHandler(_build_row_by_row_remover(discard_unused_login), _revert_account_disabling),
-    "access.RoleGrant": UndoHandler(_build_row_by_row_remover(revoke_role), _reject_unsupported_revert),
+    "access.Login": UndoHandler(_build_row_by_row_undo(discard_unused_login), _revert_account_disabling),
+    "access.RoleGrant": UndoHandler(_build_row_by_row_undo(revoke_role), _reject_unsupported_revert),
     "care.Helper": UndoHandler(_remove_imported_care_rows, _revert_care_row),
     "care.Assessment": UndoHandler(_remove_imported_care_rows, _revert_care_row),
-    "sharing.Copy": UndoHandler(_remove_imported_copies, _revert_copy_state),
-    "sharing.Item": UndoHandler(_remove_imported_items, _reject_unsupported_revert),
-    "voice.Voice": UndoHandler(_build_row_by_row_remover(_mark_voice_as_mistake), _reject_unsupported_revert),
+    "sharing.Copy": UndoHandler(_remove_imported_book_copies, _revert_book_copy_state),
+    "sharing.Item": UndoHandler(_remove_imported_catalogue_items, _reject_unsupported_revert),
+    "voice.Voice": UndoHandler(_build_row_by_row_undo(_mark_voice_as_mistake), _reject_unsupported_revert),
     "collective.Asset": UndoHandler(
-        _build_collective_remover(assets.undo_asset_import, _("已经有合同")), _revert_asset
+        _build_collective_rows_undo_handler(assets.undo_asset_import, _("已经有合同")), _revert_asset
     ),
-    "collective.Contract": UndoHandler(_build_row_by_row_remover(_drop_imported_contract), _reject_unsupported_revert),
+    "collective.Contract": UndoHandler(_build_row_by_row_undo(_drop_imported_contract), _reject_unsupported_revert),
     "collective.Stake": UndoHandler(
-        _build_collective_remover(members.delete_mistaken_stakes, _("已经公示过或者分过钱")), _reject_unsupported_revert
+        _build_collective_rows_undo_handler(members.delete_mistaken_stakes, _("已经公示过或者分过钱")),
+        _reject_unsupported_revert,
     ),
 }
 IN_USE_REASONS: dict[str, str | Promise] = {

@@ -42,7 +42,7 @@ LABELS = {
 CHOICES: dict[str, type[TextChoices]] = {"sex": Sex, "relation": Relation, "hukou_kind": HukouKind}
 
 
-def _list_person_changes(person: Person) -> QuerySet[Changed]:
+def _list_import_changes_to_person(person: Person) -> QuerySet[Changed]:
     return Changed.objects.filter(person=person)
 
 
@@ -51,7 +51,7 @@ def _format_stored_value(name: str, value: object) -> object:
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
-    for one in _list_person_changes(person).select_related("source").order_by("pk"):
+    for one in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
         old, new = json.loads(one.old), json.loads(one.new)
         said = [
             f"{LABELS[name]}：{_format_stored_value(name, old[name])} → {_format_stored_value(name, new[name])}"
@@ -63,14 +63,14 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
-    yield ErasureOutcome(rows=_list_person_changes(person))
+    yield ErasureOutcome(rows=_list_import_changes_to_person(person))
 
 
-def _erase_person_changes(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    return ErasureResult(_list_person_changes(person).delete()[0])
+def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(_list_import_changes_to_person(person).delete()[0])
 
 
-def _list_expired_undo_imports(now: datetime, days: int) -> QuerySet[Import]:
+def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
     wrote = (Exists(model.objects.filter(source=OuterRef("pk"))) for model in (Made, Changed))
     made, changed = wrote
     return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.compute_retention_cutoff(now, days)).order_by(
@@ -94,7 +94,7 @@ def get_undo_period_days(now: datetime) -> int:
     return retention.get_retention_days(kept, on=now.date()) if kept else MONTH
 
 
-def register_undo_values() -> None:
+def register_import_undo_data() -> None:
     """Register the old values kept for undoing imports with person merging, personal data and retention."""
     merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
     title = gettext_lazy("名单改过的登记")
@@ -103,13 +103,13 @@ def register_undo_values() -> None:
         title,
         lines=_list_personal_data_rows,
         fates=_list_erasure_effects,
-        erase=_erase_person_changes,
+        erase=_erase_persons_import_undo_data,
         covers=["imports.Changed"],
         rank=31,
     )
     ground = gettext_lazy("只为撤销导入留着原来的内容")
     retention.register(
-        RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_expired_undo_imports, _delete_undo_data)
+        RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_imports_past_undo_period, _delete_undo_data)
     )
     ground = gettext_lazy("查得到哪天导入过哪份名单")
     retention.register(

@@ -77,7 +77,7 @@ def undo_next_batch(source: Import, *, by: Viewer, now: datetime) -> bool:
             return True
         made = row.made.filter(tried=False).order_by("-pk").first()
         if made is not None:
-            _remove_created_batch(made, by, now)
+            _remove_batch_of_imported_rows(made, by, now)
             return True
         left = row.made.exists() or row.changes.exists()
         row.state = Import.State.PARTLY if left else Import.State.UNDONE
@@ -133,11 +133,11 @@ def _revert_changed_row(row: Model, one: Changed, by: Viewer, now: datetime) -> 
     return _("后来又有人改过") if since else ""
 
 
-def _remove_created_batch(made: Made, by: Viewer, now: datetime) -> None:
+def _remove_batch_of_imported_rows(made: Made, by: Viewer, now: datetime) -> None:
     listed: dict[int, list[str]] = {int(key): said for key, said in json.loads(made.rows).items()}
     model = apps.get_model(made.model)
     rows = model._base_manager.in_bulk(list(listed))  # noqa: SLF001
-    stay = _find_rows_edited_since(rows, listed) if made.model not in SELF_CHECKING_MODELS else {}
+    stay = _find_rows_edited_since_import(rows, listed) if made.model not in SELF_CHECKING_MODELS else {}
     free = [row for key, row in rows.items() if key not in stay]
     stay |= _remove_permitted_rows(made.model, free, by, now)
     if (made.model, made.source.kind) == DOORS_OF_RESIDENT_IMPORT:
@@ -166,7 +166,7 @@ SELF_CHECKING_MODELS = {
 }
 
 
-def _find_rows_edited_since(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
+def _find_rows_edited_since_import(rows: dict[int, Any], listed: dict[int, list[str]]) -> dict[int, str]:
     """Return the created rows that somebody has changed since the import, each with a message."""
     return {key: _("后来又有人改过") for key, row in rows.items() if listed[key][0] not in _list_row_checksums(row)}
 

@@ -132,7 +132,7 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     return values
 
 
-def _format_cell_result(row: ImportRow, code: str, text: str, value: str | None) -> str:
+def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str | None) -> str:
     """Return the parsed value to display beside a cell, or "" if it equals the cell's text."""
     if code in row.faults:
         return UNREAD
@@ -142,7 +142,7 @@ def _format_cell_result(row: ImportRow, code: str, text: str, value: str | None)
     return "" if value == text else value
 
 
-def _build_row_readings(
+def _build_parsed_cell_previews(
     draft: ImportDraft, line: SheetRow, row: ImportRow, fields: list[ImportField], labels: Mapping[str, Words]
 ) -> Iterator[CellReading]:
     values = _assign_values_to_columns(row, draft.mapped)
@@ -154,7 +154,7 @@ def _build_row_readings(
         yield CellReading(
             str(one.label),
             mask_identity_numbers_in_text(text),
-            mask_identity_numbers_in_text(_format_cell_result(row, one.code, text, value)),
+            mask_identity_numbers_in_text(_format_parsed_cell_value(row, one.code, text, value)),
         )
     for column, (label, describe) in sorted(draft.further.items()):
         text = line.cells[column].text
@@ -178,7 +178,7 @@ def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> Par
     labels, mapped = _LABELS.get(kind, dict)(), draft.mapped
     fields = [one for one in draft.fields if one.code in mapped or any(row.text(one.code) for row in plan.first_rows)]
     first = zip(draft.sheet.lines, plan.first_rows, strict=False)
-    rows = [(row.line, list(_build_row_readings(draft, line, row, fields, labels))) for line, row in first]
+    rows = [(row.line, list(_build_parsed_cell_previews(draft, line, row, fields, labels))) for line, row in first]
     columns = [(draft.sheet.head[mapped[one.code]] if one.code in mapped else "", str(one.label)) for one in fields]
     columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
     return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields)))

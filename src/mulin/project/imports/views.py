@@ -39,11 +39,11 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
             data = file.read(MOST_BYTES + 1)
             read_spreadsheet(data, longest=kind.longest)
         except WhichSheet:
-            return _stage_and_redirect(request, kind, data, file.name)
+            return _stage_upload_and_redirect(request, kind, data, file.name)
         except BadTable as bad:
             form.add_error("file", str(bad))
         else:
-            return _stage_and_redirect(request, kind, data, file.name)
+            return _stage_upload_and_redirect(request, kind, data, file.name)
     context = {
         "form": form,
         "kind": kind,
@@ -59,7 +59,7 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
     return render(request, "imports/upload.html", context, status=get_form_status_code(request))
 
 
-def _stage_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
+def _stage_upload_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
     owner, now = request.viewer.ref, timezone.now()
     return redirect(
         "imports:staged", staging.stage_upload(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid
@@ -115,7 +115,7 @@ def upload_external_reports(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="collective.keep", post=True)
-def upload_collective_list(request: Request, code: str) -> HttpResponse:
+def upload_village_collective_data(request: Request, code: str) -> HttpResponse:
     """Upload a collective's assets, earlier contracts or members."""
     return _serve_upload_page(request, IMPORT_TYPES[code])
 
@@ -180,7 +180,7 @@ def get_own_upload_or_404(request: Request, uuid: UUID) -> tuple[staging.StagedU
     return staged, with_coordinate_system(IMPORT_TYPES[staged.kind], staged.coordinates)
 
 
-def _list_answer_columns(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
+def _list_extra_columns_errors_request(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
     """List the columns, absent from the blank template, that the error messages ask the user to fill in."""
     labels = (str(one.label) for one in kind.fields if not one.offered)
     return [label for label in labels if any(f"“{label}”" in one.what for one in problems)]
@@ -191,12 +191,14 @@ def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
     """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
     upload, kind = get_own_upload_or_404(request, uuid)
     data, problems = upload.data, staging.load_upload_problems(upload.uuid)
-    sheet = rejected_rows.strip_reasons_and_examples(read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest))
+    sheet = rejected_rows.strip_error_column_and_example_rows(
+        read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest)
+    )
     file = rejected_rows.build_rejected_rows_file(
         data,
         sheet,
         problems,
-        more=_list_answer_columns(kind, problems),
+        more=_list_extra_columns_errors_request(kind, problems),
         choices=upload.choices,
         quantities=upload.quantities,
     )

@@ -22,7 +22,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.parsing.phones import refuse_identity_number
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.queries import coarsen_to_building, get_community_path
+from mulin.core.places.queries import coarsen_place_to_building, get_community_path
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.project.imports.deduplication import (
@@ -34,7 +34,11 @@ from mulin.project.imports.deduplication import (
     normalize_for_comparison,
     normalize_ticket_number,
 )
-from mulin.project.imports.hotline_times import find_handover_column, parse_handover_time, parse_ticket_deadline
+from mulin.project.imports.hotline_times import (
+    find_ticket_handover_time_column,
+    parse_handover_time,
+    parse_ticket_deadline,
+)
 from mulin.project.imports.journal import ImportJournal
 from mulin.project.imports.location_parser import LocationResolver
 from mulin.project.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
@@ -66,7 +70,11 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
     """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
     if not day or not _HALF_DAY.sub("", time):  # which half of the day it was is no time
         written = day or time
-        return _parse_dated_time(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four) if written else None
+        return (
+            _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
+            if written
+            else None
+        )
     if not _is_time_of_day(time):
         return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
     return datetime.combine(
@@ -89,7 +97,7 @@ def _choose_date_field(day: str, time: str) -> str:
     return "day" if day and (not _HALF_DAY.sub("", time) or _is_time_of_day(time)) else "time"
 
 
-def _parse_dated_time(text: str, *, twenty_four: bool) -> datetime:
+def _parse_datetime_requiring_date(text: str, *, twenty_four: bool) -> datetime:
     if _is_time_of_day(text):
         raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
     return parsing.parse_typed_datetime(text, twenty_four=twenty_four)
@@ -157,7 +165,7 @@ class VoicesImport:
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
-        self._whole, self._rounded = sheet, find_rounded_ticket_lines(sheet, mapped)
+        self._whole, self._rounded = sheet, find_rounded_ticket_number_rows(sheet, mapped)
         self._twenty_four = _has_24_hour_clock(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
@@ -167,10 +175,14 @@ class VoicesImport:
         self._rows, self._seen = [], defaultdict(list)
         self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
         self._still_waiting, self._unread, self._changed = [], [], []
-        column = find_handover_column(sheet.head)
+        column = find_ticket_handover_time_column(sheet.head)
         self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
         plan = validate_import_rows(
-            _drop_rounded_tickets(sheet, mapped, self._rounded), VOICES, mapped, self._plan_message_row, progress
+            _clear_rounded_ticket_numbers(sheet, mapped, self._rounded),
+            VOICES,
+            mapped,
+            self._plan_message_row,
+            progress,
         )
         if self._still_waiting:
             said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“诉求受理”里答复。")
@@ -191,13 +203,13 @@ class VoicesImport:
 
     def _parse_report_time(self, day: str, time: str) -> datetime | None:
         heard = parse_message_time(day, time, twenty_four=self._twenty_four)
-        intake.clean_heard_time(heard, self._now)
+        intake.clean_voice_received_time(heard, self._now)
         return heard
 
     def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
         """Return a row's ordinal among identical rows; rows with the very same second count as one."""
         said = row.text("time") or row.text("day")
-        earlier = self._alike[_build_similarity_key(row.texts)]
+        earlier = self._alike[_build_duplicate_row_key(row.texts)]
         seconds = _SECONDS.search(said)
         if seconds and seconds[0].strip(":0."):
             apart = list(dict.fromkeys(earlier))
@@ -287,7 +299,7 @@ class VoicesImport:
             # A confidential caller's name and phone number are removed from the text as well.
             words=one.nameless_words if one.confidential else one.words,
             channel=Channel.IMPORT,
-            place=coarsen_to_building(one.place) if one.spotted else one.place,
+            place=coarsen_place_to_building(one.place) if one.spotted else one.place,
             speaker=intake.ANONYMOUS if one.secret else speaker,
             heard_at=one.heard,
             where=spotted if one.spotted else NOWHERE,
@@ -304,7 +316,7 @@ class VoicesImport:
         return voice
 
 
-def _build_similarity_key(texts: Mapping[str, str]) -> tuple[str, ...]:
+def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
     when = _HALF_DAY.sub("", _SECONDS.sub("", f"{texts.get('day', '')} {texts.get('time', '')}"))
     return (*(texts.get(code, "") for code in COMPARED_FIELDS), when.strip())
 
@@ -319,11 +331,11 @@ def _collect_earlier_identical_rows(whole: Sheet, part: Sheet, mapped: Mapped) -
             texts = {
                 one.code: one.normalize_cell(line.cells[mapped[one.code]]).text for one in VOICES if one.code in mapped
             }
-            found[_build_similarity_key(texts)].append(texts.get("time") or texts.get("day") or "")
+            found[_build_duplicate_row_key(texts)].append(texts.get("time") or texts.get("day") or "")
     return found
 
 
-def find_rounded_ticket_lines(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
+def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
     """Return the lines whose ticket number a spreadsheet rounded because it took it for a number.
 
     It keeps 15 digits and makes noughts of the others, or writes 2.02511E+13. One long number of the column that ends
@@ -339,18 +351,20 @@ def find_rounded_ticket_lines(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
         if cell.fault or len(cell.text) > SPREADSHEET_PRECISION or "e+" in cell.text
     ]
     sure = {
-        number for number, cell in cells if _SCIENTIFIC.fullmatch(cell.text) or (cell.fault and _is_long_number(cell))
+        number
+        for number, cell in cells
+        if _SCIENTIFIC.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
     }
-    long = {number: cell.text for number, cell in cells if _is_long_number(cell) and number not in sure}
+    long = {number: cell.text for number, cell in cells if _exceeds_spreadsheet_precision(cell) and number not in sure}
     noughts = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long.values())
     return frozenset(sure | (long.keys() if noughts else set()))
 
 
-def _is_long_number(cell: SheetCell) -> bool:
+def _exceeds_spreadsheet_precision(cell: SheetCell) -> bool:
     return cell.text.isdigit() and len(cell.text) > SPREADSHEET_PRECISION
 
 
-def _drop_rounded_tickets(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:
+def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:
     """Return the sheet without rounded ticket numbers; those messages are matched by time, caller and text."""
     column = mapped.get("id")
     if column is None or not lines:
@@ -366,7 +380,7 @@ def _blank_cell(line: SheetRow, column: int) -> SheetRow:
 
 def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
     """List warnings about rounded ticket numbers, to show before a list of messages is imported."""
-    lines = find_rounded_ticket_lines(sheet, mapped)
+    lines = find_rounded_ticket_number_rows(sheet, mapped)
     if not lines:
         return []
     said = _(

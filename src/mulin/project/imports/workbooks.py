@@ -29,7 +29,7 @@ class SheetChoice(NamedTuple):
     allowed: bool
 
 
-def find_sheet_community(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
+def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
     key, places = build_name_key(sheet), list(list_communities()) if known is None else known
     bare = key.strip("0123456789、-_")
@@ -47,20 +47,22 @@ def find_sheet_community(sheet: str, known: Sequence[Place] | None = None) -> Pl
 def list_sheet_choices(names: Sequence[str], *, by: Viewer, verb: str) -> list[SheetChoice]:
     """List a workbook's sheets, each with its community and whether the user may import there."""
     known = list(list_communities())
-    places = (find_sheet_community(name, known) for name in names)
+    places = (find_community_by_worksheet_name(name, known) for name in names)
     return [
         SheetChoice(name, one, one is None or by.can(verb, one.path)) for name, one in zip(names, places, strict=True)
     ]
 
 
-def queue_sheets(upload: staging.StagedUpload, offers: Sequence[SheetChoice]) -> staging.StagedUpload:
+def queue_worksheets_for_import(upload: staging.StagedUpload, offers: Sequence[SheetChoice]) -> staging.StagedUpload:
     """Return the upload with every sheet that the user may import queued as waiting."""
     waiting = [one.name for one in offers if one.allowed]
     by_community = any(one.community for one in offers)
     return replace(upload, waiting=waiting, digest=history.hash_import_file(upload.data), by_community=by_community)
 
 
-def stage_waiting_sheet(workbook: staging.StagedUpload, name: str, *, now: datetime) -> staging.StagedUpload:
+def stage_queued_worksheet_as_upload(
+    workbook: staging.StagedUpload, name: str, *, now: datetime
+) -> staging.StagedUpload:
     """Stage one waiting sheet as its own upload; the workbook's upload is deleted with the last sheet."""
     one = staging.stage_upload(workbook.data, kind=workbook.kind, owner=workbook.owner, name=workbook.name, now=now)
     one = replace(one, sheet=name, digest=workbook.digest, by_community=workbook.by_community)
@@ -80,6 +82,6 @@ def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> stagi
 
 def choose_default_community(upload: staging.StagedUpload, own: Sequence[str]) -> str:
     """Return the default community's code for rows that name none, from `own`; "" if the user must choose."""
-    if place := find_sheet_community(upload.sheet) if upload.sheet else None:
+    if place := find_community_by_worksheet_name(upload.sheet) if upload.sheet else None:
         return place.code if place.code in own else ""
     return own[0] if len(own) == 1 and not upload.by_community else ""

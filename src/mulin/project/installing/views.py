@@ -17,7 +17,7 @@ from mulin.core.access.actions.first_admin import PURPOSE, create_first_admin_lo
 from mulin.core.access.forms import NewPasswordForm
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
-from mulin.project.checklist.progress import begin_setup
+from mulin.project.checklist.progress import begin_installation_setup
 
 SESSION_KEY = "access.first"
 
@@ -47,7 +47,7 @@ def create_first_admin(request: Request) -> HttpResponse:
             login = create_first_admin_login(
                 macs, name=data["name"], username=data["username"], password=data["password"], now=now
             )
-            begin_setup(now=now)
+            begin_installation_setup(now=now)
             actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")

@@ -85,13 +85,15 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
     with destinations.freeze_source_database() as still:
         place.prepare()
         try:
-            _run_against_target(
+            _run_command_on_target_database(
                 place.working_url, MIGRATE, "目标库的表没有建成。 The tables of the target could not be made."
             )
             tables = place.fill(progress)
             # A write to the source during the copy would be missing from the target.
-            _require_unchanged_source(still())
-            _run_against_target(place.working_url, VERIFY, "搬过去的库核对不过。 The target does not verify.")
+            _require_unchanged_source_database(still())
+            _run_command_on_target_database(
+                place.working_url, VERIFY, "搬过去的库核对不过。 The target does not verify."
+            )
             place.finish()
         except BaseException:
             place.forget()
@@ -99,14 +101,14 @@ def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int
     return sum(table.rows for table in tables), place.url
 
 
-def _require_unchanged_source(still: bool) -> None:  # noqa: FBT001 - one answer
+def _require_unchanged_source_database(still: bool) -> None:  # noqa: FBT001 - one answer
     if not still:
         raise NotMoved(
             "搬的时候有人在写原来的库。请停下服务再搬。 The source was written to meanwhile: stop the server."
         )
 
 
-def _run_against_target(url: str, command: tuple[str, ...], failed: str) -> None:
+def _run_command_on_target_database(url: str, command: tuple[str, ...], failed: str) -> None:
     """Run a command in a process that sees only the target, so data migrations cannot touch the source."""
     told = subprocess.run(  # noqa: S603 - our own commands
         [sys.executable, "-m", *command],

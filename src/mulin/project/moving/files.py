@@ -28,7 +28,7 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
         raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
     store, home = storage.get_storage_backend(), DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
-    if peer_checks.is_store_claimed_by_other():
+    if peer_checks.is_object_store_claimed_elsewhere():
         raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))
     running = NotMoved("睦邻还在运行，请停下服务再搬。 Mulin is running: stop every server first.")
     if peer_checks.is_any_worker_running():

@@ -50,7 +50,7 @@ def _get_installation_id() -> bytes:
     return (Entry.objects.filter(seq=1).values_list("hash", flat=True).first() or "").encode()
 
 
-def is_store_claimed_by_other() -> bool:
+def is_object_store_claimed_elsewhere() -> bool:
     """Return whether another installation has claimed this object store location."""
     return not storage.is_storage_local() and storage.read_file(OWNER) not in {None, _get_installation_id()}
 
@@ -70,7 +70,7 @@ def check_storage_matches_database() -> str:
     if backend.is_local:
         return NO_FOLDER.format(where=backend.describe()) if newest and not backend.exists("") else ""
     try:
-        if is_store_claimed_by_other():
+        if is_object_store_claimed_elsewhere():
             return OTHER_STREET.format(where=backend.describe())
         if newest and not backend.exists(OWNER) and not any(map(backend.exists, newest)):
             return EMPTY_STORE.format(where=backend.describe())
@@ -79,7 +79,7 @@ def check_storage_matches_database() -> str:
     return ""
 
 
-def _compute_lock_token(name: str) -> int:
+def _compute_server_presence_lock_id(name: str) -> int:
     created = storage.get_storage_backend().get_created_time(name)
     return servers.FIRST_TOKEN + zlib.crc32(f"{name} {created.timestamp()}".encode()) % 2**30
 
@@ -88,22 +88,22 @@ def _sign_with_secret_key(name: str) -> str:
     return salted_hmac("mulin.presence", name, secret=settings.SECRET_KEY, algorithm="sha256").hexdigest()
 
 
-def _list_presence_files() -> dict[int, storage.StoredFile]:
+def _list_running_server_marker_files() -> dict[int, storage.StoredFile]:
     found = {}
     for file in storage.list_files(FOLDER):
         with suppress(FileNotFoundError):  # its server has just stopped
             if file.name.endswith(RUNNING):
-                found[_compute_lock_token(file.name)] = file
+                found[_compute_server_presence_lock_id(file.name)] = file
     return found
 
 
 def find_server_conflict() -> str:
     """Return a message if this server's files or secret key differ from a running server's, else ""."""
-    tokens = servers.list_server_tokens() if servers.supports_multiple_servers() else set()
+    tokens = servers.list_running_server_tokens() if servers.supports_multiple_servers() else set()
     if not tokens:
         return ""
-    signs = _list_presence_files()
-    for token in tokens & servers.list_server_tokens():  # asked again: one may have stopped meanwhile
+    signs = _list_running_server_marker_files()
+    for token in tokens & servers.list_running_server_tokens():  # asked again: one may have stopped meanwhile
         if token not in signs:
             return OTHER_FILES.format(where=storage.get_storage_backend().describe())
         name = signs[token].name
@@ -115,13 +115,15 @@ def find_server_conflict() -> str:
 
 def is_any_worker_running() -> bool:
     """Return whether any server's worker is connected to this PostgreSQL database."""
-    return servers.supports_multiple_servers() and bool(servers.list_server_tokens())
+    return servers.supports_multiple_servers() and bool(servers.list_running_server_tokens())
 
 
 def is_server_running(server_id: str) -> bool:
     """Return whether a given server's worker is connected to the database."""
-    tokens = servers.list_server_tokens()
-    return any(token in tokens and server_id in file.name for token, file in _list_presence_files().items())
+    tokens = servers.list_running_server_tokens()
+    return any(
+        token in tokens and server_id in file.name for token, file in _list_running_server_marker_files().items()
+    )
 
 
 class WorkerPresence:
@@ -151,25 +153,25 @@ class WorkerPresence:
                 self.name,
                 json.dumps({"server": servers.describe_server(), "key": _sign_with_secret_key(self.name)}).encode(),
             )
-        token = _compute_lock_token(self.name)
+        token = _compute_server_presence_lock_id(self.name)
         connection.ensure_connection()
         if self.held_by is connection.connection:
             if token == self.token:
                 return
             servers.release_advisory_lock(self.token, shared=True)
-        servers.hold_server_token(token)
+        servers.hold_server_running_lock(token)
         self.token, self.held_by = token, connection.connection
 
     def renew_presence(self, now: datetime) -> str:
         """Renew the announcement, delete files left by stopped servers, and return any new conflict."""
         self.announce_worker()
         if servers.supports_multiple_servers():
-            tokens = servers.list_server_tokens()
-            living = {file.name for token, file in _list_presence_files().items() if token in tokens}
+            tokens = servers.list_running_server_tokens()
+            living = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
             for file in storage.list_files(FOLDER):
                 passing = file.name != OWNER and not file.name.endswith(".json")
                 if passing and file.name not in living and now - file.modified > LEFT_BEHIND:
                     storage.delete_file(file.name)
-        if is_store_claimed_by_other():
+        if is_object_store_claimed_elsewhere():
             return OTHER_STREET.format(where=storage.get_storage_backend().describe())
         return find_server_conflict()

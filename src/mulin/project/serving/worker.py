@@ -42,12 +42,12 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
     while not stop.is_set():
         if time.monotonic() - ticked >= MINUTE:
             ticked = time.monotonic()
-            _tick_if_clock_trusted(clock)
+            _run_periodic_tasks_if_clock_trusted(clock)
             if presence:
                 _sync_with_other_servers(presence, clock)
             _send_due_alerts(alerts, clock)
         try:
-            shared_cache.apply_pending_invalidations()
+            shared_cache.apply_pending_cache_invalidations()
             rest = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
         except Stopped:
             break
@@ -90,7 +90,7 @@ def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
         connections.close_all()
 
 
-def _tick_if_clock_trusted(clock: ClockJumpDetector) -> None:
+def _run_periodic_tasks_if_clock_trusted(clock: ClockJumpDetector) -> None:
     try:
         now = timezone.now()
         if clock.is_clock_trusted(now, uptime=time.monotonic()):

@@ -11,8 +11,8 @@ from mulin.project.spreadsheet.column_owners import (
     NameColumns,
     is_contact_role,
     is_family_role,
+    is_main_person_role,
     is_other_persons_column,
-    is_subject_role,
 )
 from mulin.project.spreadsheet.import_field import ImportField
 
@@ -74,7 +74,7 @@ class SheetHeadings:
     def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
         """Return the columns that may name the row's person; beside a household head's column, either may."""
         roles = self.people.roles
-        subjects = [column for column, role in roles.items() if is_subject_role(role)]
+        subjects = [column for column, role in roles.items() if is_main_person_role(role)]
         if columns:
             return (
                 [*columns, *subjects]

@@ -42,7 +42,7 @@ class ColumnOwner(Enum):
     OTHER = auto()
 
 
-def may_name_other_person(group: str) -> bool:
+def heading_may_mean_other_person(group: str) -> bool:
     """Return whether a group heading could, in some import type, make its columns somebody else's."""
     return _ANYBODY.search(group) is not None
 
@@ -66,16 +66,16 @@ def is_other_persons_column(heads: Sequence[str], column: int, others: str) -> b
     return re.fullmatch(rf"(?:{others})+(?:人|人员|单位|部门)?(?:姓名)?", before) is not None
 
 
-def _normalize_role(role: str) -> str:
+def _normalize_role_in_heading(role: str) -> str:
     return role.removeprefix("家庭").removesuffix("的").replace("人员", "成员")
 
 
 def _find_role_in_brackets(head: str) -> str:
     asides = (re.sub("(?:基本)?(?:信息|情况)$", "", aside) for aside in BRACKETED_TEXT.findall(head))
-    return next((_normalize_role(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
+    return next((_normalize_role_in_heading(aside) for aside in asides if _ROLE.fullmatch(aside)), "")
 
 
-def is_subject_role(role: str) -> bool:
+def is_main_person_role(role: str) -> bool:
     """Return whether a role in a heading, such as member or owner, can be the person a row is about."""
     return re.fullmatch(SUBJECTS, role) is not None
 
@@ -106,18 +106,22 @@ class NameColumns:
         self.roles: dict[int, str] = {}
         for column, key in enumerate(keys):
             if named := _NAME.fullmatch(key):
-                self.roles[column] = _normalize_role(named[1] + named[2]) or _find_role_in_brackets(heads[column])
+                self.roles[column] = _normalize_role_in_heading(named[1] + named[2]) or _find_role_in_brackets(
+                    heads[column]
+                )
             elif _ROLE.fullmatch(key) and not re.fullmatch(
                 "党员|志愿者|义工|残疾人|老(?:年)?人|学生|儿童|租[户客]", key
             ):
-                self.roles[column] = _normalize_role(key)  # those others head columns of ticks
+                self.roles[column] = _normalize_role_in_heading(key)  # those others head columns of ticks
 
     def find_column_role(self, column: int, names: Collection[str]) -> str | None:
         """Return the role in a column's heading, such as 户主 for 户主电话; None if it matches none of `names`."""
         key = self._keys[column]
         if key in names:
             return "本人" if "本人" in self._heads[column] else _find_role_in_brackets(self._heads[column])
-        prefixes = (_normalize_role(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name))
+        prefixes = (
+            _normalize_role_in_heading(key.removesuffix(name)) for name in names if len(name) > 1 and key.endswith(name)
+        )
         return next((role for role in prefixes if _ROLE.fullmatch(role) or role in self.roles.values()), None)
 
     def find_preceding_name_column(self, column: int) -> int | None:
@@ -128,7 +132,7 @@ class NameColumns:
         """Decide whether a column describes the person whom the row is about or somebody else."""
         own = self.roles.get(subject, "")
         if role:
-            plain = not own and role not in self.roles.values() and is_subject_role(role)
+            plain = not own and role not in self.roles.values() and is_main_person_role(role)
             return ColumnOwner.OWN if role in {own, "本人"} or plain else ColumnOwner.OTHER
         others = [
             other for other, name in self.roles.items() if other < column and (telephone or not is_contact_role(name))

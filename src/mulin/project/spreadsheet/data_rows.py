@@ -173,10 +173,10 @@ def _is_total_row(first: str, rest: Sequence[tuple[int, str]], entries: Sequence
         if len(rest) < 2 or not _PLAIN_TOTAL.fullmatch(rest[0][1]):
             return False
         rest = rest[1:]
-    return all(_is_count_value(column, text, entries) for column, text in rest)
+    return all(_is_total_of_rows_above(column, text, entries) for column, text in rest)
 
 
-def _is_count_value(column: int, text: str, entries: Sequence[SheetRow]) -> bool:
+def _is_total_of_rows_above(column: int, text: str, entries: Sequence[SheetRow]) -> bool:
     """Return whether a value is a count of the rows above; a year below another year is data."""
     before = entries[-1].cells if entries else ()
     if _YEAR.fullmatch(text) and column < len(before) and _YEAR.match(before[column].text):

@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 
 from django.utils.translation import gettext as _
 
-from mulin.project.spreadsheet.column_owners import HIDDEN_SUFFIX, may_name_other_person
+from mulin.project.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
 from mulin.project.spreadsheet.form_rows import is_column_legend_row
 from mulin.project.spreadsheet.grid import RawGrid, format_column_letters
 from mulin.project.spreadsheet.import_field import normalize_heading, strip_heading_hint
@@ -119,7 +119,7 @@ def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden:
         elif len(alike) > 1:
             told = groups[column] and [groups[other] for other in alike].count(groups[column]) == 1
             found.append(f"{name}（{groups[column] if told else letter}）")
-        elif may_name_other_person(groups[column]) and groups[column] != name:
+        elif heading_may_mean_other_person(groups[column]) and groups[column] != name:
             found.append(f"{name}（{groups[column]}）")
         else:
             found.append(name or letter)

@@ -63,22 +63,22 @@ def _read_html_grid(root: Any, most: int) -> RawGrid:
                 grid.merged.append(MergedArea(number, column, number + down - 1, column + right - 1))
                 covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
             line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(one))
-            unseen[column] += 1 if _is_hidden(one) else -1
+            unseen[column] += 1 if _is_html_element_hidden(one) else -1
             column += right
-        _append_grid_row(grid, number, line, hidden=_is_hidden(row))
+        _append_grid_row(grid, number, line, hidden=_is_html_element_hidden(row))
         if len(grid.lines) >= most:
             break
     grid.hidden_columns = set(+unseen)
     for table in root.iter("table"):
         column = 0
         for one in table.xpath("col|colgroup/col"):
-            if _is_hidden(one):
+            if _is_html_element_hidden(one):
                 grid.hide_columns(column, _read_span_attribute(one, "span"))
             column += _read_span_attribute(one, "span")
     return grid
 
 
-def _is_hidden(element: Any) -> bool:
+def _is_html_element_hidden(element: Any) -> bool:
     return _HIDDEN.search(element.get("style", "")) is not None
 
 

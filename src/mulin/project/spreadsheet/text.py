@@ -35,7 +35,11 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
         raise BadTable(_("这不是表格文件。只收 Excel 表格（XLSX、XLS）和 CSV。"))
     said = _SEPARATOR_DIRECTIVE.match(text)
     separator = said[1] if said else _detect_separator(text)
-    found, seen, number = RawGrid(read_rest=partial(_read_row_remainders, text, separator)), dict[str, SheetCell](), 0
+    found, seen, number = (
+        RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator)),
+        dict[str, SheetCell](),
+        0,
+    )
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
     try:
         for number, row in enumerate(reader, start=1):
@@ -54,7 +58,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
     return found
 
 
-def _read_row_remainders(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
+def _read_trailing_csv_cells(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
     rows = islice(csv.reader(io.StringIO(text, newline=""), delimiter=separator), max(lines))
     rests = ((number, row[column:]) for number, row in enumerate(rows, start=1) if number in lines)
     return {number: separator.join(rest).rstrip(f"{separator} ") for number, rest in rests}

@@ -31,16 +31,16 @@ class OperatorAlarm:
 def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAlarm]:
     """List the problems that need an operator, grave ones first."""
     found = [
-        *_list_service_alarms(facts, now),
+        *_list_job_and_storage_alarms(facts, now),
         *_list_backup_alarms(facts, now),
-        *_list_backup_gap_alarms(facts),
+        *_list_incomplete_backup_alarms(facts),
         *_list_register_alarms(facts, now),
         *_list_district_alarms(facts),
     ]
     return sorted(found, key=lambda one: not one.grave)
 
 
-def _list_service_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
+def _list_job_and_storage_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     start = _("重新启动睦邻：systemctl restart mulin；再看 journalctl -u mulin 说了什么。")
     if facts.overdue_since and now - facts.overdue_since > MAX_WORKER_DELAY:
         yield OperatorAlarm(True, _("后台没有在干活：有事排了十分钟以上还没有人接。"), start)
@@ -99,7 +99,7 @@ def _list_backup_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operator
         )
 
 
-def _list_backup_gap_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
+def _list_incomplete_backup_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
     if facts.copy_missing:
         yield OperatorAlarm(
             True, _("最近的备份没有抄到第二个地方。"), _("看那块盘挂上了没有、满了没有，再运行 mulin backup。")

@@ -19,7 +19,7 @@ from mulin.core import storage
 from mulin.core.jobs import queries as jobs
 from mulin.core.jobs.models import Job, State
 from mulin.core.records.models import Attachment, Chain, Entry
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.project import server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
@@ -127,7 +127,7 @@ def collect_system_status(now: datetime) -> SystemStatus:
     disk = shutil.disk_usage(settings.HOME)
     latest = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
     heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
-    day = find_latest_sealed_day()
+    day = find_latest_day_with_checksum()
     overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
     unreadable, plan = "", None
     try:
@@ -161,12 +161,12 @@ def collect_system_status(now: datetime) -> SystemStatus:
         backup=backup,
         copy_missing=bool(plan and backup and not status.is_backup_mirrored(plan, backup)),
         store_away=store_away,
-        servers_differ=any(one.get("conflict") and server_reports.is_report_recent(one, now) for one in reports),
-        drill=status.find_latest_drill(only_here) if plan else None,
+        servers_differ=any(one.get("conflict") and server_reports.is_server_report_recent(one, now) for one in reports),
+        drill=status.find_latest_restore_drill(only_here) if plan else None,
         written=heads[0][3] if heads else None,
         sealed_day=day.date if day else None,
         sealed_code=day.code if day else "",
         chains=tuple((name, seq, head) for name, seq, head, _written in heads),
         street_alarms=district.count_open_alarms(),
-        silent_streets=district.count_silent_streets(now),
+        silent_streets=district.count_unresponsive_streets(now),
     )

@@ -13,7 +13,7 @@ from georeport import GeoReport
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.voice.actions import evaluations, intake, linking, matters, receipts, unit_actions
-from mulin.apps.voice.actions.categories import set_category
+from mulin.apps.voice.actions.categories import create_or_reword_category
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Category, Commitment, Posted, Voice
 from mulin.core.access.models import ApiKey
@@ -52,7 +52,9 @@ def test_services_and_their_questions(client_of: Make) -> None:
 
 def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Make, town: World) -> None:
     client, now = client_of(token()), timezone.now()
-    set_category(code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now)
+    create_or_reword_category(
+        code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now
+    )
     listed = {one["service_code"]: one for one in client.get("services").valid("services")}
     assert (listed["well"]["service_name"], listed["well"]["keywords"]) == ("老井", "井台, 井水")
     [posted] = client.post(service_code="well", address_string="桂花新村社区").valid("posted")

@@ -53,7 +53,7 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
         ):
             visits.cancel_visit(visit=visit, by=SYSTEM, now=now)
         for cover in Pair.objects.filter(covers__helper=row, state__in=OPEN):
-            _shorten_stand_in(cover, first_on, last_on, now)
+            _shorten_stand_in_period(cover, first_on, last_on, now)
         for pair in row.pairs.filter(state__in=OPEN):
             if pair.first_on and pair.last_on:
                 if pair.first_on <= last_on and first_on <= pair.last_on:  # she was to stand in herself
@@ -63,7 +63,7 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
     return row
 
 
-def _shorten_stand_in(cover: Pair, first: date, last: date, now: datetime) -> None:
+def _shorten_stand_in_period(cover: Pair, first: date, last: date, now: datetime) -> None:
     """Shorten a substitute helper's period to the given days, or end it if no day is left."""
     first, last = max(cover.first_on or first, first), min(cover.last_on or last, last)
     if first > last:

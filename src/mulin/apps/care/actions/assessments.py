@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.portraits import set_portrait
 from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
-from mulin.apps.care.rules.participants import is_actor_among
+from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import record_consents_in_bulk
 from mulin.core.people.models import Consent, Person, Purpose
@@ -77,7 +77,7 @@ def record_assessments(
         people = lock_people_for_care([person for person, _said in listed], by=by)
         for person, said in listed:
             validate_assessment(person, said, today)
-            require(not is_actor_among(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
+            require(not is_actor_among_people(by, person.uuid), _("您自己需要什么帮助，要请同事来评估。"))
         standing = Consent.objects.filter(purpose=Purpose.CARE, subject="", withdrawn_at=None, person__in=people)
         agreed = set(standing.values_list("person", flat=True))
         asked = [person for person in people if person.pk not in agreed]

@@ -9,7 +9,7 @@ from datetime import datetime
 from django.utils.translation import gettext_noop
 
 from mulin.core.gate import Viewer
-from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import get_community_path
 
 KIND = "care"
@@ -25,5 +25,7 @@ def suppress_small_count(count: int) -> int:
 @contextmanager
 def care_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a transaction for writing to the care log (thread) of the community that contains a place path."""
-    with write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True) as acts:
+    with write_place_register_entries(
+        get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True
+    ) as acts:
         yield acts

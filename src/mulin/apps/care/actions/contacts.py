@@ -69,7 +69,7 @@ def end_contact_appointment(*, contact: Contact, by: Viewer, now: datetime) -> N
         Contact.objects.filter(pk=contact.pk, ends_on=None).update(ends_on=to_local_date(now))
 
 
-def _store_grid_contact(worker: Contact) -> Contact:
+def _save_grid_worker_as_contact(worker: Contact) -> Contact:
     """Store a grid worker as a contact row, so that a contact request can point to it.
 
     The row is stored as ended, because the grid itself says who its current worker is.
@@ -88,7 +88,7 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     theirs = contact.ends_on is None and person.place_path.startswith(contact.place_path)
     require(theirs, _("这一位不管您这个门牌了，请看看现在是谁。"))
     if contact.pk is None:
-        contact = _store_grid_contact(contact)
+        contact = _save_grid_worker_as_contact(contact)
     return Ask.objects.get_or_create(contact=contact, person=person, answered_at=None, defaults={"asked_at": now})[0]
 
 

@@ -39,7 +39,7 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
         row = _close_urgent_follow_up(row, Result.ESCALATED if escalate else Result.MISSING, by, now)
         if escalate:
             return follow_ups.create_follow_up(
-                Kind.MISSING, row.pair, now, row.visit, follow_ups.find_superior(row, by)
+                Kind.MISSING, row.pair, now, row.visit, follow_ups.find_escalation_recipient(row, by)
             )
         return follow_ups.create_follow_up(Kind.NOT_MET, row.pair, now, row.visit, row.owner)
 

@@ -14,7 +14,7 @@ from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
 from mulin.apps.care.policies import TRUST
 from mulin.apps.care.rules.codes import DANGER, FOLLOW_UP_OUTCOMES, NOT_MET
-from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
@@ -33,7 +33,7 @@ def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = row.visit
     vouched = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
-    return is_actor_among(by, row.pair.person.uuid, row.pair.helper.person.uuid, *vouched)
+    return is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid, *vouched)
 
 
 def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
@@ -48,7 +48,7 @@ def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
     ]
 
 
-def _choose_assignee(row: FollowUp) -> Login | None:
+def _choose_follow_up_assignee(row: FollowUp) -> Login | None:
     """Return the worker who assessed the household if still working there, else the nearest colleague."""
     assessors = Assessment.objects.filter(person=row.pair.person).order_by("pk").values_list("assessed_by", flat=True)
     assessor = assessors.last()
@@ -59,7 +59,7 @@ def _choose_assignee(row: FollowUp) -> Login | None:
     )
 
 
-def find_superior(row: FollowUp, by: Viewer) -> Login | None:
+def find_escalation_recipient(row: FollowUp, by: Viewer) -> Login | None:
     """Return whom to escalate a follow-up to: the community's secretary, or failing or after that, the office."""
     heads = _list_uninvolved_workers(row, TRUST)
     passed = [index for index, one in enumerate(heads) if one == row.owner or by.ref == f"login:{one.uuid}"]
@@ -71,7 +71,7 @@ def create_follow_up(
 ) -> FollowUp:
     """Create a follow-up and assign it to a worker, in the caller's transaction."""
     row = FollowUp(kind=kind, pair=pair, visit=visit, raised_at=now)
-    row.owner = owner or _choose_assignee(row)
+    row.owner = owner or _choose_follow_up_assignee(row)
     row.save()
     return row
 
@@ -82,7 +82,7 @@ def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
         create_follow_up(KIND_BY_OUTCOME[visit.outcome], visit.pair, now, visit)
 
 
-def close_moot_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
+def close_obsolete_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
     """Close follow-ups whose cause no longer exists and return how many were still open."""
     return rows.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
@@ -124,7 +124,7 @@ def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: date
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
         row = close_follow_up(row, result, by, now)
         if row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
-            notices.record_told_in_person(row.pair, by, now)
+            notices.record_pair_notified_in_person(row.pair, by, now)
         elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
             notices.notify_follow_up_done(row.visit, now)
     return row

@@ -55,7 +55,7 @@ def _get_visit_placeholders(visit: Visit) -> dict[str, str]:
     return _get_pair_names(visit.pair) | {"when": f"{format_short_date(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"}
 
 
-def _build_notes_for_both_sides(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
+def _build_helper_and_resident_messages(row: Pair | Visit, to_home: str, to_helper: str) -> list[PersonalNote]:
     pair, facts = (row, _get_pair_names(row)) if isinstance(row, Pair) else (row.pair, _get_visit_placeholders(row))
     texts = ((pair.person, to_home), (pair.helper.person, to_helper))
     return [PersonalNote(person, build_notice_reference(row), text % facts) for person, text in texts if text]
@@ -64,12 +64,12 @@ def _build_notes_for_both_sides(row: Pair | Visit, to_home: str, to_helper: str)
 def withdraw_pending_notices(rows: Iterable[Pair | Visit], now: datetime) -> None:
     """Withdraw the unsent notifications and appointment reminders about these pairs or visits."""
     references = {build_notice_reference(row): isinstance(row, Visit) for row in rows}
-    private_notices.withdraw_pending_notes(list(references), now=now)
+    private_notices.cancel_pending_private_notices(list(references), now=now)
     if visits := [reference for reference, is_visit in references.items() if is_visit]:
         appointments.cancel_pending_date_messages(visits, now=now)
 
 
-def _announce_visits(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
+def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now: datetime, *, on: bool) -> None:
     """Tell helper and resident that visits are planned or, if `on` is false, cancelled."""
     notices = []
     for visit in visits:
@@ -92,12 +92,12 @@ def notify_visits_called_off(visits: Iterable[Visit], now: datetime) -> None:
 
     Later notifications about the pair do not replace this one.
     """
-    _announce_visits(visits, SYSTEM, now, on=False)
+    _notify_visits_planned_or_cancelled(visits, SYSTEM, now, on=False)
 
 
-def record_told_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
+def record_pair_notified_in_person(pair: Pair, by: Viewer, now: datetime) -> None:
     """Record that a worker personally told helper and resident the news about their pair."""
-    private_notices.mark_told_by_worker([build_notice_reference(pair)], by=by, now=now)
+    private_notices.mark_notifications_told_in_person([build_notice_reference(pair)], by=by, now=now)
 
 
 def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
@@ -111,7 +111,7 @@ def notify_pairs_begun(pairs: Sequence[Pair], now: datetime) -> None:
                 people = [pair.person, pair.helper.person, *([pair.covers.helper.person] if pair.covers else [])]
                 notes += [PersonalNote(person, build_notice_reference(pair), text) for person in people]
             else:
-                notes += _build_notes_for_both_sides(
+                notes += _build_helper_and_resident_messages(
                     pair, _("以后由%(helper)s来看您，来以前会先约时间。"), _("您和%(name)s结对了，请约个时间去。")
                 )
     private_notices.queue_personal_notes(notes, now=now)
@@ -124,11 +124,11 @@ def notify_pair_ended(pair: Pair, now: datetime) -> None:
         if pair.began_at is None:
             # The pair never began, so only a side that had said yes is told.
             off = _("上次问您的结对没有结成，谢谢您。")
-            notes = _build_notes_for_both_sides(
+            notes = _build_helper_and_resident_messages(
                 pair, off if pair.home_yes_at else "", off if pair.helper_yes_at else ""
             )
         else:
-            notes = _build_notes_for_both_sides(
+            notes = _build_helper_and_resident_messages(
                 pair,
                 _("%(helper)s以后不来了，约过的走访也取消了。有事请找社区。"),
                 _("%(name)s家不用再去了，约过的走访也取消了。社工会跟您细说，谢谢您这些日子的照应。"),
@@ -141,7 +141,7 @@ def notify_stand_in_ended(pair: Pair, now: datetime) -> None:
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_notes_for_both_sides(
+            _build_helper_and_resident_messages(
                 pair, _("%(helper)s替班结束了。"), _("%(name)s家的替班结束了，不用再去，谢谢您。")
             ),
             now=now,
@@ -156,7 +156,9 @@ def notify_pair_resumed(pair: Pair, now: datetime) -> None:
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_notes_for_both_sides(pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")),
+            _build_helper_and_resident_messages(
+                pair, _("%(helper)s照旧来看您。"), _("您和%(name)s的结对照旧，请接着去。")
+            ),
             now=now,
         )
     notify_helper_absence(pair, now)
@@ -167,7 +169,7 @@ def notify_pair_end_undone(pair: Pair, visits: Sequence[Visit], ended_at: dateti
     retracting.restore_lapsed_notifications(
         [build_notice_reference(pair), *map(build_notice_reference, visits)], ended_at
     )
-    _announce_visits([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
+    _notify_visits_planned_or_cancelled([visit for visit in visits if visit.began_at is None], SYSTEM, now, on=True)
     with override("zh-hans"):
         text = _("刚才社区按错了，对不起。%(helper)s照旧去看%(name)s，约过的走访也照旧。") % _get_pair_names(pair)
     return retracting.retract_notifications(
@@ -204,7 +206,7 @@ def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -
         facts = _get_pair_names(pair) | {"first": format_short_date(first), "last": format_short_date(last)}
         text = _("%(helper)s%(first)s到%(last)s请假，这些天有事请找社区。") % facts
         if changed:
-            private_notices.withdraw_pending_notes([build_notice_reference(pair)], now=now, kind=AWAY)
+            private_notices.cancel_pending_private_notices([build_notice_reference(pair)], now=now, kind=AWAY)
             text = _("请假的日子改了：%(news)s") % {"news": text}
     private_notices.queue_personal_notes(
         [PersonalNote(pair.person, build_notice_reference(pair), text, kind=AWAY, until=end_of_day(last))], now=now
@@ -216,26 +218,27 @@ def notify_visits_paused(pair: Pair, now: datetime) -> None:
     withdraw_pending_notices([pair], now)
     with override("zh-hans"):
         text = _("%(name)s这些天不在家，走访先停一停，约过的也取消了。恢复的时候社区会告诉您。")
-        private_notices.queue_personal_notes(_build_notes_for_both_sides(pair, "", text), now=now)
+        private_notices.queue_personal_notes(_build_helper_and_resident_messages(pair, "", text), now=now)
 
 
 def notify_visits_planned(visits: Sequence[Visit], by: Viewer, now: datetime, *, rung: bool = False) -> None:
     """Tell helper and resident of planned visits; nobody is called if they just agreed by phone (`rung`)."""
-    _announce_visits(visits, by, now, on=True)
+    _notify_visits_planned_or_cancelled(visits, by, now, on=True)
     if rung:
         private_notices.mark_calls_as_made([build_notice_reference(visit) for visit in visits], by_ref=by.ref, now=now)
 
 
 def notify_visit_cancelled(visit: Visit, by: Viewer, now: datetime) -> None:
     """Tell both sides that a visit is cancelled."""
-    _announce_visits([visit], by, now, on=False)
+    _notify_visits_planned_or_cancelled([visit], by, now, on=False)
 
 
 def notify_visit_denied(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit could not be confirmed."""
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_notes_for_both_sides(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")), now=now
+            _build_helper_and_resident_messages(visit, "", _("%(when)s 去%(name)s家的走访没有核实上，社工会来问您。")),
+            now=now,
         )
 
 
@@ -243,7 +246,9 @@ def notify_visit_reassigned(visit: Visit, now: datetime) -> None:
     """Tell a helper that a visit recorded under the wrong name was corrected."""
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_notes_for_both_sides(visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")),
+            _build_helper_and_resident_messages(
+                visit, "", _("%(when)s 的走访记错了人，已经改正，时间照改好的重新算。")
+            ),
             now=now,
         )
 
@@ -252,7 +257,8 @@ def notify_follow_up_done(visit: Visit, now: datetime) -> None:
     """Tell a helper that the problem reported on a visit was dealt with."""
     with override("zh-hans"):
         private_notices.queue_personal_notes(
-            _build_notes_for_both_sides(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")), now=now
+            _build_helper_and_resident_messages(visit, "", _("您说的%(name)s家的情况，社区已经去办了，谢谢您。")),
+            now=now,
         )
 
 
@@ -261,5 +267,6 @@ def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     with override("zh-hans"):
         text = _("您有一对结对结束了，约过的走访也取消了。不清楚是哪一对，请问社区。")
         private_notices.queue_personal_notes(
-            [note for note in _build_notes_for_both_sides(pair, text, text) if note.person.pk != person], now=now
+            [note for note in _build_helper_and_resident_messages(pair, text, text) if note.person.pk != person],
+            now=now,
         )

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.care_thread import care_transaction
-from mulin.apps.care.actions.pairing import close_pair, create_pairing_run, lock_pair, require_pair_side
+from mulin.apps.care.actions.pairing import close_pair, create_pairing_run, lock_pair, require_may_act_for_side
 from mulin.apps.care.actions.portraits import delete_portrait
 from mulin.apps.care.models import OPEN, Assessment, Ban, FollowUp, Helper, Pair, Run, Visit
 from mulin.apps.care.queries.matching import list_barred_pairings
@@ -22,7 +22,7 @@ from mulin.apps.care.queries.walking_times import (
     get_building_path,
     list_unmapped_buildings,
 )
-from mulin.apps.care.rules.participants import is_actor_among
+from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core import gate
 from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
 from mulin.core.gate import SYSTEM, Viewer
@@ -41,7 +41,7 @@ def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime) -> None:
     """End a pair at one side's wish; the two people are not proposed to each other again."""
     with transaction.atomic():
         row = lock_pair(pair)
-        require_pair_side(by, row, side)
+        require_may_act_for_side(by, row, side)
         require(row.state in OPEN, _("这一对已经结束了。"))
         close_pair(row, Pair.End.HELPER if side == "helper" else Pair.End.HOME, now, parted=True)
 
@@ -58,7 +58,7 @@ def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
 def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
-    own = is_actor_among(by, pair.person.uuid, pair.helper.person.uuid)
+    own = is_actor_among_people(by, pair.person.uuid, pair.helper.person.uuid)
     require(not own, _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
@@ -132,7 +132,7 @@ def end_care_for_person(*, person: Person, end: str, now: datetime) -> None:
         close_pair(pair, end, now)
 
 
-def end_pairs_of_departed(*, now: datetime) -> int:
+def end_pairs_of_departed_people(*, now: datetime) -> int:
     """End the pairs in which either side has moved away or died, and return how many.
 
     Called when the departure is recorded, and by the scheduler for departures that came from an import.
@@ -153,10 +153,10 @@ def _on_consent_withdrawn(event: ConsentWithdrawn) -> None:
 
 
 def _on_person_left(event: PersonLeft) -> None:
-    end_pairs_of_departed(now=event.at)
+    end_pairs_of_departed_people(now=event.at)
 
 
-def _on_person_stayed(event: PersonStayed) -> None:
+def _on_departure_undone(event: PersonStayed) -> None:
     """Restore care pairs ended by a wrongly recorded move or death, and their visits if the helper is free."""
     # Her death closed an urgent follow-up, so nobody has seen her yet.
     closed = FollowUp.objects.filter(pair__person__uuid=event.person, result=FollowUp.Result.DIED)
@@ -179,7 +179,7 @@ def _on_person_stayed(event: PersonStayed) -> None:
             notices.withdraw_pending_notices([pair], event.at)
             continue
         notices.notify_pair_resumed(pair, event.at)
-        if not follow_ups.close_moot_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at):
+        if not follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.ENDED), event.at):
             follow_ups.create_follow_up(FollowUp.Kind.RESUMED, pair, event.at)  # a worker has passed the wrong news on
         back = restore_cancelled_visits(pair, event.left_at, event.at)
         notices.notify_visits_planned([visit for visit in back if visit.began_at is None], SYSTEM, event.at)
@@ -224,5 +224,5 @@ def register_event_handlers() -> None:
     """Subscribe to withdrawn consents, moves, departures and deaths, and to corrections of those."""
     subscribe(ConsentWithdrawn, _on_consent_withdrawn)
     subscribe(PersonLeft, _on_person_left)
-    subscribe(PersonStayed, _on_person_stayed)
+    subscribe(PersonStayed, _on_departure_undone)
     subscribe(PeopleMoved, _on_people_moved)

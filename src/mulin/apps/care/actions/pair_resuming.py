@@ -10,16 +10,16 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.pair_ending import restore_cancelled_visits
-from mulin.apps.care.actions.pairing import HELPER, HOME, close_pair, lock_pair, require_pair_side
+from mulin.apps.care.actions.pairing import HELPER, HOME, close_pair, lock_pair, require_may_act_for_side
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair
 from mulin.apps.care.queries.matching import list_barred_pairings
-from mulin.apps.care.rules.participants import is_actor_among
+from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core.gate import Viewer
 from mulin.core.records import undo_window
 from mulin.core.refusals import require
 
 
-def find_voluntary_end_time(pair: Pair) -> datetime | None:
+def find_voluntary_pair_end_time(pair: Pair) -> datetime | None:
     """Return when one side ended an active pair; None for any other end, such as a ban or withdrawn consent."""
     wished = pair.parted and pair.began_at and pair.end in {Pair.End.HELPER, Pair.End.HOME}
     return pair.ended_at if wished else None
@@ -30,10 +30,10 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
     with transaction.atomic():
         row = lock_pair(pair)
         side = HELPER if row.end == Pair.End.HELPER else HOME
-        require_pair_side(by, row, side)
-        ended_at = undo_window.require_undo_window(find_voluntary_end_time(row), now)
+        require_may_act_for_side(by, row, side)
+        ended_at = undo_window.require_undo_window(find_voluntary_pair_end_time(row), now)
         other = row.person if side == HELPER else row.helper.person
-        require(not is_actor_among(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
+        require(not is_actor_among_people(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
         _prepare_pair_restore(row, ended_at, now)
         row.state, row.end, row.ended_at, row.parted = Pair.State.ACTIVE, "", None, False
         row.save(update_fields=["state", "end", "ended_at", "parted", "extra"])
@@ -43,7 +43,7 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         for visit in cancelled:
             if visit not in back:
                 notices.notify_visit_cancelled(visit, by, now)
-        if not follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.ENDED), now):
+        if not follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.ENDED), now):
             follow_ups.create_follow_up(FollowUp.Kind.RESUMED, row, now)  # a worker has passed the wrong news on
     return heard
 

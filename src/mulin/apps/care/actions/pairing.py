@@ -20,8 +20,8 @@ from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair, Run
 from mulin.apps.care.queries.matching import compute_pairing_proposal, list_barred_pairings
 from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due
-from mulin.apps.care.rules.participants import is_actor_among
-from mulin.apps.care.rules.proposal import PairingProposal, parse_proposal
+from mulin.apps.care.rules.participants import is_actor_among_people
+from mulin.apps.care.rules.proposal import PairingProposal, parse_pairing_proposal
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at
@@ -69,9 +69,9 @@ def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     return row
 
 
-def load_proposal(run: Run) -> PairingProposal:
+def load_pairing_proposal(run: Run) -> PairingProposal:
     """Return the pairing proposal stored in a run."""
-    return parse_proposal(json.loads(run.found))
+    return parse_pairing_proposal(json.loads(run.found))
 
 
 def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collection[str] = ()) -> list[Pair]:
@@ -79,7 +79,7 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
     gate.require_permission(by, CARE_PERMISSION, run)
     with care_transaction(run.place_path, by=by, now=now) as acts:
         row = _close_pairing_run(run, Run.State.ADOPTED, by, now)
-        wanted = [line for line in load_proposal(row).lines if not line.stays and line.home not in without]
+        wanted = [line for line in load_pairing_proposal(row).lines if not line.stays and line.home not in without]
         needing = Assessment.objects.filter(
             uuid__in=[line.home for line in wanted], ended_at=None, person__left_on=None
         )
@@ -119,7 +119,7 @@ def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
         acts.add_entry("pairs_dropped", run=str(_close_pairing_run(run, Run.State.DROPPED, by, now).uuid))
 
 
-def require_pair_side(by: Viewer, pair: Pair, side: str) -> None:
+def require_may_act_for_side(by: Viewer, pair: Pair, side: str) -> None:
     """Raise 404 unless the actor is the given side of a pair, a care worker of the place, or the system."""
     own = pair.helper.person if side == HELPER else pair.person
     if (
@@ -139,7 +139,7 @@ def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: d
     """Record one side's yes or no to a pair; after both say yes it begins as soon as the helper has capacity."""
     with transaction.atomic():
         row = lock_pair(pair)
-        require_pair_side(by, row, side)
+        require_may_act_for_side(by, row, side)
         require(row.state == Pair.State.PROPOSED, _("这一对已经不在等答复了。"))
         require(not (row.last_on and row.last_on < to_local_date(now)), _("要替班的日子已经过了，不用再答复。"))
         _apply_pair_answer(row, side, by, yes=yes, now=now)
@@ -171,7 +171,7 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
 
 
 def _forbid_answering_for_partner(by: Viewer, other: UUID) -> None:
-    if is_actor_among(by, other):
+    if is_actor_among_people(by, other):
         raise Refusal(_("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
 
 
@@ -188,7 +188,7 @@ def _apply_pair_answer(row: Pair, side: str, by: Viewer, *, yes: bool, now: date
 
 def _list_unpaired_people(run: Run | None) -> frozenset[int]:
     """Return the ids of the residents whom a pairing run left without a helper."""
-    homes = [one.home for one in load_proposal(run).alone] if run else []
+    homes = [one.home for one in load_pairing_proposal(run).alone] if run else []
     return (
         frozenset(Assessment.objects.filter(uuid__in=homes).values_list("person", flat=True)) if homes else frozenset()
     )
@@ -221,7 +221,7 @@ def begin_agreed_pairs(*, now: datetime) -> int:
         for pair in near:
             if pair.state == Pair.State.ACTIVE:
                 active[pair.helper_id].add(pair.pk)
-        ends = _compute_displaced_pairs(list(ready.values()), near, active)
+        ends = _compute_pairs_to_be_replaced(list(ready.values()), near, active)
         starts = [ReadyPair(key, row.helper_id, frozenset(ends[key])) for key, row in ready.items()]
         fitting = list_pairs_within_capacity(starts, active, capacity)
         ending = {key: why for one in fitting for key, why in ends[one.pair].items()}
@@ -240,7 +240,7 @@ def begin_agreed_pairs(*, now: datetime) -> int:
     return len(begun)
 
 
-def _compute_displaced_pairs(
+def _compute_pairs_to_be_replaced(
     ready: list[Pair], near: list[Pair], active: Mapping[int, set[int]]
 ) -> dict[int, dict[int, str]]:
     """Return, for each pair about to begin, the pairs that end because of it, with the reason.
@@ -286,6 +286,6 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
         return pair
     notices.notify_pair_ended(pair, now)
     if pair.began_at:
-        follow_ups.close_moot_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
+        follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=FollowUp.Kind.RESUMED), now)
         follow_ups.create_follow_up(FollowUp.Kind.ENDED, pair, now)
     return pair

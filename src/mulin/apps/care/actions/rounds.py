@@ -79,7 +79,7 @@ def update_visiting_round(*, round_: Round, title: str, due_on: date, handler: s
     )
 
 
-def record_stop_outcomes(
+def record_round_stop_outcomes(
     *, stops: Sequence[Stop], outcome: str, by: Viewer, now: datetime, day: date | None = None
 ) -> None:
     """Record the outcome for residents on a visiting round, today or on an earlier `day`; empty clears it."""
@@ -96,7 +96,7 @@ def record_stop_outcomes(
     rows.update(outcome=outcome, noted_at=at if outcome else None, noted_by=by.ref if outcome else "")
 
 
-def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
+def close_or_reopen_visiting_round(*, round_: Round, closed: bool, by: Viewer, now: datetime) -> None:
     """Close a visiting round even though some residents are not yet reached, or reopen it."""
     require_permission_at(by, CARE_PERMISSION, round_.place_path)
     Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None)

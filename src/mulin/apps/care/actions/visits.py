@@ -11,12 +11,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
-from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_pair_side
+from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_may_act_for_side
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
-from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
@@ -37,7 +37,7 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
     ends_at = starts_at + timedelta(minutes=minutes)
     with transaction.atomic():
         row = lock_pair(pair)
-        require_pair_side(by, row, HELPER)
+        require_may_act_for_side(by, row, HELPER)
         require(row.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
         require(
             not select_paused_assessments().filter(person=row.person_id).exists(),
@@ -62,7 +62,7 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
 
 def _lock_visit(visit: Visit, by: Viewer) -> Visit:
     row = lock_row_or_404(Visit, "pair__helper__person", "pair__person", pk=visit.pk)
-    require_pair_side(by, row.pair, HELPER)
+    require_may_act_for_side(by, row.pair, HELPER)
     return row
 
 
@@ -74,7 +74,8 @@ def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
         require(row.pair.state == Pair.State.ACTIVE, _("这一对现在没有在结对。"))
         require(to_local_date(now) == to_local_date(row.starts_at), _("这次走访约的不是今天。"))
         require(
-            how == Visit.How.CODE or not is_actor_among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。")
+            how == Visit.How.CODE or not is_actor_among_people(by, row.pair.helper.person.uuid),
+            _("自己去的，要请别人来记。"),
         )
         elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
         require(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
@@ -103,7 +104,7 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
         row = _lock_visit(visit, by)
-        require(not is_actor_among(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
+        require(not is_actor_among_people(by, row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
         if row.began_at is None or row.ended_at is not None:
             raise Refusal(_("这次走访已经结束了。"))
         require(row.began_at < left_at, _("走的时间比到的时间还早，请检查。"))
@@ -127,7 +128,7 @@ def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, n
     row.ended_at, row.recorder = left_at, get_actor_uuid(by)
     row.save(update_fields=["state", "outcome", "ended_at", "recorder"])
     update_next_visit_due(row.pair, now)
-    follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
+    follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
     follow_ups.create_follow_up_for_outcome(row, now)
 
 
@@ -143,7 +144,7 @@ def update_next_visit_due(pair: Pair, now: datetime) -> None:
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due)
 
 
-def record_door_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
+def record_door_code_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Begin or end a visit after the helper scanned the code at the door."""
     if visit is None:
         raise Refusal(_("今天没有约过走访。先打电话约好，再来。"))
@@ -207,7 +208,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
         require(row.state == State.ENDED or denied_later, _("这次走访不在等核实。"))
         vouched = (row.recorder, row.began_by) if happened else ()  # whoever hears a denial may write it down
         require(
-            not is_actor_among(by, row.pair.helper.person.uuid, *vouched),
+            not is_actor_among_people(by, row.pair.helper.person.uuid, *vouched),
             _("去的人、记下来的人，不能自己核实。请换一个人来问。"),
         )
         row.state = State.CONFIRMED if happened else State.DENIED
@@ -215,7 +216,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
             row.confirmer, row.confirmed_at = get_actor_uuid(by), now
         row.save(update_fields=["state", "confirmer", "confirmed_at"])
         if happened:
-            publish_event(HelpConfirmed((build_help_given(row),), now))
+            publish_event(HelpConfirmed((build_help_given_event(row),), now))
         else:
             _follow_up_denied_visit(row, now)
             notices.notify_visit_denied(row, now)
@@ -243,7 +244,7 @@ def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
         update_next_visit_due(row.pair, now)
 
 
-def on_help_reviewed(event: HelpReviewed) -> None:
+def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
     """Confirm or deny a visit to match the result of a review of its time-bank hours."""
     was, found = (State.DENIED, State.CONFIRMED) if event.happened else (State.CONFIRMED, State.DENIED)
     row = Visit.objects.filter(uuid=event.help, state=was).first()
@@ -253,14 +254,14 @@ def on_help_reviewed(event: HelpReviewed) -> None:
         _follow_up_denied_visit(row, event.at)
     else:
         require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
-        follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
+        follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), event.at)
         # Whoever recorded a visit may note its denial but not confirm it, so it awaits confirmation again.
         if row.confirmer in {row.recorder, row.began_by}:
             found = State.ENDED
     Visit.objects.filter(pk=row.pk).update(state=found)
 
 
-def build_help_given(row: Visit) -> HelpGiven:
+def build_help_given_event(row: Visit) -> HelpGiven:
     """Build the `HelpGiven` record that other apps receive about a confirmed visit."""
     if row.began_at is None or row.ended_at is None:
         raise ValueError("a confirmed visit has begun and ended")

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
-from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, PLANNING_HORIZON, build_help_given
+from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, PLANNING_HORIZON, build_help_given_event
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
@@ -64,7 +64,7 @@ class VisitSlip:
     signed: bool
 
 
-def _has_overlap(spans: Sequence[tuple[datetime, datetime]]) -> bool:
+def _has_time_overlap(spans: Sequence[tuple[datetime, datetime]]) -> bool:
     ordered = sorted(spans)
     return any(later[0] < earlier[1] for earlier, later in pairwise(ordered))
 
@@ -101,7 +101,7 @@ def plan_weekly_visits(*, agreed: Sequence[AgreedVisit], by: Viewer, now: dateti
     return made
 
 
-def record_visit_slips(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime) -> int:
+def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime) -> int:
     """Record the paper reports (slips) of home visits and return how many visits they confirm.
 
     The visited resident confirms by signing, being neither the helper nor the typist. Without the signature
@@ -109,15 +109,15 @@ def record_visit_slips(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime)
     of its slip is accepted.
     """
     with transaction.atomic():
-        rows = {row.pk: row for row in _lock_visits_awaiting_slips([slip.visit.pk for slip in slips])}
+        rows = {row.pk: row for row in _lock_visits_awaiting_paper_reports([slip.visit.pk for slip in slips])}
         fresh = [(rows[slip.visit.pk], slip) for slip in slips if slip.visit.pk in rows]
         people = {row.pair.person_id for row, _slip in fresh}
         every = dict(Assessment.objects.filter(person__in=people, ended_at=None).values_list("person", "every"))
         for row, slip in fresh:
             require_permission_at(by, CARE_PERMISSION, row.pair.person.place_path)
-            _validate_visit_slip(row, slip, by, now)
-            _copy_slip_to_visit(row, slip, get_actor_uuid(by), now)
-        _require_no_overlapping_slips(fresh)
+            _validate_paper_visit_report(row, slip, by, now)
+            _copy_paper_report_to_visit(row, slip, get_actor_uuid(by), now)
+        _require_no_overlapping_visit_reports(fresh)
         bulk_save_locked_rows([row for row, _slip in fresh], SLIP_FIELDS)
         notices.withdraw_pending_notices([row for row, _slip in fresh], now)
         due: dict[int, date] = {}
@@ -131,19 +131,19 @@ def record_visit_slips(*, slips: Sequence[VisitSlip], by: Viewer, now: datetime)
         for day in set(due.values()):
             pairs = [key for key, its_day in due.items() if its_day == day]
             Pair.objects.filter(pk__in=pairs, state=Pair.State.ACTIVE).update(next_due=day)
-        counting = [build_help_given(row) for row, _slip in fresh if row.state == State.CONFIRMED]
+        counting = [build_help_given_event(row) for row, _slip in fresh if row.state == State.CONFIRMED]
         publish_event(HelpConfirmed(tuple(counting), now))
     return len(counting)
 
 
-def _lock_visits_awaiting_slips(keys: Sequence[int]) -> list[Visit]:
+def _lock_visits_awaiting_paper_reports(keys: Sequence[int]) -> list[Visit]:
     waiting = Visit.objects.select_for_update().filter(pk__in=keys).order_by("pk")
     found = waiting.values_list("pk", "state", "lapsed")
     planned = [key for key, state, lapsed in found if state == State.PLANNED or lapsed]
     return list(Visit.objects.filter(pk__in=planned).select_related("pair__person", "pair__helper__person"))
 
 
-def _validate_visit_slip(row: Visit, slip: VisitSlip, by: Viewer, now: datetime) -> None:
+def _validate_paper_visit_report(row: Visit, slip: VisitSlip, by: Viewer, now: datetime) -> None:
     name = {"name": row.pair.person.name}
     require(slip.outcome in OUTCOMES, _("请选今天怎么样。"))
     require(slip.began <= slip.ended, _("%(name)s：走的时间比到的时间还早，请看看回条。") % name)
@@ -157,7 +157,7 @@ def _validate_visit_slip(row: Visit, slip: VisitSlip, by: Viewer, now: datetime)
     require(get_actor_uuid(by) != str(row.pair.helper.person.uuid), _("自己去的，要请别人来记。"))
 
 
-def _copy_slip_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
+def _copy_paper_report_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
     row.how, row.began_at, row.ended_at, row.outcome = Visit.How.SLIP, slip.began, slip.ended, slip.outcome
     row.began_by = row.recorder = recorder
     row.lapsed = False
@@ -169,7 +169,7 @@ def _copy_slip_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetim
         row.state = State.ENDED
 
 
-def _require_no_overlapping_slips(fresh: Sequence[tuple[Visit, VisitSlip]]) -> None:
+def _require_no_overlapping_visit_reports(fresh: Sequence[tuple[Visit, VisitSlip]]) -> None:
     """Refuse paper visit reports that put a helper at two homes at once, counting recorded visits too."""
     spans: dict[int, list[tuple[datetime, datetime]]] = defaultdict(list)
     for row, slip in fresh:
@@ -182,4 +182,4 @@ def _require_no_overlapping_slips(fresh: Sequence[tuple[Visit, VisitSlip]]) -> N
     for helper, began, ended in over.filter(ended_at__gt=since).values_list("pair__helper", "began_at", "ended_at"):
         if began and ended:
             spans[helper].append((began, ended))
-    require(not any(map(_has_overlap, spans.values())), _("有一位帮扶人，同一个时间在两户。请看看回条上的时间。"))
+    require(not any(map(_has_time_overlap, spans.values())), _("有一位帮扶人，同一个时间在两户。请看看回条上的时间。"))

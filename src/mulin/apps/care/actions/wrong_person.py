@@ -11,10 +11,10 @@ from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.visits import require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Assessment, Ban, FollowUp, Helper, Pair, Visit
-from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.apps.care.typed_days import update_visit_times
 from mulin.core import gate
-from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.access.actions.wrong_person import record_wrong_person_correction
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
@@ -39,7 +39,7 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
         was = row.pair
         require((was.helper.person, was.person) != (helper, person), _("记的就是这两位。"))
         require(helper != person, _("帮忙的人和被帮的人不能是同一位。"))
-        own = is_actor_among(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
+        own = is_actor_among_people(by, helper.uuid, person.uuid, was.person.uuid, was.helper.person.uuid)
         require(not own, _("这件事和您自己有关，要请同事来办。"))
         require(row.state == State.PLANNED or row.ended_at, _("这次走访取消了，或者还没有记走了，现在不能改人。"))
         right = _get_or_create_pair(row, helper, person, now)
@@ -59,11 +59,11 @@ def reassign_visit(*, visit: Visit, helper: Person, person: Person, by: Viewer, 
             notices.notify_visits_planned([row] if row.starts_at > now else [], by, now)
         for old, new in ((was.helper.person, helper), (was.person, person)):
             if old != new:
-                record_person_correction(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
+                record_wrong_person_correction(what="visit", was=old, right=new, path=person.place_path, by=by, now=now)
     return row
 
 
-def on_help_moved(event: HelpMoved) -> None:
+def on_timebank_hours_corrected(event: HelpMoved) -> None:
     """Update a visit to the people or times that its time-bank hours were corrected to."""
     row = Visit.objects.select_for_update().filter(uuid=event.help).first()
     if row is not None and row.ended_at and event.times:
@@ -115,12 +115,12 @@ def _reassign_past_visit(row: Visit, right: Pair, recorder: str, now: datetime) 
     row.pair, row.recorder, row.confirmer, row.confirmed_at = right, recorder, "", None
     if row.state != State.CANCELLED:
         row.state = State.ENDED
-    follow_ups.close_moot_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
+    follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)
     if was.person_id == right.person_id:
         row.follow_ups.update(pair=right)
     else:
         row.asked_at = None
-        follow_ups.close_moot_follow_ups(row.follow_ups.all(), now)
+        follow_ups.close_obsolete_follow_ups(row.follow_ups.all(), now)
         follow_ups.create_follow_up_for_outcome(row, now)
     row.save()
     for pair in Pair.objects.filter(person__in=[was.person_id, right.person_id], state=Pair.State.ACTIVE):

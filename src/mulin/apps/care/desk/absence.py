@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import absence
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
-from mulin.apps.care.desk.action_subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, build_person_action_page_header
 from mulin.apps.care.forms.visits import AbsenceForm, StandInForm
 from mulin.apps.care.models import OPEN, Helper, Pair
 from mulin.apps.care.queries.proposals import round_up_to_minutes
@@ -57,11 +57,11 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     gate.require_permission(request.viewer, CARE_PERMISSION, helper)
     name = "back" if request.POST.get("do") == "back" else "away"
     return serve_action(
-        request, build_person_subject(helper.person), build_absence_actions(request, helper)[name], name
+        request, build_person_action_page_header(helper.person), build_absence_actions(request, helper)[name], name
     )
 
 
-def _describe_candidate(one: StandInCandidate) -> str:
+def _describe_stand_in_candidate(one: StandInCandidate) -> str:
     walk = _("步行时间未知") if one.guessed else _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(one.walk)}
     return " · ".join(
         map(str, [one.helper.person.name, walk, *one.helper.when, *([_("户数已满")] if one.full else [])])
@@ -88,7 +88,7 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         return reverse("care:pair", args=[cover.uuid])
 
     note = _("下一步征求双方意见，都愿意才开始替班。") if free else _("现在没有空闲的帮扶人，请先登记新的帮扶人。")
-    choices = [(str(one.helper.uuid), _describe_candidate(one)) for one in free[:ROWS]]
+    choices = [(str(one.helper.uuid), _describe_stand_in_candidate(one)) for one in free[:ROWS]]
     action = Action(
         _("安排替班"),
         propose_chosen_helper,
@@ -96,4 +96,4 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         note=note if pair.helper.away_until else _("这一对的帮扶人没有请假，不用替班。"),
         success=_("已保存。下一步：征求双方意见。"),
     )
-    return serve_action(request, build_pair_subject(pair, viewer), action)
+    return serve_action(request, build_pair_action_page_header(pair, viewer), action)

@@ -20,7 +20,7 @@ PURPOSE = gettext_noop("安排结对和走访")
 Row = TypeVar("Row")
 
 
-def build_overview_link() -> Link:
+def build_care_overview_link() -> Link:
     """Build the link to the list of pairs, as the parent of another page."""
     return Link(_("结对帮扶"), reverse("care:desk"))
 
@@ -54,7 +54,7 @@ def build_phone_cell(person: Person) -> Cell:
     return Cell(person.phone, href=f"tel:{person.phone}") if person.phone else Cell(_("未留电话"))
 
 
-def build_pair_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
+def build_pair_action_page_header(pair: Pair, viewer: Viewer, visit: Visit | None = None) -> ActionSubject:
     """Build the title and back link of a page that serves one action on a pair."""
 
     def build_context() -> dict[str, Any]:
@@ -64,14 +64,14 @@ def build_pair_subject(pair: Pair, viewer: Viewer, visit: Visit | None = None) -
     return ActionSubject(
         title=format_pair_title(pair),
         url=reverse("care:pair", args=[pair.uuid]),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         facts="care/pair_facts.html",
         context=build_context,
     )
 
 
-def build_person_subject(person: Person) -> ActionSubject:
+def build_person_action_page_header(person: Person) -> ActionSubject:
     """Build the title and back link of a page that serves one action on a resident's care record."""
     return ActionSubject(
-        title=person.name, url=reverse("care:person", args=[person.uuid]), parent=build_overview_link()
+        title=person.name, url=reverse("care:person", args=[person.uuid]), parent=build_care_overview_link()
     )

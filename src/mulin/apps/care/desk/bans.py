@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import pair_ending
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
-from mulin.apps.care.desk.action_subjects import build_pair_subject, build_person_subject
+from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, build_person_action_page_header
 from mulin.apps.care.forms.assessments import AdvanceBanForm, BanForm
 from mulin.apps.care.models import Pair
 from mulin.core import gate
@@ -47,7 +47,7 @@ def ban_existing_pair(request: Request, uuid: UUID) -> HttpResponse:
         )
         return reverse("care:person", args=[pair.person.uuid])
 
-    return serve_action(request, build_pair_subject(pair, viewer), _build_ban_action(save_ban, BanForm))
+    return serve_action(request, build_pair_action_page_header(pair, viewer), _build_ban_action(save_ban, BanForm))
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
@@ -62,4 +62,4 @@ def ban_pair_in_advance(request: Request, uuid: UUID) -> HttpResponse:
         why = {name: data[name] for name in ("side", "reason")}
         pair_ending.ban_pairing_between_people(one=row, other=other, by=viewer, now=timezone.now(), **why)
 
-    return serve_action(request, build_person_subject(row), _build_ban_action(save_ban, AdvanceBanForm))
+    return serve_action(request, build_person_action_page_header(row), _build_ban_action(save_ban, AdvanceBanForm))

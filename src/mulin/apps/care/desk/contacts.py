@@ -18,7 +18,7 @@ from mulin.apps.care.actions import contacts as actions
 from mulin.apps.care.actions import emergency
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.desk.action_subjects import (
-    build_overview_link,
+    build_care_overview_link,
     build_phone_cell,
     build_row_access_logger,
     log_care_access,
@@ -84,7 +84,7 @@ def list_household_contacts(request: Request) -> HttpResponse:
     listing = Listing(
         title=CONTACTS,
         subtitle=_("居民在“有事找谁”和门卡上看到的。网格员在“网格”里指定就行"),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         rows=rows.order_by("place_path", "role", "pk"),
         filters=[
             SearchFilter(_("姓名"), ["name"]),
@@ -141,7 +141,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("待回电"),
         subtitle=_("居民请人联系。超过一天的，公开统计"),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         rows=queries.select_open_contact_requests(viewer),
         prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
@@ -180,7 +180,7 @@ def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) ->
 def list_emergency_accesses(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
     viewer, now = request.viewer, timezone.now()
-    waiting = set(queries.select_emergencies_to_review(viewer).values_list("pk", flat=True))
+    waiting = set(queries.select_emergency_accesses_to_review(viewer).values_list("pk", flat=True))
 
     def grant_access(form: EmergencyAccessForm) -> str:
         row = emergency.open_emergency_access(person=form.found, reason=form.cleaned_data["reason"], by=viewer, now=now)
@@ -261,7 +261,7 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("复核"),
         mark_reviewed,
-        offered=queries.select_emergencies_to_review(viewer).filter(pk=row.pk).exists(),
+        offered=queries.select_emergency_accesses_to_review(viewer).filter(pk=row.pk).exists(),
         note=_("确认您已了解这次调阅的事由。"),
         icon="check",
     )

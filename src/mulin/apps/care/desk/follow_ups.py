@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_up_outcomes, follow_ups, visits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.wrong_person import reassign_visit
-from mulin.apps.care.desk.action_subjects import build_pair_subject, format_pair_title, log_care_access
+from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, format_pair_title, log_care_access
 from mulin.apps.care.desk.pairs import list_follow_up_history
 from mulin.apps.care.forms.visits import (
     DeathForm,
@@ -191,4 +191,4 @@ def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
         button=_("更正"),
         intro="care/visit.html",
     )
-    return serve_action(request, build_pair_subject(row.pair, viewer, visit=row), action)
+    return serve_action(request, build_pair_action_page_header(row.pair, viewer, visit=row), action)

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.care.actions import visits
-from mulin.apps.care.desk.action_subjects import build_overview_link, build_phone_cell, build_row_access_logger
+from mulin.apps.care.desk.action_subjects import build_care_overview_link, build_phone_cell, build_row_access_logger
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.queries import pairs
 from mulin.apps.care.rules.codes import OUTCOMES
@@ -76,7 +76,7 @@ def list_helpers(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("帮扶人名单"),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         rows=gate.filter_visible(
             rows.filter(viewer.build_scope_filter(pairs.CARE_PERMISSION, "person__place_path")), viewer, "list"
         ),
@@ -128,7 +128,7 @@ def list_visits(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         rows=gate.filter_visible(rows.filter(pair__in=pairs.select_managed_pairs(viewer)), viewer, "list"),
         prepare=build_row_access_logger(lambda row: row.pair.person, viewer),
         views=[
@@ -160,7 +160,7 @@ def list_visits(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_times_cell(row: Visit) -> Cell:
+def _build_visit_times_cell(row: Visit) -> Cell:
     began, ended = to_local_time(row.began_at or row.starts_at), to_local_time(row.ended_at or row.ends_at)
     return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
 
@@ -190,7 +190,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         columns=[
             Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place.title)),
             Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
-            Column(_("时间 / 帮扶人"), _build_times_cell, sort="ended_at"),
+            Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
             Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),
             build_answer_column(_("属实"), "yes"),
             build_answer_column(_("没有来过"), "no"),

@@ -16,7 +16,7 @@ from mulin.apps.care.desk import lists
 from mulin.apps.care.desk.action_subjects import log_care_access
 from mulin.apps.care.models import Assessment, Pair
 from mulin.apps.care.queries import contacts, pairs, weekly_visits
-from mulin.apps.care.queries.due import list_at_risk_reasons
+from mulin.apps.care.queries.due import list_soon_overdue_reasons
 from mulin.apps.care.rules.codes import RISKS
 from mulin.apps.care.table import export_household_rows
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
@@ -64,7 +64,7 @@ def _build_visit_due_cell(line: OverviewRow, which: str, today: date) -> Cell:
     if line.stands and line.stands.paused_until:
         return Cell(_("暂停走访"), style="tag")
     due = build_due_cell(pair.next_due, today)
-    reasons = list_at_risk_reasons(pair, today) if which == pairs.SOON else ()
+    reasons = list_soon_overdue_reasons(pair, today) if which == pairs.SOON else ()
     return Cell(due.text, note=due.note, style=due.style, tags=tuple((reason, "gold") for reason in reasons))
 
 
@@ -137,7 +137,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         title=gettext_lazy("结对帮扶"),
         rows=pairs.select_unpaired_assessments(viewer)
         if which == pairs.ALONE
-        else pairs.select_pairs_for_list(viewer, which, today),
+        else pairs.select_pairs_for_staff_list(viewer, which, today),
         prepare=build_overview_rows,
         views=[
             ListTab(label, "?" if name == pairs.ALL else f"?show={name}", numbers.get(name))
@@ -158,6 +158,6 @@ def show_care_overview(request: Request) -> HttpResponse:
     )
     context = {
         "piles": _list_work_queues(viewer, counts, now),
-        "opened": contacts.select_emergencies_to_review(viewer).count(),
+        "opened": contacts.select_emergency_accesses_to_review(viewer).count(),
     }
     return serve_list(request, listing, "care/desk.html", context)

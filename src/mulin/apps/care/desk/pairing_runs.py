@@ -15,11 +15,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.care.actions import pairing, pairing_job
-from mulin.apps.care.desk.action_subjects import PURPOSE, build_overview_link
+from mulin.apps.care.desk.action_subjects import PURPOSE, build_care_overview_link
 from mulin.apps.care.forms.visits import PairingRunForm
 from mulin.apps.care.models import Run
 from mulin.apps.care.queries import pairs
-from mulin.apps.care.queries.proposals import build_run_context, list_people_shown_in_run
+from mulin.apps.care.queries.proposals import build_pairing_run_context, list_people_in_pairing_run
 from mulin.core import gate
 from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.forms.fields import TickedKeysField
@@ -73,7 +73,7 @@ def list_pairing_runs(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=_("结对方案"),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         rows=gate.filter_visible(Run.objects.defer("found"), viewer, "list").order_by("-made_at", "-pk"),
         filters=[ChoiceFilter("state", _("状态"), Run.State.choices), DateFilter(_("日期"), "made_at__date")],
         columns=[
@@ -96,11 +96,11 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
     # Both the form's choices and the page need the description; compute it once per request.
-    describe = cache(lambda: build_run_context(row, pairing.load_proposal(row)))
+    describe = cache(lambda: build_pairing_run_context(row, pairing.load_pairing_proposal(row)))
 
     def build_context() -> dict[str, Any]:
         write_access_log_rows(
-            subjects=list_people_shown_in_run(describe()), field="care", purpose=PURPOSE, by=viewer, now=now
+            subjects=list_people_in_pairing_run(describe()), field="care", purpose=PURPOSE, by=viewer, now=now
         )
         return describe()
 

@@ -20,12 +20,12 @@ from django.utils.translation import pgettext
 from mulin.apps.care import paper
 from mulin.apps.care.actions import pair_resuming, visits
 from mulin.apps.care.actions.pairing import HELPER, HOME
-from mulin.apps.care.desk.action_subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.lists import describe_visit_state
-from mulin.apps.care.desk.people import build_pause_actions
+from mulin.apps.care.desk.people import build_visit_pause_actions
 from mulin.apps.care.forms.visits import PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.queries.due import filter_pairs_owing_visit
+from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
 from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.apps.care.views.pair_buttons import dispatch_pair_button, flash_visit_planned
@@ -103,7 +103,7 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
     )
     either, back_until = (
         partial(PairSideForm, sides=sides),
-        undo_window.find_undo_deadline(pair_resuming.find_voluntary_end_time(row), now),
+        undo_window.find_undo_deadline(pair_resuming.find_voluntary_pair_end_time(row), now),
     )
     planning = Action(
         _("安排走访"),
@@ -188,7 +188,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
 
     def build_context() -> dict[str, Any]:
         log_care_access([row.person, row.helper.person], viewer)
-        owed = filter_pairs_owing_visit(Pair.objects.filter(pk=row.pk), today).exists()
+        owed = filter_pairs_responsible_for_visit(Pair.objects.filter(pk=row.pk), today).exists()
         return {
             "pair": row,
             "today": today,
@@ -206,7 +206,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     record = Record(
         title=format_pair_title(row),
         url=request.path,
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         template="care/pair.html",
         facts="care/pair_facts.html",
         context=build_context,
@@ -215,7 +215,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     )
     actions = _build_pair_actions(request, row, stands, now)
     if row.state == Pair.State.ACTIVE:
-        actions |= build_pause_actions(request, row.person, stands)
+        actions |= build_visit_pause_actions(request, row.person, stands)
     next_step: str | Link = "yes" if row.state == Pair.State.PROPOSED else "plan"
     if waiting:
         next_step = Link(_("去跟进"), reverse("care:follow_up", args=[waiting.uuid]), "arrow-right")
@@ -248,6 +248,6 @@ def download_pair_letters(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb=CARE_PERMISSION)
-def download_visit_slip(request: Request, uuid: UUID) -> HttpResponse:
+def download_visit_report_form(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the paper report form (slip) that a helper takes along on a visit."""
-    return paper.render_visit_slips(request, [_get_pair_or_404(request, uuid)])
+    return paper.render_visit_report_forms(request, [_get_pair_or_404(request, uuid)])

@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care import paper
 from mulin.apps.care.actions import assessments, follow_up_outcomes, pair_ending
 from mulin.apps.care.desk.absence import build_absence_actions
-from mulin.apps.care.desk.action_subjects import build_overview_link, format_pair_title, log_care_access
+from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
 from mulin.apps.care.forms.visits import PauseVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
@@ -43,7 +43,7 @@ def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Pers
     return viewer, gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
 
 
-def build_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
+def build_visit_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that pause and resume a resident's visits during an absence from home."""
     by, now = request.viewer, timezone.now()
     paused = bool(stands and stands.paused_until) and row.left_on is None
@@ -65,7 +65,7 @@ def build_pause_actions(request: Request, row: Person, stands: Assessment | None
     }
 
 
-def build_need_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
+def build_care_recipient_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that assess a resident's needs, pause the visits and end the care."""
     by, now = request.viewer, timezone.now()
     typed = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
@@ -91,7 +91,7 @@ def build_need_actions(request: Request, row: Person, stands: Assessment | None)
             button=_("保存评估"),
             intro="care/must_report.html",
         ),
-        **build_pause_actions(request, row, stands),
+        **build_visit_pause_actions(request, row, stands),
         "manages": Action(
             _("结束帮扶"),
             lambda _form: pair_ending.record_help_not_needed(person=row, by=by, now=now),
@@ -184,12 +184,12 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     record = Record(
         title=row.name,
         url=reverse("care:person", args=[uuid]),
-        parent=build_overview_link(),
+        parent=build_care_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
         context=build_context,
     )
-    actions = build_need_actions(request, row, stands) | _build_helper_actions(request, row, helper)
+    actions = build_care_recipient_actions(request, row, stands) | _build_helper_actions(request, row, helper)
     if action == "leave" and enlisted is None:
         raise Http404
     if action:

@@ -20,12 +20,12 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.care.actions import rounds as actions
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.desk.action_subjects import log_care_access
-from mulin.apps.care.desk.people import build_need_actions
+from mulin.apps.care.desk.people import build_care_recipient_actions
 from mulin.apps.care.desk.rounds import TITLE, build_create_round_action
 from mulin.apps.care.forms.rounds import RoundForm, StopOutcomeForm
 from mulin.apps.care.models import OPEN, Assessment, Pair, Round, Stop
 from mulin.apps.care.queries.pairs import load_current_assessments
-from mulin.apps.care.queries.rounds import DONE, SETTLED, select_stops
+from mulin.apps.care.queries.rounds import DONE, SETTLED, select_visiting_round_stops
 from mulin.core import gate, parsing
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
@@ -88,7 +88,7 @@ class StopRow(NamedTuple):
         return self.stop.outcome in SETTLED or (self.stop.round.kind == Round.Kind.PAIRING and self.stop.paired)
 
 
-def _build_stop_rows(viewer: Viewer, kind: str, stops: list[Stop]) -> list[StopRow]:
+def _build_round_stop_rows(viewer: Viewer, kind: str, stops: list[Stop]) -> list[StopRow]:
     log_care_access((stop.person for stop in stops), viewer)
     known, people = get_public_actor_names(stop.noted_by for stop in stops), [stop.person_id for stop in stops]
     assessed, proposed = {}, set()
@@ -101,7 +101,7 @@ def _build_stop_rows(viewer: Viewer, kind: str, stops: list[Stop]) -> list[StopR
     ]
 
 
-def _build_result_cell(line: StopRow) -> Cell:
+def _build_stop_outcome_cell(line: StopRow) -> Cell:
     stop = line.stop
     if stop.round.kind == Round.Kind.PAIRING and (stop.paired or not stop.outcome):
         url = reverse("care:person", args=[stop.person.uuid])
@@ -115,7 +115,7 @@ def _build_result_cell(line: StopRow) -> Cell:
     return Cell(OUTCOMES[stop.round.kind][stop.outcome], style=style, note=note)
 
 
-def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
+def _build_outcome_button_columns(request: Request, row: Round) -> list[Column]:
     """Build a button column per visit outcome; a finished resident's row has only an undo button, in the first."""
 
     def build_cell(outcome: str, label: Text, line: StopRow) -> Cell:
@@ -141,7 +141,9 @@ def _build_outcome_columns(request: Request, row: Round) -> list[Column]:
     ]
 
 
-def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict[str, Action]:
+def _build_visiting_round_actions(
+    row: Round, waiting: QuerySet[Stop], viewer: Viewer, now: datetime
+) -> dict[str, Action]:
     def build_form(*data: Any) -> RoundForm:
         handlers = list_grid_worker_candidates([row.place_path], to_local_date(now))[row.place_path]
         initial = {"title": row.title, "due_on": row.due_on, "handler": row.handler}
@@ -155,7 +157,7 @@ def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, no
         actions.delete_visiting_round(round_=row, by=viewer)
         return reverse("care:rounds")
 
-    close = partial(actions.set_round_closed, round_=row, by=viewer, now=now)
+    close = partial(actions.close_or_reopen_visiting_round, round_=row, by=viewer, now=now)
     is_running = row.closed_at is None and waiting.exists()
     found = {
         "edit": Action(_("修改期限和经办人"), update_round, build_form, button=_("保存"), in_menu=False),
@@ -187,13 +189,15 @@ def _build_round_actions(row: Round, waiting: QuerySet[Stop], viewer: Viewer, no
 def _build_bulk_outcome_action(row: Round, viewer: Viewer, today: date, stops: list[Stop]) -> Action:
     return Action(
         _("登记结果"),
-        lambda form: actions.record_stop_outcomes(stops=stops, by=viewer, now=timezone.now(), **form.cleaned_data),
+        lambda form: actions.record_round_stop_outcomes(
+            stops=stops, by=viewer, now=timezone.now(), **form.cleaned_data
+        ),
         partial(StopOutcomeForm, outcomes=OUTCOMES[row.kind], initial={"day": today}),
         note=_("已经联系上的不变。"),
     )
 
 
-def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
+def _submit_round_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
     query = request.GET.copy()
     wanted, outcome = parsing.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
     stop = stops.filter(uuid=wanted).first() if wanted else None
@@ -201,7 +205,7 @@ def _submit_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpRespons
         messages.warning(request, _("这一位已经不在名单里了。"))
     else:
         with refusal_as_message(request, messages.WARNING):
-            actions.record_stop_outcomes(stops=[stop], outcome=outcome, by=request.viewer, now=timezone.now())
+            actions.record_round_stop_outcomes(stops=[stop], outcome=outcome, by=request.viewer, now=timezone.now())
             said = OUTCOMES[stop.round.kind].get(outcome, _("已撤回"))
             # The action never overwrites a stop that was reached, so say that nothing changed.
             if outcome and stop.outcome == Stop.Outcome.REACHED:
@@ -220,10 +224,10 @@ def _serve_assessment_form(request: Request, row: Round, stops: QuerySet[Stop]) 
     subject = ActionSubject(
         title=row.title, number=person.name, url=request.path, parent=Link(TITLE, reverse("care:rounds"))
     )
-    return serve_action(request, subject, build_need_actions(request, person, stands)["assess"])
+    return serve_action(request, subject, build_care_recipient_actions(request, person, stands)["assess"])
 
 
-def _render_round_sheet(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
+def _render_printable_visiting_round(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
     """Render a visiting round's printable list, without residents' tags because it may be left lying around."""
     people, keys = [stop.person for stop in stops], ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
     values = load_fact_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
@@ -239,25 +243,25 @@ def _render_round_sheet(request: Request, row: Round, stops: list[Stop]) -> Http
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
-def show_round(request: Request, uuid: UUID) -> HttpResponse:
+def show_visiting_round(request: Request, uuid: UUID) -> HttpResponse:
     """List the residents to reach on a visiting round, unfinished ones first."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Round.objects.all(), viewer, "read", uuid=uuid)
-    stops = select_stops(viewer).filter(round=row).select_related("round", "person__place")
+    stops = select_visiting_round_stops(viewer).filter(round=row).select_related("round", "person__place")
     if request.method == "POST" and "stop" in request.GET:
-        return _submit_stop_outcome(request, stops)
+        return _submit_round_stop_outcome(request, stops)
     if "assess" in request.GET:
         return _serve_assessment_form(request, row, stops)
     waiting, grids = stops.filter(~DONE), GridListing(request, CARE_PERMISSION, "person__place_path")
     grids.grids = [grid for grid in grids.grids if grid.place_path == row.place_path]
-    total, left, changes = stops.count(), waiting.count(), _build_round_actions(row, waiting, viewer, now)
+    total, left, changes = stops.count(), waiting.count(), _build_visiting_round_actions(row, waiting, viewer, now)
     listing = Listing(
         title=row.title,
         subtitle=_("%(kind)s · 已完成 %(done)s / %(total)s 人 · 期限 %(day)s")
         % {"kind": row.get_kind_display(), "done": total - left, "total": total, "day": format_short_date(row.due_on)},
         parent=Link(TITLE, reverse("care:rounds")),
         rows=stops.alias(is_done=ExpressionWrapper(DONE, BooleanField())).order_by("is_done", "pk"),
-        prepare=partial(_build_stop_rows, viewer, row.kind),
+        prepare=partial(_build_round_stop_rows, viewer, row.kind),
         views=[
             ListTab(_("全部"), count=total),
             ListTab(_("未完成"), "?state=open", left),
@@ -280,8 +284,8 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
             ),
             Column(gettext_lazy("门牌"), "stop__person__place__title"),
             grids.build_column(lambda line: line.stop.person.place_path),
-            Column(gettext_lazy("结果"), _build_result_cell),
-            *_build_outcome_columns(request, row),
+            Column(gettext_lazy("结果"), _build_stop_outcome_cell),
+            *_build_outcome_button_columns(request, row),
         ],
         key="uuid",
         bulk={
@@ -295,7 +299,7 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
         empty=_("名单上的人都已经不在这里住了。"),
     )
     if "print" in request.GET:
-        return _render_round_sheet(
+        return _render_printable_visiting_round(
             request, row, list(ListRequest(request, listing).select_rows(waiting.order_by("pk")))
         )
     menu = [(name, action.label) for name, action in changes.items() if action.offered]

@@ -23,7 +23,7 @@ from mulin.apps.care.desk.action_subjects import log_care_access
 from mulin.apps.care.desk.lists import build_place_filters
 from mulin.apps.care.forms.rounds import RoundForm
 from mulin.apps.care.models import Round
-from mulin.apps.care.queries.rounds import DONE, select_open_stops, select_stops
+from mulin.apps.care.queries.rounds import DONE, select_unfinished_round_stops, select_visiting_round_stops
 from mulin.core import gate, parsing
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
@@ -94,7 +94,7 @@ def build_create_round_action(
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
-def start_round(request: Request, kind: str) -> HttpResponse:
+def start_visiting_round(request: Request, kind: str) -> HttpResponse:
     """Create a visiting round of the selected residents or, with none selected, of all who match the filters."""
     if kind not in Round.Kind.values:
         raise Http404
@@ -137,7 +137,7 @@ class RoundProgress(NamedTuple):
     handler: str
 
 
-def _build_state_cell(row: RoundProgress) -> Cell:
+def _build_round_state_cell(row: RoundProgress) -> Cell:
     if row.done == row.total:
         return Cell(_("已完成"), style="tag tag--brand")
     if row.round.closed_at:
@@ -146,13 +146,16 @@ def _build_state_cell(row: RoundProgress) -> Cell:
 
 
 @declare_page_access(verb=CARE_PERMISSION)
-def list_rounds(request: Request) -> HttpResponse:
+def list_visiting_rounds(request: Request) -> HttpResponse:
     """List the visiting rounds, the latest first."""
     viewer = request.viewer
-    running = Q(pk__in=select_open_stops(viewer).values("round"))
+    running = Q(pk__in=select_unfinished_round_stops(viewer).values("round"))
 
     def attach_round_progress(rows: list[Round]) -> list[RoundProgress]:
-        stops, known = select_stops(viewer).filter(round__in=rows), get_public_actor_names(row.handler for row in rows)
+        stops, known = (
+            select_visiting_round_stops(viewer).filter(round__in=rows),
+            get_public_actor_names(row.handler for row in rows),
+        )
         total, done = (Counter(some.values_list("round", flat=True)) for some in (stops, stops.filter(DONE)))
         return [RoundProgress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
 
@@ -183,7 +186,7 @@ def list_rounds(request: Request) -> HttpResponse:
             Column(gettext_lazy("经办人"), lambda row: row.handler or _("各网格的网格员")),
             Column(gettext_lazy("人数"), "total", numeric=True),
             Column(gettext_lazy("已完成"), "done", numeric=True),
-            Column(gettext_lazy("完成期限"), _build_state_cell, sort="due_on"),
+            Column(gettext_lazy("完成期限"), _build_round_state_cell, sort="due_on"),
         ],
         primary=Link(_("从居民档案筛选"), reverse("people:list"), "funnel"),
         export=Export(NOBODY),

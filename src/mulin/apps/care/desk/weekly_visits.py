@@ -37,10 +37,10 @@ CARE_PERMISSION = pairs.CARE_PERMISSION
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
-def enter_pair_answers(request: Request) -> HttpResponse:
+def enter_signed_pair_agreements(request: Request) -> HttpResponse:
     """List the proposed pairs, so that staff can tick each side that signed its agreement."""
     viewer, now = request.viewer, timezone.now()
-    rows = pairs.select_pairs_for_list(viewer, pairs.ASKED, to_local_date(now))
+    rows = pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now))
     if request.method == "POST":
         willing: dict[str, list[str]] = {}
         for side in (pairing.HELPER, pairing.HOME):
@@ -70,7 +70,7 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
     """Return one PDF with the letters to both sides of every proposed pair."""
     viewer, now = request.viewer, timezone.now()
     rows = list(
-        pairs.select_pairs_for_list(viewer, pairs.ASKED, to_local_date(now)).select_related(
+        pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now)).select_related(
             "person__place", "helper__person__place"
         )[:MAX_PRINTED]
     )
@@ -82,11 +82,11 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
-def plan_coming_week(request: Request) -> HttpResponse:
+def plan_coming_week_visits(request: Request) -> HttpResponse:
     """Suggest an hour for every pair that is due a visit; staff telephone both sides and tick what is agreed."""
     viewer, now = request.viewer, timezone.now()
     today = to_local_date(now)
-    shown = Paginator(weekly_visits_queries.select_pairs_due_planning(viewer, today), ROWS).get_page(
+    shown = Paginator(weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today), ROWS).get_page(
         request.GET.get("page")
     )
     rows = list(shown)
@@ -128,7 +128,7 @@ def _parse_agreed_visits(data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
 
 
 @declare_page_access(verb=CARE_PERMISSION)
-def download_all_visit_slips(request: Request) -> HttpResponse:
+def download_all_visit_report_forms(request: Request) -> HttpResponse:
     """Return one PDF with the paper report forms (slips) of all planned visits."""
     viewer, now = request.viewer, timezone.now()
     rows = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
@@ -136,15 +136,15 @@ def download_all_visit_slips(request: Request) -> HttpResponse:
     if not found:
         messages.warning(request, _("没有已安排的走访。"))
         return redirect("care:week")
-    return paper.render_visit_slips(request, found)
+    return paper.render_visit_report_forms(request, found)
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
-def enter_visit_slips(request: Request) -> HttpResponse:
+def enter_paper_visit_reports(request: Request) -> HttpResponse:
     """Let staff type in a stack of paper visit reports; with `?late=1`, those of lapsed visits."""
     viewer, now, late = request.viewer, timezone.now(), bool(request.GET.get("late"))
     awaited, lapsed = (
-        weekly_visits_queries.select_visits_awaiting_slips(viewer, now),
+        weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now),
         weekly_visits_queries.select_lapsed_visits(viewer),
     )
     shown = Paginator(lapsed if late else awaited, ROWS).get_page(request.GET.get("page"))
@@ -152,19 +152,19 @@ def enter_visit_slips(request: Request) -> HttpResponse:
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
             # Both, because a visit may have lapsed while the page was open.
-            written = [slip for row in awaited | lapsed if (slip := _parse_visit_slip(row, request.POST))]
-            weekly_visits.record_visit_slips(slips=written, by=viewer, now=now)
+            written = [slip for row in awaited | lapsed if (slip := _parse_paper_visit_report(row, request.POST))]
+            weekly_visits.record_paper_visit_reports(slips=written, by=viewer, now=now)
             messages.success(
                 request, ngettext("已录入 %(n)s 张回条。", "已录入 %(n)s 张回条。", len(written)) % {"n": len(written)}
             )
             return redirect(f"{request.path}?late=1" if late else "care:slips")
-    lines = [(row, _get_slip_form_values(row, request.POST)) for row in rows]
+    lines = [(row, _get_visit_report_form_values(row, request.POST)) for row in rows]
     context = {"page": shown, "lines": lines, "outcomes": OUTCOMES, "late": late}
     with log_access(subjects=[row.pair.person.uuid for row in rows], field="care", purpose=PURPOSE, by=viewer, now=now):
         return render(request, "care/slips.html", context, status=get_form_status_code(request))
 
 
-def _get_slip_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
+def _get_visit_report_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
     """Return the form values for typing in a paper visit report: those just submitted, else the planned times."""
     name = str(row.uuid)
     agreed = {"began": row.starts_at, "ended": row.ends_at}
@@ -172,7 +172,7 @@ def _get_slip_form_values(row: Visit, data: QueryDict) -> dict[str, Any]:
     return {**times, "outcome": data.get(f"outcome-{name}", ""), "signed": f"signed-{name}" in data}
 
 
-def _parse_visit_slip(row: Visit, data: QueryDict) -> VisitSlip | None:
+def _parse_paper_visit_report(row: Visit, data: QueryDict) -> VisitSlip | None:
     """Parse the typed-in paper report of one visit; return None if none was entered."""
     name = str(row.uuid)
     outcome = data.get(f"outcome-{name}", "")

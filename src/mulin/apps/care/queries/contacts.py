@@ -29,13 +29,13 @@ DOORS_CACHE_KEY, DOORS_CACHE_SECONDS = "mulin.doors-by-community", 600
 ROLE_ORDER = list(Contact.Role.values)
 
 
-def _select_contacts_covering(path: str) -> QuerySet[Contact]:
+def _select_contacts_serving_place(path: str) -> QuerySet[Contact]:
     return Contact.objects.filter(place_path__in=list_path_prefixes(path), ends_on=None).select_related(
         "place", "photo"
     )
 
 
-def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
+def list_grid_workers_as_contacts(grids: Iterable[Grid]) -> list[Contact]:
     """Return the neighbourhood grid workers as unsaved contacts, so that one who left disappears at once."""
     today, rows = to_local_date(timezone.now()), list(grids)
     workers = get_grid_worker_names(rows, today)
@@ -57,15 +57,15 @@ def list_grid_contacts(grids: Iterable[Grid]) -> list[Contact]:
     ]
 
 
-def find_grid_contact(path: str) -> Contact | None:
+def find_grid_worker_as_contact(path: str) -> Contact | None:
     """Return the worker of the grid that contains a place path as an unsaved contact, or None."""
     grid = GridMap().find_grid(path)
-    return next(iter(list_grid_contacts([grid])), None) if grid else None
+    return next(iter(list_grid_workers_as_contacts([grid])), None) if grid else None
 
 
 def _pick_nearest_contact_per_role(rows: Iterable[Any], path: str) -> list[Any]:
     found = {row.role: row for row in sorted(rows, key=lambda row: len(row.place_path))}
-    if worker := find_grid_contact(path):
+    if worker := find_grid_worker_as_contact(path):
         named = found.get(worker.role)
         found[worker.role] = named if named and named.name == worker.name else worker  # hers has hours and a photo
     return sorted(found.values(), key=lambda row: ROLE_ORDER.index(row.role))
@@ -73,7 +73,7 @@ def _pick_nearest_contact_per_role(rows: Iterable[Any], path: str) -> list[Any]:
 
 def list_nearest_contacts(path: str) -> list[Contact]:
     """Return a household's current contacts: for each role, the one for the smallest enclosing place."""
-    return _pick_nearest_contact_per_role(_select_contacts_covering(path), path)
+    return _pick_nearest_contact_per_role(_select_contacts_serving_place(path), path)
 
 
 def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:
@@ -89,7 +89,7 @@ def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime
 
 def get_contact_or_404(uuid: UUID, person: Person, viewer: Viewer) -> Contact:
     """Return a stored contact, or the worker of the person's grid; raise 404 for any other uuid."""
-    worker = find_grid_contact(person.place_path)
+    worker = find_grid_worker_as_contact(person.place_path)
     return (
         worker
         if worker and worker.uuid == uuid
@@ -108,7 +108,7 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
         places[link.grid_id].append(link.place)
     found = [
         (one, get_grid_title(grid), describe_grid_area(places[grid.pk]), grid == own)
-        for one in list_grid_contacts(grids.values())
+        for one in list_grid_workers_as_contacts(grids.values())
         if (grid := grids[one.uuid])
     ]
     return sorted(found, key=lambda row: not row[3])
@@ -130,7 +130,7 @@ def map_contacts_to_punctuality(now: datetime) -> dict[int, bool]:
     return {contact: all(kept) for contact, kept in times.items()}
 
 
-def list_prompt_contact_ids(now: datetime) -> set[int]:
+def list_promptly_answering_contact_ids(now: datetime) -> set[int]:
     """Return the ids of the contacts who answered every recent request within a day."""
     return {contact for contact, kept in map_contacts_to_punctuality(now).items() if kept}
 
@@ -166,7 +166,7 @@ def _suppress_small_count(count: int) -> int | None:
 
 def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
     """Return, per community, how many households have a contact who answers; counts below ten are withheld."""
-    doors, swift = _load_doors_by_community(), list_prompt_contact_ids(now)
+    doors, swift = _load_doors_by_community(), list_promptly_answering_contact_ids(now)
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
         named[get_community_path(path)].append((path, pk in swift))
@@ -197,7 +197,7 @@ def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:
     return rows.select_related("person__place").order_by("-opened_at", "-pk")
 
 
-def select_emergencies_to_review(viewer: Viewer) -> QuerySet[Emergency]:
+def select_emergency_accesses_to_review(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
     rows = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
     return rows.exclude(opened_by=viewer.ref)

@@ -23,7 +23,7 @@ def select_paused_assessments() -> QuerySet[Assessment]:
     return Assessment.objects.filter(ended_at=None, paused_until__isnull=False)
 
 
-def filter_pairs_owing_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_pairs_responsible_for_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the active pairs that are responsible for a household's next visit.
 
     During a helper's absence that is the stand-in's pair; while visits are paused it is none.
@@ -36,21 +36,21 @@ def filter_pairs_owing_visit(rows: QuerySet[Pair], today: date) -> QuerySet[Pair
 
 def filter_overdue_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit was due before today; every page, count and report uses this rule."""
-    return filter_pairs_owing_visit(rows, today).filter(next_due__lt=today)
+    return filter_pairs_responsible_for_visit(rows, today).filter(next_due__lt=today)
 
 
-def filter_pairs_at_risk(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
+def filter_pairs_soon_overdue(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs that will soon be late: no visit is planned, or training or an assessment is expiring."""
     planned = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.PLANNED, Visit.State.BEGUN])
     lapsing = Assessment.objects.filter(
         person=OuterRef("person"), ended_at=None, expires_on__lte=today + ASSESSMENT_WARNING_PERIOD
     )
-    rows = filter_pairs_owing_visit(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
+    rows = filter_pairs_responsible_for_visit(rows, today).filter(next_due__gte=today).annotate(lapsing=Exists(lapsing))
     unplanned = Q(next_due__lte=today + VISIT_WARNING_PERIOD) & ~Exists(planned)
     return rows.filter(unplanned | Q(helper__trained_until__lte=today + TRAINING_WARNING_PERIOD) | Q(lapsing=True))
 
 
-def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
+def filter_pairs_with_reported_problems(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the pairs whose last visit found a problem that no worker has asked about yet."""
     visits = Visit.objects.filter(pair=OuterRef("pk"), state__in=[Visit.State.ENDED, Visit.State.CONFIRMED])
     last = visits.order_by("-ended_at", "-pk")
@@ -58,7 +58,7 @@ def filter_pairs_with_findings(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     return rows.filter(state=Pair.State.ACTIVE, said__in=FOLLOW_UP_OUTCOMES, asked=None)
 
 
-def list_at_risk_reasons(pair: Pair, today: date) -> list[str | Promise]:
+def list_soon_overdue_reasons(pair: Pair, today: date) -> list[str | Promise]:
     """Return the reasons why a care pair's next visit is likely to be late."""
     said: list[str | Promise] = []
     if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:

@@ -10,9 +10,9 @@ from datetime import datetime
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
 from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
 from mulin.apps.care.rules.codes import split_codes
-from mulin.apps.care.rules.greedy_baseline import count_paired_by_risk, pair_nearest_first
+from mulin.apps.care.rules.greedy_baseline import count_paired_households_by_risk, pair_households_with_nearest_helper
 from mulin.apps.care.rules.proposal import DISPLACES_OTHERS, PairingProposal, ProposedPair, UnpairedHousehold
-from mulin.apps.care.rules.replacement_chains import group_changes_into_chains
+from mulin.apps.care.rules.replacement_chains import group_helper_changes_into_chains
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.records.days import to_local_date
 from mulin.engines import pairing
@@ -170,14 +170,14 @@ def compute_pairing_proposal(
         taking_part = {gone} & set(problem.helpers)
         plan = pairing.repair(problem, before, leave=taking_part, price=REPAIR_PRICE_SECONDS)
         problem = problem.without(taking_part)
-    return _build_proposal(known, problem, plan, gone, alive)
+    return _build_pairing_proposal(known, problem, plan, gone, alive)
 
 
-def _compute_mean_walk(walks: list[int]) -> int:
+def _compute_mean_walking_time(walks: list[int]) -> int:
     return sum(walks) // max(1, len(walks))
 
 
-def _clamp_extra_seconds(seconds: int, problem: pairing.Problem) -> int:
+def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
     """Return the next best helper's extra walking seconds, or `DISPLACES_OTHERS` if that helper is full.
 
     The solver then reports the price of displacing another household, which is not a walking time.
@@ -185,7 +185,7 @@ def _clamp_extra_seconds(seconds: int, problem: pairing.Problem) -> int:
     return DISPLACES_OTHERS if seconds > int(problem.cost.max()) + problem.load_cost[-1] else seconds
 
 
-def _build_proposal(
+def _build_pairing_proposal(
     known: PairingInput, problem: pairing.Problem, plan: pairing.Plan, gone: str, alive: ProgressCallback
 ) -> PairingProposal:
     risks, today = known.risks, known.now
@@ -194,7 +194,7 @@ def _build_proposal(
     stays = {home: helper for home, helper in today.items() if home in unready and helper != gone}
     paired = {problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges}
     after = {**paired, **stays}
-    hand = {**pair_nearest_first(problem, known.walk), **stays}
+    hand = {**pair_households_with_nearest_helper(problem, known.walk), **stays}
     lines, alone = [], []
     for done, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
         alive(done, len(risks))
@@ -214,12 +214,12 @@ def _build_proposal(
                 walk=known.walk[home, paired[home]],
                 stays=today.get(home) == paired[home],
                 other=other.helper if other else "",
-                more=_clamp_extra_seconds(other.more, problem) if other else 0,
+                more=_clamp_extra_walking_seconds(other.more, problem) if other else 0,
                 guessed=not known.unmeasured.isdisjoint((home, paired[home])),
             )
         )
     every = (after, today, hand)
-    counted = [count_paired_by_risk(risks, those) for those in every]
+    counted = [count_paired_households_by_risk(risks, those) for those in every]
     proof = pairing.verify(problem, plan)
     prices = pairing.shadow_prices(problem, plan) if proof.optimal and problem.households else {}
     best = sorted(prices.items(), key=lambda item: (-item[1], item[0]))[:MAX_RECRUITING_PLACES]
@@ -229,9 +229,10 @@ def _build_proposal(
         alone=tuple(alone),
         cover=tuple((risk, everybody[risk], *(one[risk] for one in counted)) for risk in counted[0]),
         walks=tuple(
-            _compute_mean_walk([known.walk[pair] for pair in those.items() if pair in known.walk]) for those in every
+            _compute_mean_walking_time([known.walk[pair] for pair in those.items() if pair in known.walk])
+            for those in every
         ),
-        chains=tuple(tuple(chain) for chain in group_changes_into_chains(today, after)),
+        chains=tuple(tuple(chain) for chain in group_helper_changes_into_chains(today, after)),
         proven=proof.optimal,
         gap=proof.gap,
         refused=dict(Counter(one.code for one in known.candidates.refused if one.helper)),

@@ -78,7 +78,7 @@ def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Pr
     return [(row, list_code_labels(known[row.person_id].needs, NEEDS)) for row in rows if row.person_id in known]
 
 
-def group_own_pairs(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
+def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
     helped = Q(person__uuid=viewer.person)
     over = (helped | Q(helper__person__uuid=viewer.person)) & Q(
@@ -89,7 +89,7 @@ def group_own_pairs(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     return {"helpers": [row for row in found if row.state in OPEN], "ended": [row for row in found if row.ended_at]}
 
 
-def group_own_visits(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
+def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
     """Return the viewer's visits in four groups: `coming`, `to_confirm`, `recorded` and `made`.
 
     `recorded` are recently confirmed visits, which the viewer can still deny. `made` are the viewer's recent

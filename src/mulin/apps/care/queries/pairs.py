@@ -11,9 +11,9 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 from mulin.apps.care.models import OPEN, Assessment, Pair, Visit
 from mulin.apps.care.queries.due import (
     filter_overdue_pairs,
-    filter_pairs_at_risk,
-    filter_pairs_owing_visit,
-    filter_pairs_with_findings,
+    filter_pairs_responsible_for_visit,
+    filter_pairs_soon_overdue,
+    filter_pairs_with_reported_problems,
 )
 from mulin.apps.care.queries.walking_times import TOO_FAR_S
 from mulin.apps.care.rules.participants import get_actor_uuid
@@ -56,8 +56,8 @@ def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
         late=build_count_expression(filter_overdue_pairs(every, today)),
         asked=Count("pk", filter=Q(state=Pair.State.PROPOSED)),
         due=build_count_expression(filter_unplanned_pairs(every, today)),
-        found=build_count_expression(filter_pairs_with_findings(every)),
-        far=build_count_expression(filter_distant_pairs(every)),
+        found=build_count_expression(filter_pairs_with_reported_problems(every)),
+        far=build_count_expression(filter_pairs_living_far_apart(every)),
     )
     return PairCounts(**numbers)
 
@@ -65,15 +65,15 @@ def count_managed_pairs(viewer: Viewer, today: date) -> PairCounts:
 def filter_unplanned_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit is late or due within a week, and not yet planned."""
     planned = Visit.objects.filter(state__in=RUNNING).values("pair")  # read once: SQLite would scan them for each pair
-    return filter_pairs_owing_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned)
+    return filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK).exclude(pk__in=planned)
 
 
-def filter_distant_pairs(rows: QuerySet[Pair]) -> QuerySet[Pair]:
+def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:
     """Return the open pairs whose two sides live too far apart after a move."""
     return rows.filter(state__in=OPEN, walk__gte=TOO_FAR_S)
 
 
-def select_pairs_for_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
+def select_pairs_for_staff_list(viewer: Viewer, which: str, today: date) -> QuerySet[Pair]:
     """Return the pairs of one of the staff lists, earliest due first."""
     rows = select_managed_pairs(viewer).select_related(*PAIR_RELATIONS)
     if which == LATE:
@@ -81,11 +81,11 @@ def select_pairs_for_list(viewer: Viewer, which: str, today: date) -> QuerySet[P
     if which == LONG:
         return filter_overdue_pairs(rows, today - A_WEEK).order_by("next_due", "pk")
     if which == SOON:
-        return filter_pairs_at_risk(rows, today).order_by("next_due", "pk")
+        return filter_pairs_soon_overdue(rows, today).order_by("next_due", "pk")
     if which in {FOUND, FAR}:
-        return (filter_pairs_with_findings(rows) if which == FOUND else filter_distant_pairs(rows)).order_by(
-            "next_due", "pk"
-        )
+        return (
+            filter_pairs_with_reported_problems(rows) if which == FOUND else filter_pairs_living_far_apart(rows)
+        ).order_by("next_due", "pk")
     if which == ASKED:
         return rows.filter(state=Pair.State.PROPOSED).order_by("made_at", "pk")
     return rows.filter(state=Pair.State.ACTIVE).order_by("next_due", "pk")

@@ -20,7 +20,7 @@ from mulin.apps.care.rules.proposal import (
     PairingProposal,
     ProposedPair,
     UnpairedHousehold,
-    parse_proposal,
+    parse_pairing_proposal,
 )
 from mulin.core.places.models import Place
 
@@ -72,17 +72,17 @@ def _load_assessments_and_helpers(found: PairingProposal) -> tuple[dict[str, Ass
     return {str(row.uuid): row for row in asked}, {str(row.uuid): row for row in offered}
 
 
-def _describe_walk(line: ProposedPair) -> str:
+def _describe_walking_time(line: ProposedPair) -> str:
     if not line.guessed:
         return _("走 %(n)s 分钟") % {"n": round_up_to_minutes(line.walk)}
     return _("住同一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
 
 
-def _describe_match(line: ProposedPair, home: Assessment, helper: Helper) -> str:
+def _describe_why_helper_suits(line: ProposedPair, home: Assessment, helper: Helper) -> str:
     """Describe why a helper suits a household: the walk, matching and missing skills, and the dialect."""
     can = [str(NEEDS[code]) for code in split_codes(home.needs) if code in split_codes(helper.skills)]
     cannot = [str(NEEDS[code]) for code in split_codes(home.needs) if code not in split_codes(helper.skills)]
-    said = [_describe_walk(line)]
+    said = [_describe_walking_time(line)]
     if can:
         said.append(_("会：%(what)s") % {"what": _("、").join(can)})
     if cannot:
@@ -127,20 +127,20 @@ def _compute_mean_walk_minutes(found: PairingProposal) -> list[int | None]:
     ]
 
 
-def _summarise_previous_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
+def _summarise_previous_pairing_run(run: Run) -> tuple[datetime | None, dict[int, str], int | None]:
     """Return the last adopted full pairing run's time, households paired per risk level and mean walk."""
     rows = Run.objects.filter(place_path=run.place_path, state=Run.State.ADOPTED, left=None, made_at__lt=run.made_at)
     last = rows.order_by("-made_at").first()
     if last is None:
         return None, {}, None
-    found = parse_proposal(json.loads(last.found))
+    found = parse_pairing_proposal(json.loads(last.found))
     covered = {risk: f"{after}/{every}" for risk, every, after, *_rest in found.cover}
     return last.made_at, covered, _compute_mean_walk_minutes(found)[0]
 
 
-def build_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
+def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
     """Build the template context of a pairing run's page."""
-    last, then, walked = _summarise_previous_run(run)
+    last, then, walked = _summarise_previous_pairing_run(run)
     homes, helpers = _load_assessments_and_helpers(found)
     places = {row.path: row for row in Place.objects.filter(path__in=[path for path, _saved in found.wanted])}
     lines = [
@@ -148,7 +148,7 @@ def build_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
             line,
             homes.get(line.home),
             helpers.get(line.helper),
-            _describe_match(line, homes[line.home], helpers[line.helper])
+            _describe_why_helper_suits(line, homes[line.home], helpers[line.helper])
             if line.home in homes and line.helper in helpers
             else str(GONE),
             _describe_next_best_helper(line, helpers, guessed=found.guessed),
@@ -187,7 +187,7 @@ def build_run_context(run: Run, found: PairingProposal) -> dict[str, Any]:
     }
 
 
-def list_people_shown_in_run(context: dict[str, Any]) -> Iterable[Any]:
+def list_people_in_pairing_run(context: dict[str, Any]) -> Iterable[Any]:
     """Return the uuids of the residents whose needs a pairing run's page shows."""
     shown = [one.home for one in context["new"]] + [home for home, _why in context["alone"]]
     return [home.person.uuid for home in shown if home]

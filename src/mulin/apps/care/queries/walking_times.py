@@ -26,14 +26,14 @@ def get_building_path(place: Place) -> str:
     return place.path.rsplit("/", 2)[0] + "/" if place.kind == Kind.DOOR else place.path
 
 
-def estimate_walk_from_paths(one: str, other: str) -> int:
+def estimate_walk_seconds_between_places(one: str, other: str) -> int:
     """Estimate the walking seconds between two place paths; return -1 if they are in different communities.
 
-    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/3/")
+    >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/GH/3/")
     60
-    >>> estimate_walk_from_paths("BG/GH/3/", "BG/GH/4/")
+    >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/GH/4/")
     300
-    >>> estimate_walk_from_paths("BG/GH/3/", "BG/YX/3/")
+    >>> estimate_walk_seconds_between_places("BG/GH/3/", "BG/YX/3/")
     -1
     """
     if one == other:
@@ -69,5 +69,5 @@ def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: date
     for row, home in enumerate(homes):
         for column, helper in enumerate(helpers):
             if home not in placed or helper not in placed:
-                table[row, column] = estimate_walk_from_paths(home, helper)
+                table[row, column] = estimate_walk_seconds_between_places(home, helper)
     return table

@@ -36,7 +36,7 @@ class SuggestedVisit:
     service: str
 
 
-def list_helper_busy_spans(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
+def list_helper_busy_periods(people: Collection[int], first: datetime, last: datetime) -> list[availability.BusyPeriod]:
     """Return the visits and absences of these people between two moments, for checking availability."""
     rows = Visit.objects.filter(
         pair__helper__person__in=people, state__in=RUNNING, starts_at__lt=last, ends_at__gt=first
@@ -52,7 +52,7 @@ def list_helper_busy_spans(people: Collection[int], first: datetime, last: datet
     ]
 
 
-def select_pairs_due_planning(viewer: Viewer, today: date) -> QuerySet[Pair]:
+def select_pairs_needing_visit_planned(viewer: Viewer, today: date) -> QuerySet[Pair]:
     """Return the pairs whose next visit must be planned now, most overdue first."""
     return (
         filter_unplanned_pairs(select_managed_pairs(viewer), today)
@@ -61,7 +61,7 @@ def select_pairs_due_planning(viewer: Viewer, today: date) -> QuerySet[Pair]:
     )
 
 
-def _build_week_slots(today: date) -> dict[str, tuple[Slot, str, datetime]]:
+def _build_coming_week_visit_times(today: date) -> dict[str, tuple[Slot, str, datetime]]:
     """Return the visiting hours of the seven days from tomorrow, each with its time-of-week code."""
     found = {}
     for number in range(1, WEEK + 1):
@@ -78,7 +78,7 @@ def _build_week_slots(today: date) -> dict[str, tuple[Slot, str, datetime]]:
 
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     """Suggest an hour for each pair that suits both sides, on time if possible, without double-booking a helper."""
-    known, slots = load_current_assessments(row.person_id for row in pairs), _build_week_slots(today)
+    known, slots = load_current_assessments(row.person_id for row in pairs), _build_coming_week_visit_times(today)
     pairs = [row for row in pairs if row.person_id in known]
     counted = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
     before: dict[int, int] = dict(counted.order_by())
@@ -108,7 +108,7 @@ def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     return sorted(found, key=lambda one: (one.starts_at, one.pair.pk))
 
 
-def select_visits_awaiting_slips(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
+def select_visits_awaiting_paper_reports(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
     """Return the planned visits whose time has passed and whose paper reports have not been typed in."""
     rows = Visit.objects.filter(pair__in=select_managed_pairs(viewer), state=Visit.State.PLANNED, ends_at__lte=now)
     return rows.select_related("pair__person__place", "pair__helper__person").order_by("starts_at", "pk")
@@ -124,7 +124,7 @@ def count_pending_visits(viewer: Viewer, now: datetime) -> tuple[int, int]:
     """Count the visits that await confirmation and those that await a paper report, in one query."""
     asked, out = (
         Count("pk", filter=Q(pk__in=rows.values("pk")))
-        for rows in (select_visits_to_confirm(viewer), select_visits_awaiting_slips(viewer, now))
+        for rows in (select_visits_to_confirm(viewer), select_visits_awaiting_paper_reports(viewer, now))
     )
     found = Visit.objects.filter(state__in=[Visit.State.PLANNED, Visit.State.ENDED]).aggregate(asked=asked, out=out)
     return found["asked"], found["out"]

@@ -7,7 +7,7 @@ from collections import Counter
 from mulin.engines.pairing import Problem
 
 
-def pair_nearest_first(problem: Problem, walk: dict[tuple[str, str], int]) -> dict[str, str]:
+def pair_households_with_nearest_helper(problem: Problem, walk: dict[tuple[str, str], int]) -> dict[str, str]:
     """Map each household, highest risk first, to the nearest eligible helper with spare capacity."""
     left = dict(zip(problem.helpers, problem.capacity.tolist(), strict=True))
     options: dict[str, list[str]] = {name: [] for name in problem.households}
@@ -24,10 +24,10 @@ def pair_nearest_first(problem: Problem, walk: dict[tuple[str, str], int]) -> di
     return found
 
 
-def count_paired_by_risk(risks: dict[str, int], paired: dict[str, str]) -> dict[int, int]:
+def count_paired_households_by_risk(risks: dict[str, int], paired: dict[str, str]) -> dict[int, int]:
     """Count the households that have a helper, by risk level.
 
-    >>> count_paired_by_risk({"a": 4, "b": 4, "c": 1}, {"a": "h"})
+    >>> count_paired_households_by_risk({"a": 4, "b": 4, "c": 1}, {"a": "h"})
     {4: 1, 1: 0}
     """
     counted = Counter(risks[home] for home in paired if home in risks)

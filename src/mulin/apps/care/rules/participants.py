@@ -10,6 +10,6 @@ def get_actor_uuid(by: Viewer) -> str:
     return by.person or by.ref.partition(":")[2] or by.ref
 
 
-def is_actor_among(by: Viewer, *uuids: object) -> bool:
+def is_actor_among_people(by: Viewer, *uuids: object) -> bool:
     """Return whether the actor is one of these people or logins."""
     return bool({get_actor_uuid(by), by.ref.partition(":")[2]} - {""} & {str(one) for one in uuids})

@@ -71,7 +71,7 @@ def _convert_lists_to_tuples(value: Any) -> Any:
     return tuple(_convert_lists_to_tuples(one) for one in value) if isinstance(value, list) else value
 
 
-def parse_proposal(stored: dict[str, Any]) -> PairingProposal:
+def parse_pairing_proposal(stored: dict[str, Any]) -> PairingProposal:
     """Build a pairing proposal from its stored JSON data."""
     given = {name: _convert_lists_to_tuples(value) for name, value in stored.items()}
     given["lines"] = tuple(ProposedPair(**one) for one in stored["lines"])

@@ -7,12 +7,12 @@ from collections.abc import Mapping
 HelperChange = tuple[str, str, str]  # household, the helper it leaves, the one it joins; empty is nobody
 
 
-def group_changes_into_chains(before: Mapping[str, str], after: Mapping[str, str]) -> list[list[HelperChange]]:
+def group_helper_changes_into_chains(before: Mapping[str, str], after: Mapping[str, str]) -> list[list[HelperChange]]:
     """Group helper changes into chains, in which each household takes the helper that the next one gives up.
 
-    >>> group_changes_into_chains({"a": "wang", "b": "li"}, {"a": "li", "b": "zhang"})
+    >>> group_helper_changes_into_chains({"a": "wang", "b": "li"}, {"a": "li", "b": "zhang"})
     [[('a', 'wang', 'li'), ('b', 'li', 'zhang')]]
-    >>> group_changes_into_chains({"a": "wang"}, {"a": "wang", "c": "li"})
+    >>> group_helper_changes_into_chains({"a": "wang"}, {"a": "wang", "c": "li"})
     [[('c', '', 'li')]]
     """
     moves = {

@@ -42,10 +42,10 @@ def show_own_care(request: Request) -> HttpResponse:
             "today": to_local_date(now),
             "helped": queries.list_helped_households(helped, to_local_date(now)),
             "asked": queries.list_pairs_awaiting_helper(viewer),
-            **queries.group_own_pairs(viewer, now),
+            **queries.group_own_pairs_by_state(viewer, now),
             "contacts": list_contacts_with_deadlines(Person.objects.get(uuid=viewer.person)),
             "now": now,
-            **queries.group_own_visits(viewer, now),
+            **queries.group_own_visits_by_state(viewer, now),
             "outcomes": OUTCOMES,
         }
         return render(request, "care/mine.html", context)
@@ -113,7 +113,9 @@ def check_in_at_door(request: Request, code: str) -> HttpResponse:
     visit = queries.find_visit_for_day(pair, to_local_date(now))
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            after = visits.record_door_scan(visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now)
+            after = visits.record_door_code_scan(
+                visit=visit, outcome=request.POST.get("outcome", ""), by=viewer, now=now
+            )
             if after.state == Visit.State.BEGUN:
                 messages.success(request, _("记下了：到了。走的时候再扫一次。"))
                 return redirect("care:here", code)

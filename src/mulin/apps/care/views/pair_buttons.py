@@ -18,7 +18,7 @@ from mulin.core.people import availability
 from mulin.core.web.pages import Request
 
 
-def get_acting_side(pair: Pair, data: QueryDict, by: Viewer) -> str:
+def get_acting_side_of_pair(pair: Pair, data: QueryDict, by: Viewer) -> str:
     """Return whether an action is taken for the helper or the resident: the actor's side, or a worker's choice."""
     if by.can(CARE_PERMISSION, pair.person.place_path) and data.get("side") in {pairing.HELPER, pairing.HOME}:
         return str(data["side"])
@@ -38,7 +38,7 @@ def _get_visit_or_404(pair: Pair, data: QueryDict) -> Visit:
 
 def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
     yes = data["do"] == "yes"
-    row = pairing.answer_proposed_pair(pair=pair, side=get_acting_side(pair, data, by), yes=yes, by=by, now=now)
+    row = pairing.answer_proposed_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), yes=yes, by=by, now=now)
     if row.state == Pair.State.ACTIVE:
         return _("双方都愿意，从今天起结对。")
     if yes and row.helper_yes_at and row.home_yes_at:
@@ -47,7 +47,7 @@ def _handle_pair_answer(pair: Pair, data: QueryDict, by: Viewer, now: datetime) 
 
 
 def _handle_end_pair(pair: Pair, data: QueryDict, by: Viewer, now: datetime) -> str:
-    pair_ending.end_pair(pair=pair, side=get_acting_side(pair, data, by), by=by, now=now)
+    pair_ending.end_pair(pair=pair, side=get_acting_side_of_pair(pair, data, by), by=by, now=now)
     return _("结束了。")
 
 

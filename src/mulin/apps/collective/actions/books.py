@@ -28,7 +28,7 @@ GROUPS = (GroupKind.COLLECTIVE, GroupKind.OWNERS)
 PLACES = (PlaceKind.VILLAGE, PlaceKind.COMMUNITY, PlaceKind.HAMLET, PlaceKind.COMPOUND)
 
 
-def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
+def open_account_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime, months: int = 3) -> Books:
     """Open the named group's account books, founding the group if needed; return existing books unchanged."""
     require_permission_at(by, KEEPER_PERMISSION, place.path)
     require(kind in GROUPS and place.kind in PLACES, _("没有这一类组织。"))
@@ -55,7 +55,7 @@ def open_books(*, place: Place, kind: str, name: str, by: Viewer, now: datetime,
     return books
 
 
-def set_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
+def set_account_posting_interval(*, books: Books, months: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if not held.is_replay and months != books.months:
@@ -72,7 +72,7 @@ def record_income_and_spending(
             return
         require(all(one.kind not in CONTRACT_AND_PAYOUT_KINDS for one in sums), _("租金请记在它的合同上。"))
         if any(one.kind == OPENING for one in sums):
-            there = money.list_unreversed_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
+            there = money.list_unreversed_money_lines(money.list_money_lines(books.thread).filter(kind=OPENING))
             require(not there, _("开始记账时的结余已经记过了。记错了请先冲销。"))
         money.record_money_lines(books.thread, sums, by=by, now=now)
 
@@ -83,7 +83,7 @@ def reverse_money_line(*, books: Books, line: str, why: str, by: Viewer, now: da
         money.reverse_money_line(books.thread, line, why=why, by=by, now=now, key=key)
 
 
-def create_local_rule(
+def create_local_finance_thresholds(
     *, starts_on: date, source: str, by: Viewer, now: datetime, key: str = "", **figures: int
 ) -> None:
     """Store dated local finance thresholds with their legal source; being immutable, they need no log entry."""

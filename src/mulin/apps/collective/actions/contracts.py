@@ -115,12 +115,12 @@ def compute_rent_tracking_start(row: Contract, paid_through: date | None, today:
     return paid_through
 
 
-def update_next_due(row: Contract, paid: dict[date, int]) -> None:
+def update_next_rent_due_date(row: Contract, paid: dict[date, int]) -> None:
     """Set a contract's `next_due` to its first due date not paid in full. The caller saves the row."""
     row.next_due = queries.find_next_due_date(row, paid)
 
 
-def _build_terms_payload(row: Contract) -> dict[str, int | str]:
+def _build_contract_terms_payload(row: Contract) -> dict[str, int | str]:
     """Return a contract's terms for a register entry, so that anybody can recompute the rent."""
     days = {name: str(getattr(row, name) or "") for name in ("starts_on", "ends_on", "counts_from")}
     return days | {
@@ -128,7 +128,7 @@ def _build_terms_payload(row: Contract) -> dict[str, int | str]:
     }
 
 
-def compute_untracked_arrears(row: Contract, arrears: int, today: date) -> int:
+def compute_arrears_before_rent_tracking(row: Contract, arrears: int, today: date) -> int:
     """Return the carried-over rent arrears that predate the tracked periods, so that none is owed twice."""
     followed = rent.compute_rent_balance(rent.list_instalments(row.terms, row.counts_from), {}, today - rent.DAY).owed
     said = _("照“已交至”算，欠租已经有 %(owed)s，比写的多。请核对；交了一部分的，欠租空着，登记以后再记一笔。")
@@ -150,7 +150,7 @@ def create_contracts(
             if row.state != State.DROPPED:
                 row.state = State.DRAFT if row.ground == Ground.RESOLUTION else State.SIGNED
             row.arrears_on = held.today if row.arrears else None
-            update_next_due(row, {})
+            update_next_rent_due_date(row, {})
         rows = [row for row, _assets in contracts]
         threads = held.open_threads("contract", ((f"{row.what}的合同", row.state) for row in rows))
         for row, thread in zip(rows, threads, strict=True):
@@ -165,7 +165,7 @@ def create_contracts(
                 row.thread,
                 "contract_drafted" if row.state == State.DRAFT else "contract_listed",
                 [row],
-                terms=_build_terms_payload(row),
+                terms=_build_contract_terms_payload(row),
             )
     return rows
 
@@ -176,7 +176,7 @@ def is_small_contract(row: Contract, rule: LocalRule) -> bool:
     return bool(rule.small_fen) and short and sum(due.fen for due in rent.list_instalments(row.terms)) <= rule.small_fen
 
 
-def _has_insider_recused(row: Contract) -> bool:
+def _has_conflicted_board_member_recused(row: Contract) -> bool:
     """Return whether the board member linked to the tenant declared a conflict on the contract's item."""
     meeting = Meeting.objects.get(thread__number=row.meeting)
     seats = [name for name, seat in meetings.load_meeting_state(meeting).seats.items() if row.item in seat.conflicts]
@@ -190,7 +190,7 @@ def _require_signing_approval(
 ) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
     if row.in_force_on:
-        since, aside = row.in_force_on, bool(row.insider) and _has_insider_recused(row)
+        since, aside = row.in_force_on, bool(row.insider) and _has_conflicted_board_member_recused(row)
     else:
         require(
             is_small_contract(row, LocalRule.get_in_force(held.today)),
@@ -232,9 +232,9 @@ def sign_contract(
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
         require(min(signed_on, starts_on) >= since, said % {"day": format_full_date(since)})
         row.state, row.signed_on = State.SIGNED, signed_on
-        update_next_due(row, {})
+        update_next_rent_due_date(row, {})
         held.save_with_entry(
-            row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_terms_payload(row)
+            row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_contract_terms_payload(row)
         )
 
 
@@ -316,7 +316,7 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         row.ends_on, row.why, row.agreed_until = (
             (on, why if was == agreed else row.why, agreed) if on < agreed else (on, "", None)
         )
-        update_next_due(row, queries.get_rent_paid(row))
+        update_next_rent_due_date(row, queries.get_rent_paid(row))
         verb = "contract_ended" if was == agreed else "end_corrected"
         held.save_with_entry(row, verb, was=was.isoformat(), ends_on=on.isoformat(), why=why)
 

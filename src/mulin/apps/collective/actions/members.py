@@ -127,7 +127,7 @@ def validate_stake_start(row: Stake, was: date, by: Viewer) -> None:
     StakeValidator([row.person_id] if row.person_id else [], before=was).validate_new_stake(row.books, row)
 
 
-def _choose_payees(books: Books, rows: Sequence[Stake]) -> None:
+def _choose_household_payees(books: Books, rows: Sequence[Stake]) -> None:
     """Choose a payee for each new household: the marked member, else one with an account, else the first."""
     payees = households.get_household_payees(books)
     for row in sorted(rows, key=lambda row: (not row.payee, not row.account)):
@@ -150,7 +150,7 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
         for row in rows:
             _require_actor_not_member(row, by)
             rolls.validate_new_stake(books, row)
-        _choose_payees(books, rows)
+        _choose_household_payees(books, rows)
         Stake.objects.bulk_create(rows, batch_size=500)
         held.record_row_hashes(books.thread, "members_admitted", rows)
 
@@ -185,7 +185,9 @@ def _notify_other_household_members(held: BooksTransaction, stake: Stake, text: 
         _notify_member(held, row, text)
 
 
-def keep_stake_in_household(*, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def leave_deceased_stake_to_household(
+    *, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record a member's death where the charter leaves the stake to the household (死不减), without a vote."""
     with books_transaction(stake.books, stake, by=by, now=now, key=key) as held:
         if held.is_replay:

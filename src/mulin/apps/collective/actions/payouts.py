@@ -24,7 +24,7 @@ from mulin.core.refusals import require
 State = Payout.State
 
 
-def hash_portions(portions: Iterable[Portion]) -> str:
+def hash_payout_portions(portions: Iterable[Portion]) -> str:
     """Return one SHA-256 hash over the shareholding and amount of every member's portion of a payout."""
     return hashlib.sha256(" ".join(f"{one.stake.uuid}:{one.fen}" for one in portions).encode()).hexdigest()
 
@@ -51,7 +51,7 @@ def create_payout_plan(
         if held.is_replay:
             return books.payouts.get(thread__number=held.earlier_result)
         require(
-            queries.filter_stakes_held_on(_list_member_stakes_with_shares(books), held.today).exists(),
+            queries.filter_stakes_held_on_day(_list_member_stakes_with_shares(books), held.today).exists(),
             _("还没有登记成员和份额，没法分配。"),
         )
         require(reserve + welfare < fen, _("提留以后没有剩下可分的了。"))
@@ -67,7 +67,7 @@ def create_payout_plan(
 
 def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, news: str) -> None:
     """Notify a payout's recipients, omitting amounts because a go-between may read the message aloud."""
-    private_notices.withdraw_pending_notes(
+    private_notices.cancel_pending_private_notices(
         [row.thread.number], now=held.writer.now
     )  # each decision replaces the one before
     living = row.portions.filter(stake__person__left_on=None).select_related("stake__person")
@@ -80,10 +80,10 @@ def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, ne
     )
 
 
-def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
+def allocate_payout_portions(held: BooksTransaction, row: Payout) -> bool:
     """Divide an approved payout among members; return False if none has shares. The caller saves the payout."""
     decided = row.decided_on or held.today
-    stakes = list(queries.filter_stakes_held_on(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
+    stakes = list(queries.filter_stakes_held_on_day(held.books.stakes.filter(shares__gt=0), decided).order_by("pk"))
     if all(stake.kind == Stake.Kind.COLLECTIVE for stake in stakes):
         return False
     shares = [stake.shares for stake in stakes]
@@ -92,7 +92,7 @@ def allocate_portions(held: BooksTransaction, row: Payout) -> bool:
     Portion.objects.bulk_create(portions, batch_size=500)
     own = [one.fen for one in portions if one.stake.kind == Stake.Kind.COLLECTIVE]
     row.state, row.members, row.shares, row.retained = State.DECIDED, len(stakes) - len(own), sum(shares), sum(own)
-    row.odd, row.proof = apportionment.count_leftover_fen(row.shared, shares), hash_portions(portions)
+    row.odd, row.proof = apportionment.count_fen_left_by_rounding(row.shared, shares), hash_payout_portions(portions)
     _notify_payout_recipients(
         held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台"
     )
@@ -160,7 +160,7 @@ def record_returned_payments(
         listed = households.list_household_payments(row) if row.paid else []
         back = [one for one in listed if one.key in payments and not one.portions[0].unpaid]
         require(back and len(back) == len(set(payments)), _("只有已经发出去的才能退回。"))
-        first = min(line.day for line in money.list_unreversed_lines(money.list_money_lines(row.thread)))
+        first = min(line.day for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)))
         require(on >= first, _("退回的日子不能早于发放。"))
         line = money.MoneyLineInput(RETURNED, sum(one.fen for one in back), on, incoming=True, what=why)
         money.record_money_lines(row.thread, [line], by=by, now=now)
@@ -181,7 +181,7 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
             row.state, row.why = State.DROPPED, why
             held.save_with_entry(row, "payout_dropped")
             return
-        for line in money.list_unreversed_lines(money.list_money_lines(row.thread)):
+        for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)):
             money.reverse_money_line(row.thread, str(line.uuid), why=why, by=by, now=now)
         _set_unpaid_households(row, [])
         row.state = State.DECIDED

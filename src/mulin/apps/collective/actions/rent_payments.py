@@ -8,7 +8,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
-from mulin.apps.collective.actions.contracts import require_actor_not_tenant, truncate_text, update_next_due
+from mulin.apps.collective.actions.contracts import require_actor_not_tenant, truncate_text, update_next_rent_due_date
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import RENT, Books, Contract
@@ -84,7 +84,7 @@ def record_rent_payments(
             sums.append((row.thread, line))
         money.record_money_for_threads(sums, by=by, now=now)
         for row in rows.values():
-            update_next_due(row, paid[row.thread_id])
+            update_next_rent_due_date(row, paid[row.thread_id])
             row.save(update_fields=["next_due"])
 
 
@@ -105,5 +105,5 @@ def reverse_rent_payment(*, contract: Contract, line: str, why: str, by: Viewer,
         money.reverse_money_line(contract.thread, line, why=why, by=by, now=now, key=key)
         paid = queries.get_rent_paid(contract)
         require(all(fen >= 0 for fen in paid.values()), _("这笔租金已经退还过。请先冲销退款。"))
-        update_next_due(contract, paid)
+        update_next_rent_due_date(contract, paid)
         contract.save(update_fields=["next_due"])

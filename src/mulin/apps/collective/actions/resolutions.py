@@ -33,7 +33,9 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
 
     A member who comes of age that year and has no recorded birth date must be added by hand.
     """
-    rows = queries.filter_stakes_held_on(Stake.objects.filter(books__group__uuid=group, kind=Stake.Kind.MEMBER), day)
+    rows = queries.filter_stakes_held_on_day(
+        Stake.objects.filter(books__group__uuid=group, kind=Stake.Kind.MEMBER), day
+    )
     young = day.year - ADULT
     grown = rows.exclude(person__birth_date=None, person__birth_year__gte=young).exclude(birth_year__gte=young)
     grown = grown.exclude(person__birth_date__gt=compute_latest_birth_date(ADULT, day))
@@ -58,7 +60,9 @@ def _get_or_open_next_meeting(held: BooksTransaction, codes: tuple[str, ...]) ->
     )
 
 
-def _put_on_agenda(held: BooksTransaction, row: Draft, codes: tuple[str, ...], title: str, purpose: str) -> Meeting:
+def _put_draft_on_agenda(
+    held: BooksTransaction, row: Draft, codes: tuple[str, ...], title: str, purpose: str
+) -> Meeting:
     """Add or update a draft's agenda item at the next suitable meeting and send its reading material."""
     meeting = _get_or_open_next_meeting(held, codes)
     how: dict[str, Any] = {"number": meeting.thread.number, "by": held.writer.by, "now": held.writer.now}
@@ -74,7 +78,7 @@ def _put_on_agenda(held: BooksTransaction, row: Draft, codes: tuple[str, ...], t
     # The material is stored, so it is written in Chinese whatever language the actor uses.
     with translation.override("zh-hans"):
         text = _format_meeting_material(row, held.today)
-    meetings.publish_item_material(order=item.order, text=f"{motion}\n{text}", **how)
+    meetings.publish_agenda_item_material(order=item.order, text=f"{motion}\n{text}", **how)
     return meeting
 
 
@@ -96,7 +100,7 @@ def _format_meeting_material(row: Draft, today: date) -> str:
     return "\n".join(lines)
 
 
-def propose_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
+def propose_draft_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Put a draft contract, amendment or payout on the next meeting's agenda and publish its reading material."""
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
@@ -106,12 +110,12 @@ def propose_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime,
         title = row.thread.title
         if isinstance(row, Amendment):
             title += "：减免租金" if row.kind == Amendment.Kind.REMISSION else "：变更"
-        meeting = _put_on_agenda(held, row, (procedure,), title, "decide")
+        meeting = _put_draft_on_agenda(held, row, (procedure,), title, "decide")
         held.store_result(meeting.thread.number)
     return meeting
 
 
-def propose_expiring_contracts(*, now: datetime) -> None:
+def put_expiring_contracts_on_agenda(*, now: datetime) -> None:
     """Put each contract that ends within ninety days and has no successor on the next agenda, once."""
     today = to_local_date(now)
     soon = Contract.objects.filter(
@@ -122,7 +126,7 @@ def propose_expiring_contracts(*, now: datetime) -> None:
     for row in queries.filter_expiring_leases(soon.filter(books__group__ended_on=None), today).order_by("pk"):
         with books_transaction(row.books, row, by=SYSTEM, now=now) as held:
             if row.proposed_on is None:
-                _put_on_agenda(
+                _put_draft_on_agenda(
                     held, row, motions.list_deciding_procedures(row), f"{row.what}快到期了，以后怎么办", "hear"
                 )
                 row.proposed_on = held.today
@@ -137,7 +141,7 @@ def _may_meeting_decide_draft(meeting: Meeting, row: Draft) -> bool:
     return row.books.place_path.startswith(meeting_queries.load_meeting_state(meeting).part)
 
 
-def _find_binding_obstacle(row: Draft, event: ResolutionTookEffect) -> str:
+def _find_why_resolution_not_binding(row: Draft, event: ResolutionTookEffect) -> str:
     """Return the code of the reason why a meeting's resolution does not approve a draft, or "" if it does."""
     meeting = Meeting.objects.get(thread__number=event.meeting)
     if not motions.matches_draft_motion(row, event.text):
@@ -162,7 +166,7 @@ def _apply_resolution_to_draft(held: BooksTransaction, row: Draft, event: Resolu
     if isinstance(row, Amendment):
         amendments.apply_amendment(held, row)
         return ""
-    if isinstance(row, Payout) and not payouts.allocate_portions(held, row):
+    if isinstance(row, Payout) and not payouts.allocate_payout_portions(held, row):
         return "no_stakes"
     held.save_with_entry(row, "allowed", resolution=event.number, own_motion=True)
     return ""
@@ -176,7 +180,7 @@ def on_resolution_took_effect(event: ResolutionTookEffect) -> None:
             continue
         with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
             if row.state == "draft" and (
-                obstacle := _find_binding_obstacle(row, event) or _apply_resolution_to_draft(held, row, event)
+                obstacle := _find_why_resolution_not_binding(row, event) or _apply_resolution_to_draft(held, row, event)
             ):
                 held.record_row_hashes(row.thread, "left_undecided", [], resolution=event.number, obstacle=obstacle)
 

@@ -12,7 +12,7 @@ from mulin.apps.collective.actions.contracts import (
     State,
     drop_pending_amendment,
     require_actor_not_tenant,
-    update_next_due,
+    update_next_rent_due_date,
 )
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.board_text import format_yuan
@@ -40,7 +40,9 @@ def cancel_contract_before_start(
         held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
 
 
-def set_old_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def set_carried_over_arrears(
+    *, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Set a contract's rent arrears from earlier accounts; after a week, lowering them needs a rent waiver."""
     row = contract
     with books_transaction(row.books, row, by=by, now=now, key=key) as held:
@@ -53,7 +55,7 @@ def set_old_arrears(*, contract: Contract, fen: int, why: str, by: Viewer, now: 
         was, row.arrears, row.arrears_on = row.arrears, fen, row.arrears_on or held.today
         fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
         require(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
-        update_next_due(row, queries.get_rent_paid(row))
+        update_next_rent_due_date(row, queries.get_rent_paid(row))
         held.save_with_entry(row, "arrears_set", was=was, fen=fen, why=why)
 
 

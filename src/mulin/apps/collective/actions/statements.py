@@ -38,7 +38,7 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
             kind=Statement.Kind.ACCOUNT,
             first=first,
             last=last,
-            content=canon.to_canonical_json(board.build_board_content(books, first, last, held.today)),
+            content=canon.to_canonical_json(board.build_public_accounts_content(books, first, last, held.today)),
             upto=queries.list_money_lines(books).aggregate(upto=Max("pk"))["upto"] or 0,
         )
         return _get_or_create_statement(
@@ -49,7 +49,7 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
 def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
     with books_transaction(books, by=by, now=now) as held:
-        rows = list(queries.filter_stakes_held_on(books.stakes.all(), held.today).order_by("pk"))
+        rows = list(queries.filter_stakes_held_on_day(books.stakes.all(), held.today).order_by("pk"))
         require(rows, _("还没有登记成员。"))
         content = {
             "day": held.today.isoformat(),

@@ -93,14 +93,14 @@ def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
     fen, risen = terms.yearly, 0
     for one in terms.adjustments:
         if one.kind == NEW_RENT and one.first <= day:
-            fen, risen = one.fen, _count_months_since_start(terms, one.first) // 12 // terms.rise_years
+            fen, risen = one.fen, _count_months_since_lease_start(terms, one.first) // 12 // terms.rise_years
     steps = max(0, year // terms.rise_years - risen)
     for _step in range(steps if terms.rise else 0):
         fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
     return fen + steps * terms.rise_fen
 
 
-def _count_months_since_start(terms: RentTerms, day: date) -> int:
+def _count_months_since_lease_start(terms: RentTerms, day: date) -> int:
     months = (day.year - terms.starts_on.year) * 12 + day.month - terms.starts_on.month
     return max(0, months - (add_months(terms.starts_on, months) > day))
 
@@ -108,13 +108,13 @@ def _count_months_since_start(terms: RentTerms, day: date) -> int:
 def compute_yearly_rent(terms: RentTerms, day: date) -> int:
     """Return the yearly rent on a day, including the increases up to then."""
     return _compute_rent_for_year(
-        terms, _count_months_since_start(terms, min(day, terms.ends_on)) // 12, max(day, terms.starts_on)
+        terms, _count_months_since_lease_start(terms, min(day, terms.ends_on)) // 12, max(day, terms.starts_on)
     )
 
 
 def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterator[Instalment]:
     parts = 12 // months
-    for order in count(_count_months_since_start(terms, since) // months):
+    for order in count(_count_months_since_lease_start(terms, since) // months):
         day, following = (add_months(terms.starts_on, n * months) for n in (order, order + 1))
         if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
             return
@@ -141,7 +141,7 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
     return (due for due in found if due.day >= first and due.fen)
 
 
-def apply_remissions(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
+def apply_rent_waivers(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
     """Yield rent instalments less waivers; each waiver starts at its first date and any rest carries over."""
     waiting, left = [one for one in terms.adjustments if one.kind == REMISSION], 0
     for due in listed:

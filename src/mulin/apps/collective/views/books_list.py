@@ -33,7 +33,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             request,
             _("修改本地规定"),
             partial(forms.LocalRuleForm, initial=initial),
-            bookkeeping.create_local_rule,
+            bookkeeping.create_local_finance_thresholds,
             note=_("对全街道生效，连同文件依据一起公开。"),
             button=_("保存"),
             icon="scale",
@@ -46,7 +46,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
             request,
             _("建账"),
             partial(forms.OpenBooksForm, places=places),
-            bookkeeping.open_books,
+            bookkeeping.open_account_books,
             note=_("建账后，这个组织的资产、合同和收支都对居民公开。"),
             icon="plus",
         )
@@ -72,7 +72,7 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
         return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
 
     def build_overdue_rent_cell(row: Any) -> Cell:
-        href = f"{desk_components.build_section_link(row, 'contracts').href}?due=late"
+        href = f"{desk_components.build_account_books_tab_link(row, 'contracts').href}?due=late"
         return (
             Cell(row.late, href, style="late")
             if row.late

@@ -17,7 +17,7 @@ from mulin.apps.collective.actions import amendments, contracts, rent_payments, 
 from mulin.apps.collective.models import KINDS, Amendment, Contract, LocalRule
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.decisions import build_decision_context, get_next_approval_step
+from mulin.apps.collective.views.decisions import build_meeting_decision_context, get_next_approval_step
 from mulin.core import gate
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -78,7 +78,7 @@ def _build_contract_actions(
             _("冲销"),
             partial(MoneyReversalForm, rows=lines),
             partial(rent_payments.reverse_rent_payment, contract=row),
-            offered=bool(money.list_unreversed_lines(lines)),
+            offered=bool(money.list_unreversed_money_lines(lines)),
             note=_("原记录和冲销原因都公开，这一期重新计为未收。"),
             icon="undo-2",
         ),
@@ -165,7 +165,7 @@ def _build_contract_change_actions(
         "arrears": build(
             _("补录旧欠"),
             partial(contract_forms.ArrearsForm, initial={"fen": row.arrears or None}),
-            partial(settlements.set_old_arrears, contract=row),
+            partial(settlements.set_carried_over_arrears, contract=row),
             offered=row.earns and row.ground == Contract.Ground.BEFORE and queries.get_arrears_due_date(row) < today,
             note=_("金额和依据公开。一周以后要少收，须经会议减免。"),
             icon="file-text",
@@ -219,7 +219,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         "said": board_text.build_lease_description(plain),
         "area": board_text.format_area(row.area),
         "beside": [(one, near[one.pk]) for one in sorted(beside, key=lambda one: near[one.pk])],
-        **build_decision_context(row.thread, waiting),
+        **build_meeting_decision_context(row.thread, waiting),
         "earlier": board_text.describe_untracked_rent(plain) if row.earns else "",
         "heads": [_("到期的日子"), _("该交"), _("已交"), _("情况")],
         "dues": _build_instalment_rows(row, paid, today, keeps=keeps),
@@ -230,7 +230,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/contract.html", context)
-    actions = desk_components.build_propose_action(request, pending or row) | _build_contract_actions(
+    actions = desk_components.build_propose_to_meeting_action(request, pending or row) | _build_contract_actions(
         request, row, paid, lines
     )
     actions |= _build_contract_change_actions(request, row, pending, context["ahead"])
@@ -247,7 +247,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         title=row.what,
         number=number,
         url=request.path,
-        parent=desk_components.build_section_link(row.books, "contracts"),
+        parent=desk_components.build_account_books_tab_link(row.books, "contracts"),
         template="collective/contract_record.html",
         facts="collective/contract_facts.html",
         dated=row,

@@ -34,7 +34,7 @@ def _find_pending_resolution(row: motions.Draft) -> Thread | None:
     return None
 
 
-def build_decision_context(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
+def build_meeting_decision_context(thread: Thread, waiting: motions.Draft | None) -> dict[str, Any]:
     """Return the template context for a contract's or payout's agenda items, changes and pending motion."""
     lines = list(parse_entry_rows(thread.entries.filter(verb__in=CHANGES).order_by("seq")))
     refused = lines[-1] if waiting and lines and lines[-1].verb == "left_undecided" else None

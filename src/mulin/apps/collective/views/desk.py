@@ -42,7 +42,9 @@ def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, 
     row, said = form.build_contract(), form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
         row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
-        row.arrears = contracts.compute_untracked_arrears(row, said["arrears"] or 0, to_local_date(acting["now"]))
+        row.arrears = contracts.compute_arrears_before_rent_tracking(
+            row, said["arrears"] or 0, to_local_date(acting["now"])
+        )
     return contracts.create_contracts(books=books, contracts=[(row, list(said["assets"]))], key=said["key"], **acting)[
         0
     ]
@@ -76,7 +78,7 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
     return next(found, {})
 
 
-def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
+def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all page actions on a group's account books by name; each list page offers a subset."""
     asked, build = request.GET, partial(desk_components.build_form_action, request)
     of_money, of_assets = _("收支和公示"), _("资产和合同")
@@ -119,7 +121,7 @@ def build_books_actions(request: Request, books: Books) -> dict[str, Action]:
         "months": build(
             _("设置公布周期"),
             partial(forms.PostingIntervalForm, initial={"months": books.months}),
-            partial(bookkeeping.set_posting_interval, books=books),
+            partial(bookkeeping.set_account_posting_interval, books=books),
             note=_("已经到期还没有公布的账目，仍须公布。"),
             button=_("保存"),
             icon="calendar-days",
@@ -205,7 +207,7 @@ def _build_books_context(books: Books) -> dict[str, Any]:
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
-def show_books_desk(request: Request, number: str) -> HttpResponse:
+def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
     """Show the pending tasks in a group's account books, or the action named by `?do=`."""
     books = desk_components.get_managed_books_or_404(request, number)
     # A statement that was made again before it hung is superseded by the later one.
@@ -214,7 +216,7 @@ def show_books_desk(request: Request, number: str) -> HttpResponse:
     turn, next_step = _suggest_next_bookkeeping_step(
         books, next((one for one in newest if one and not one.posted_on), None)
     )
-    shown = {"books": books, "turn": turn, "sections": desk_components.list_books_tabs(books, "desk")}
+    shown = {"books": books, "turn": turn, "sections": desk_components.list_account_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,
         number=number,
@@ -228,4 +230,4 @@ def show_books_desk(request: Request, number: str) -> HttpResponse:
         Link(_("导入会计的表"), reverse("imports:assets"), "upload", _("资产和合同")),
         Link(_("预览公开页面"), reverse("collective:board", args=[number]), "eye", _("收支和公示")),
     ]
-    return serve_record(request, record, build_books_actions(request, books), next_step=next_step, links=links)
+    return serve_record(request, record, build_bookkeeping_actions(request, books), next_step=next_step, links=links)

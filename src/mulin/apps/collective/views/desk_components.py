@@ -124,7 +124,7 @@ def build_form_action(
     return Action(label, submit_and_redirect, form, **options)
 
 
-def build_propose_action(request: Request, row: motions.Draft | None, intro: str = "") -> dict[str, Action]:
+def build_propose_to_meeting_action(request: Request, row: motions.Draft | None, intro: str = "") -> dict[str, Action]:
     """Return the action that puts a draft before a meeting, if the viewer may call meetings."""
     if row is None or not request.viewer.can("meeting.call", row.books.place_path):
         return {}
@@ -132,7 +132,7 @@ def build_propose_action(request: Request, row: motions.Draft | None, intro: str
         request,
         _("提交会议表决"),
         lambda *sent: forms.ProposeForm(*sent, codes=motions.list_deciding_procedures(row)),
-        lambda **data: resolutions.propose_to_meeting(row=row, **data),
+        lambda **data: resolutions.propose_draft_to_meeting(row=row, **data),
         offered=row.state == "draft" and not row.in_force_on,
         note=_("列入下一次会议的议题；还没有会议的，会新建一个。"),
         icon="vote",
@@ -141,15 +141,15 @@ def build_propose_action(request: Request, row: motions.Draft | None, intro: str
     return {"propose": action}
 
 
-def build_section_link(books: Books, name: str) -> Link:
+def build_account_books_tab_link(books: Books, name: str) -> Link:
     """Return the link to one tab of a group's account books."""
     return Link(SECTIONS[name], reverse(f"collective:{name}", args=[books.thread.number]))
 
 
-def list_books_tabs(books: Books, current: str) -> list[tuple[Text, str, bool]]:
+def list_account_books_tabs(books: Books, current: str) -> list[tuple[Text, str, bool]]:
     """Return the tabs of a group's account books; a housing estate has no members or payouts tab."""
     names = [name for name in SECTIONS if books.has_members or name not in {"members", "payouts"}]
-    return [(SECTIONS[name], build_section_link(books, name).href, name == current) for name in names]
+    return [(SECTIONS[name], build_account_books_tab_link(books, name).href, name == current) for name in names]
 
 
 def build_books_timeline(thread: Thread, limit: int | None = None) -> list[TimelineItem]:

@@ -20,7 +20,7 @@ from mulin.apps.collective.models import KINDS, Asset, Books, Contract, Statemen
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.desk import build_books_actions
+from mulin.apps.collective.views.desk import build_bookkeeping_actions
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.models import Money
@@ -44,11 +44,11 @@ from mulin.core.workbench.action_pages import Text
 ALL = ListTab(_("全部"))
 
 
-def serve_books_section(
+def serve_account_books_tab(
     request: Request, books: Books, section: str, names: Sequence[str] = (), **parts: Any
 ) -> HttpResponse:
     """Serve one list tab of a group's books with the named actions; the last is the primary button."""
-    offered = {name: action for name, action in build_books_actions(request, books).items() if name in names}
+    offered = {name: action for name, action in build_bookkeeping_actions(request, books).items() if name in names}
     defaults: dict[str, Any] = {
         "title": desk_components.SECTIONS[section],
         "subtitle": books.group.title,
@@ -57,7 +57,7 @@ def serve_books_section(
         "actions": offered,
         "primary": names[-1] if names else "",
     }
-    context = {"books": books, "sections": desk_components.list_books_tabs(books, section)}
+    context = {"books": books, "sections": desk_components.list_account_books_tabs(books, section)}
     return serve_list(request, Listing(**defaults | parts), "collective/section_list.html", context)
 
 
@@ -90,7 +90,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
             Q(pk__in=queries.filter_expiring_leases(books.contracts.all(), today).values("pk")),
         ),
     }
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "contracts",
@@ -140,7 +140,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
     )
 
 
-def _build_asset_use_cell(row: Any) -> Cell:
+def _build_asset_usage_state_cell(row: Any) -> Cell:
     if row.missing_on:
         return Cell(_("去向待核实"), style=desk_components.WAITING)
     if row.let:
@@ -153,7 +153,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
     books, today = desk_components.get_managed_books_or_404(request, number), timezone.localdate()
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
-    actions = build_books_actions(request, books)
+    actions = build_bookkeeping_actions(request, books)
 
     def change_state(ticked: list[Asset]) -> Action:
         chosen = books.assets.filter(pk__in=[row.pk for row in ticked])
@@ -162,7 +162,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
     def draft_contract(ticked: list[Asset]) -> Action:
         return replace(actions["draft"], form=partial(actions["draft"].form, ticked=ticked))
 
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "assets",
@@ -172,7 +172,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             Column(_("资产名称"), lambda row: Cell(row.name, f"?do=asset&asset={row.uuid}", row.code), sort="name"),
             Column(_("资产编号"), "code", shown=False),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
-            Column(_("使用情况"), _build_asset_use_cell, sort="state"),
+            Column(_("使用情况"), _build_asset_usage_state_cell, sort="state"),
             Column(_("面积（平方米）"), lambda row: Decimal(row.area) / 100 or None, sort="area", numeric=True),
             Column(_("账面价值"), lambda row: desk_components.build_money_cell(row.fen), sort="fen", numeric=True),
             Column(_("坐落"), "where"),
@@ -218,7 +218,7 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
     books = desk_components.get_managed_books_or_404(request, number)
     rows = queries.list_money_lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
     ways: dict[str, tuple[Text, Q]] = {"in": (_("收入"), Q(incoming=True)), "out": (_("支出"), Q(incoming=False))}
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "money",
@@ -263,7 +263,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
         "made": (_("待张贴"), Q(posted_on=None)),
         "posted": (_("已张贴"), Q(posted_on__isnull=False)),
     }
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "statements",
@@ -292,7 +292,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
 def list_payouts(request: Request, number: str) -> HttpResponse:
     """List a collective's payout plans."""
     books = desk_components.get_managed_books_or_404(request, number)
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "payouts",

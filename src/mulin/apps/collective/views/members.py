@@ -22,7 +22,7 @@ from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
 from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.lists import ALL, serve_books_section
+from mulin.apps.collective.views.lists import ALL, serve_account_books_tab
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
@@ -68,7 +68,7 @@ def _submit_bank_account_form(stake: Stake, *, account: str | None, **acting: An
     members.set_bank_account(stake=stake, account=account or "", **acting)
 
 
-def _is_held_by_departed_resident(row: Stake) -> bool:
+def _is_stake_of_departed_resident(row: Stake) -> bool:
     return bool(row.person and row.person.left_on and not row.ends_on and not row.kind)
 
 
@@ -90,7 +90,7 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
 
 def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
     build, holds = partial(desk_components.build_form_action, request), stake.ends_on is None
-    parent = desk_components.build_section_link(books, "members")
+    parent = desk_components.build_account_books_tab_link(books, "members")
 
     def remove_member(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
@@ -126,7 +126,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         "kept": build(
             _("去世，份额留在户内"),
             member_forms.KeepStakeInHouseholdForm,
-            partial(members.keep_stake_in_household, stake=stake),
+            partial(members.leave_deceased_stake_to_household, stake=stake),
             offered=holds and not stake.kind,
             note=_("这一户照旧分红，这份份额不再有表决权。章程规定去世收回份额的，请用“终止成员身份”。"),
             icon="users-round",
@@ -156,7 +156,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
         "books": books,
         "stake": stake,
         "shares": board_text.format_shares(stake.shares),
-        "gone": _is_held_by_departed_resident(stake),
+        "gone": _is_stake_of_departed_resident(stake),
     }
     family = rows.filter(household=stake.household, ends_on=None).exclude(household="").order_by("pk")
     context |= {"family": family, "payee": households.get_household_payees(books).get(stake.household)}
@@ -182,7 +182,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         stake = rows.filter(uuid=UUID(request.GET.get("stake", ""))).first()
     if stake:
         return _serve_stake_page(request, books, stake, rows)
-    whole = queries.filter_stakes_held_on(rows, today).aggregate(
+    whole = queries.filter_stakes_held_on_day(rows, today).aggregate(
         members=Count("pk", filter=Q(kind="")), shares=Sum("shares", default=0)
     )
     total = {"members": whole["members"], "shares": board_text.format_shares(int(whole["shares"]))}
@@ -221,7 +221,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
 
     def build_name_cell(row: Stake) -> Cell:
         tags = (
-            (_is_held_by_departed_resident(row), GONE, "warm"),
+            (_is_stake_of_departed_resident(row), GONE, "warm"),
             (row.kind == Stake.Kind.KEPT, _("已故"), ""),
             (payees.get(row.household) == row, _("领款人"), ""),
         )
@@ -230,7 +230,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
     def build_export_disclosure(found: QuerySet[Stake]) -> Disclosure:
         return Disclosure(iter_column_uuids(found, "person__uuid"), "portion", gettext_noop("导出集体成员名册"))
 
-    return serve_books_section(
+    return serve_account_books_tab(
         request,
         books,
         "members",

@@ -16,7 +16,7 @@ from mulin.apps.collective.actions import payouts
 from mulin.apps.collective.models import Payout, Portion
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.decisions import build_decision_context, get_next_approval_step
+from mulin.apps.collective.views.decisions import build_meeting_decision_context, get_next_approval_step
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.list_download import build_spreadsheet_response
@@ -49,7 +49,7 @@ def _build_payout_actions(
     )
     had = [one for one in payments if row.paid and not one.portions[0].unpaid]
     return {
-        **desk_components.build_propose_action(request, row, "collective/left_out.html"),
+        **desk_components.build_propose_to_meeting_action(request, row, "collective/left_out.html"),
         "pay": desk_components.build_form_action(
             request,
             _("登记补发") if row.unpaid else _("登记发放"),
@@ -90,11 +90,11 @@ def _build_payout_actions(
     }
 
 
-def _build_exclusions_context(request: Request, row: Payout) -> dict[str, Any]:
+def _build_payout_exclusions_context(request: Request, row: Payout) -> dict[str, Any]:
     residents = gate.filter_visible(
         households.list_non_member_residents(row.books), request.viewer, "list"
     ).select_related("place")
-    members = households.list_excluded_members(row.books, timezone.localdate())
+    members = households.list_members_excluded_from_payout(row.books, timezone.localdate())
     return {
         "left_out": [(stake, households.describe_member_home(stake), why) for stake, why in members],
         "unlisted": list(residents.order_by("place_path", "pk")),
@@ -119,12 +119,14 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         "books": row.books,
         "plan": board_text.describe_payout_plan(row),
         "proved": board_text.describe_payout_arithmetic(row) if row.members else [],
-        "hers": [board_text.describe_member_portion(one, row) for one in gate.filter_visible(hers, by, "read")]
+        "hers": [
+            board_text.describe_member_payout_calculation(one, row) for one in gate.filter_visible(hers, by, "read")
+        ]
         if hers is not None
         else [],
         "own_shares": households.describe_collective_shares(row.books, timezone.localdate()) if draft else "",
         "left_out_summary": households.describe_payout_exclusions(row.books, timezone.localdate()) if draft else "",
-        **build_decision_context(row.thread, row if draft else None),
+        **build_meeting_decision_context(row.thread, row if draft else None),
     }
     if not gate.has_permission(by, "keep", row):
         if request.method == "POST":
@@ -144,13 +146,13 @@ def show_payout(request: Request, number: str) -> HttpResponse:
         "status": desk_components.build_payout_state_cell(row),
         "no_account": sum(not one.payee.account for one in waiting),
         "unpaid": waiting if row.unpaid else [],
-        **(_build_exclusions_context(request, row) if draft else {}),
+        **(_build_payout_exclusions_context(request, row) if draft else {}),
     }
     record = Record(
         title=row.title,
         number=number,
         url=request.path,
-        parent=desk_components.build_section_link(row.books, "payouts"),
+        parent=desk_components.build_account_books_tab_link(row.books, "payouts"),
         template="collective/payout_record.html",
         facts="collective/payout_facts.html",
         context=lambda: context | {"history": desk_components.build_books_timeline(row.thread)},

@@ -32,7 +32,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import money
 from mulin.core.records.fragment_cache import get_cached_fragment
-from mulin.core.records.queries import annotate_register_head, pin_register_head
+from mulin.core.records.queries import annotate_latest_register_hash, pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_list, serve_record
 
@@ -41,7 +41,7 @@ SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of m
 
 
 @declare_page_access(everybody=True, post=True)
-def list_open_books(request: Request) -> HttpResponse:
+def list_public_account_books(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
     by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
     context = {"rule": rule, "provisions": (*law.COMMON_PROVISIONS, *law.VILLAGE_PROVISIONS, *law.ESTATE_PROVISIONS)}
@@ -54,7 +54,7 @@ def list_open_books(request: Request) -> HttpResponse:
     return render(request, "collective/overview.html", {**context, "rows": shown})
 
 
-def _build_board_context(plain: dict[str, Any]) -> dict[str, Any]:
+def _build_public_accounts_context(plain: dict[str, Any]) -> dict[str, Any]:
     heads, assets = board_text.build_asset_table(plain)
     return {
         "board": plain,
@@ -72,15 +72,15 @@ def _annotate_viewer_shares(by: Viewer, today: date) -> QuerySet[Books]:
     if not by.person:
         return rows
     hers = gate.filter_visible(Stake.objects.filter(books=OuterRef("pk"), person__uuid=by.person), by, "read")
-    return rows.annotate(her_shares=Subquery(queries.filter_stakes_held_on(hers, today).values("shares")[:1]))
+    return rows.annotate(her_shares=Subquery(queries.filter_stakes_held_on_day(hers, today).values("shares")[:1]))
 
 
 @declare_page_access(everybody=True)
-def show_public_board(request: Request, number: str) -> HttpResponse:
+def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     """Show a group's assets, leases and accounts for this year or an earlier one."""
     by, today = request.viewer, timezone.localdate()
     books = gate.get_visible_or_404(
-        annotate_register_head(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
+        annotate_latest_register_hash(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
     )
     years = range(today.year, max(books.opened_on.year - 1, today.year - YEARS), -1)
     year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
@@ -95,7 +95,7 @@ def show_public_board(request: Request, number: str) -> HttpResponse:
         context = {
             "request": request,  # for the pager's links
             "books": books,
-            **_build_board_context(board.build_board_content(books, first, last, today)),
+            **_build_public_accounts_context(board.build_public_accounts_content(books, first, last, today)),
             "years": [one for one in years if one != year],
             "page": shown,
             "table": {"rows": [(row, KINDS[row.kind].title, row.pk in cancelled) for row in shown]},
@@ -103,7 +103,7 @@ def show_public_board(request: Request, number: str) -> HttpResponse:
         }
         return render_to_string("collective/board_whole.html", context)
 
-    with pin_register_head(books.head):  # type: ignore[attr-defined]
+    with pin_latest_register_hash(books.head):  # type: ignore[attr-defined]
         whole = get_cached_fragment(f"board.{number}.{today}?{request.GET.urlencode()}", render_board)
     # The cached board is shared by all readers, so the viewer's own shares are added outside it.
     shares = getattr(books, "her_shares", None)
@@ -125,7 +125,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {"statement": row, "books": row.books}
     if row.kind == Statement.Kind.ACCOUNT:
         later = list(queries.list_statement_corrections(row))
-        context |= _build_board_context(plain) | {
+        context |= _build_public_accounts_context(plain) | {
             "table": money.build_money_table(queries.list_statement_lines(row), KINDS),
             "later": money.build_money_table(later, KINDS),
             "corrected": plain["closing"] + money.compute_money_totals(later).left,
@@ -152,7 +152,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         title=row.get_kind_display(),
         number=number,
         url=request.path,
-        parent=desk_components.build_section_link(row.books, "statements"),
+        parent=desk_components.build_account_books_tab_link(row.books, "statements"),
         template="collective/statement_record.html",
         facts="collective/statement_facts.html",
         dated=row,
@@ -169,7 +169,7 @@ def download_statement_pdf(request: Request, number: str) -> HttpResponse:
     discloses = NOBODY
     if row.kind == Statement.Kind.MEMBERS:
         gate.require_permission(request.viewer, "keep", row)
-        people = (one.person.uuid for one in paper.list_statement_stakes(row) if one.person)
+        people = (one.person.uuid for one in paper.list_frozen_member_list_stakes(row) if one.person)
         discloses = Disclosure(people, "address", gettext_noop("打印集体成员名单"))
     made = (paper.build_member_list_notice if row.kind == Statement.Kind.MEMBERS else paper.build_account_notice)(
         row, timezone.localdate(), link

@@ -69,7 +69,7 @@ def _require_not_closed(row: Association) -> None:
 
 
 def _apply_association_transition(writer: RegisterWriter, row: Association, verb: str, **facts: Any) -> None:
-    row.state = associations.fold_association_state(
+    row.state = associations.compute_association_state(
         [*(line.verb for line in writer.list_thread_entries(row.thread)), verb]
     )
     writer.add_entry(row.thread, verb, facts)
@@ -77,7 +77,7 @@ def _apply_association_transition(writer: RegisterWriter, row: Association, verb
     writer.update_thread(row.thread, state=row.state)
 
 
-def _find_unfiled_namesake(name: str, path: str) -> Group | None:
+def _find_unfiled_group_by_name(name: str, path: str) -> Group | None:
     """Return an unfiled association or team of this name at the place; refuse any other group so named."""
     same = Group.objects.filter(
         name_key=build_name_key(name, groups.LONGEST_NAME), place_path=path, ended_on=None
@@ -107,7 +107,7 @@ def found_association(
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return queries.get_association_queryset().get(thread__number=earlier)
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two of one name would both find none
-        group = _find_unfiled_namesake(about.name, place.path)
+        group = _find_unfiled_group_by_name(about.name, place.path)
         thread = writer.open_thread(
             kind=THREAD,
             place_code=place.code,
@@ -165,7 +165,7 @@ def update_association(
             require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
             if build_name_key(name, groups.LONGEST_NAME) != group.name_key:
                 associations.require_resident_founders(associations.NEIGHBOURS, name)
-                require(not _find_unfiled_namesake(name, group.place_path), _("这里已经有一个同名的组织了。"))
+                require(not _find_unfiled_group_by_name(name, group.place_path), _("这里已经有一个同名的组织了。"))
             writer.add_entry(row.thread, "association_changed", {"kind": about.kind, "field": about.field})
             writer.update_thread(row.thread, title=name)
         groups.update_group(
@@ -183,7 +183,7 @@ def _appoint_leader(row: Association, person: Person, now: datetime, *, new: boo
     if [office.person_id for office in held] == [person.pk]:
         return
     for office in held:
-        end = groups.delete_mistaken_office if office.starts_on == today else groups.end_office
+        end = groups.delete_mistaken_office if office.starts_on == today else groups.end_office_term
         end(office=office, by=SYSTEM, now=now)
     groups.appoint_to_office(group=row.group, title=LEADER, person=person, starts_on=today, by=SYSTEM, now=now)
 
@@ -249,7 +249,7 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
             _apply_association_transition(writer, row, "association_applied")
 
 
-def return_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
+def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Send back an association's request for official filing, with a reason, and notify its officers."""
     require(why.strip(), _("请写明原因。"))
     with write_to_register(by=by, now=now) as writer:

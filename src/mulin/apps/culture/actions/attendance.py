@@ -70,7 +70,7 @@ def _get_attendee_key(row: SignUp | Presence) -> int | str:
     return row.person_id or attendance.get_attendee_key(row)
 
 
-def _build_presence_rows(
+def _build_attendance_records(
     occasion: Occasion, came: Sequence[Person | SignUp | str], expected: Sequence[SignUp]
 ) -> dict[int | str, Presence]:
     """Build one attendance row per attendee, linked to the attendee's shift or else sign-up."""
@@ -128,7 +128,7 @@ def record_attendance(
             get_or_create_participant(who, activity.place_path, now) if isinstance(who, GuestDetails) else who
             for who in came
         ]
-        wanted = _build_presence_rows(occasion, known, expected)
+        wanted = _build_attendance_records(occasion, known, expected)
         before = list(occasion.presences.select_related("sign_up")) if occasion.came else []
         there = {_get_attendee_key(row): row for row in before if row.person_id or row.name}  # the erased stay counted
         gone = [row for name, row in there.items() if name not in wanted]

@@ -60,13 +60,13 @@ def choose_sign_up_state(held: ActivityTransaction, shift: Occasion | None) -> s
     """Return the state that one more sign-up for the activity or shift would get now."""
     activity = held.activity
     if shift or activity.places is None:
-        room = cardless_review.count_public_places(activity, shift, held.writer.now)
+        room = cardless_review.count_public_seats(activity, shift, held.writer.now)
         taken = activity.sign_ups.filter(occasion=shift, state__in=ACTIVE).count()
         return State.FULL if room is not None and taken >= room else State.IN
     if activity.stage == Stage.OPEN:
         return State.ENTERED
     return (
-        State.IN if activity.stage != Stage.CLOSED and sign_up_lists.count_free_places(activity) > 0 else State.WAITING
+        State.IN if activity.stage != Stage.CLOSED and sign_up_lists.count_free_seats(activity) > 0 else State.WAITING
     )
 
 
@@ -92,19 +92,22 @@ def resolve_pending_sign_up(held: ActivityTransaction, row: SignUp, state: str) 
         notify_admitted_people(held, [row])
 
 
-def _is_below_unchecked_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:
-    limit = cardless_review.find_unchecked_limit(held.activity, shift, held.writer.now)
+def _is_below_unverified_sign_up_limit(held: ActivityTransaction, shift: Occasion | None) -> bool:
+    limit = cardless_review.find_unverified_sign_up_limit(held.activity, shift, held.writer.now)
     counting = held.activity.sign_ups.filter(occasion=shift, unchecked=True, state__in=ACTIVE)
     return limit is None or counting.count() < limit
 
 
 def admit_pending_sign_ups(held: ActivityTransaction, shift: Occasion | None) -> None:
     """Activate a list's earliest pending sign-ups, up to the limit on those with an unverified identity."""
-    rows = cardless_review.list_unchecked_sign_ups(held.writer.now).filter(
+    rows = cardless_review.list_unverified_sign_ups(held.writer.now).filter(
         activity=held.activity, occasion=shift, state=State.PENDING
     )
     for row in rows.select_related("person", "occasion"):
-        if not _is_below_unchecked_limit(held, shift) or (state := choose_sign_up_state(held, shift)) == State.FULL:
+        if (
+            not _is_below_unverified_sign_up_limit(held, shift)
+            or (state := choose_sign_up_state(held, shift)) == State.FULL
+        ):
             return
         resolve_pending_sign_up(held, row, state)
 
@@ -116,7 +119,7 @@ def _require_sign_up_open(held: ActivityTransaction, shift: Occasion | None) -> 
     else:
         require(held.activity.traits.signs_up, _("这个活动不用报名，来就是了。"))
         require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
-    waiting = cardless_review.list_unchecked_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
+    waiting = cardless_review.list_unverified_sign_ups(held.writer.now).filter(activity=held.activity, occasion=shift)
     require(waiting.count() < MOST_UNCHECKED, _("等社区核对的报名太多了。请打电话或者到窗口报名。"))
 
 
@@ -144,7 +147,7 @@ def sign_up_without_card(
         require(state != State.FULL, full)
         # Always a new guest: matching the name would reveal who lives here or has signed up.
         guest = guests.create_guest(name=name, phone=phone, place_path=activity.place_path, now=now)
-        agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": formatting.describe_consent()}
+        agreed = {"purpose": Purpose.CONTACT, "subject": number, "wording": formatting.describe_sign_up_consent()}
         Consent.objects.create(person=guest, given_at=now, recorded_by=by.ref, **agreed)
         receipt = SignUpReceipt(
             sign_ups.pick_sign_up_code(set(activity.sign_ups.values_list("code", flat=True))), secret
@@ -156,7 +159,7 @@ def sign_up_without_card(
             person=guest,
             name=guest.name,
             door=door.strip(),
-            state=state if _is_below_unchecked_limit(held, shift) else State.PENDING,
+            state=state if _is_below_unverified_sign_up_limit(held, shift) else State.PENDING,
             unchecked=True,
             secret_mac=tokens.compute_mac(_MAC, _serialize_receipt(number, receipt)),
             signed_at=now,
@@ -177,7 +180,7 @@ def accept_offer_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, 
     with activity_transaction(number, by=by, now=now, check_permission=False):
         row = _get_sign_up_or_404(number, receipt)
         require(row.state != State.PENDING, _("还没有轮到这个报名号。"))
-        sign_ups.accept_offered_place(number=number, code=row.code, by=SYSTEM, now=now)
+        sign_ups.accept_offered_seat(number=number, code=row.code, by=SYSTEM, now=now)
 
 
 def cancel_sign_up_by_receipt(*, number: str, receipt: SignUpReceipt, by: Viewer, now: datetime) -> None:

@@ -29,7 +29,7 @@ State = SignUp.State
 CheckDecision = Person | Literal["guest", "decline"]
 
 
-def may_check_sign_ups(viewer: Viewer, place_path: str) -> bool:
+def may_verify_sign_up_identities(viewer: Viewer, place_path: str) -> bool:
     """Return whether the viewer may both run activities and edit residents' records at the place."""
     return viewer.can(RUN_PERMISSION, place_path) and viewer.can("people.edit", place_path)
 
@@ -37,16 +37,16 @@ def may_check_sign_ups(viewer: Viewer, place_path: str) -> bool:
 def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
     row.state, row.lost, row.untold = state, False, False
     row.save(update_fields=["state", "lost", "untold"])
-    private_notices.withdraw_pending_notes([format_sign_up_reference(row)], now=held.writer.now)
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=held.writer.now)
 
 
-def _find_known_guest(guest: Person) -> Person:
+def _find_matching_verified_guest(guest: Person) -> Person:
     """Return the verified guest with the same name and telephone, or else the guest passed in.
 
     Reusing that record carries lost draws over and lists the person only once.
     """
     alike = guests.list_guests().filter(name_key=guest.name_key, place_path=guest.place_path)
-    known = alike.exclude(pk__in=cardless_review.list_unchecked_guests()).order_by("pk")
+    known = alike.exclude(pk__in=cardless_review.list_unverified_guest_ids()).order_by("pk")
     return next(
         (one for one in known if phone.extract_phone_digits(one.phone) == phone.extract_phone_digits(guest.phone)),
         guest,
@@ -69,7 +69,7 @@ def _drop_duplicate_sign_up(held: ActivityTransaction, row: SignUp, person: Pers
 
 def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
     by, now = held.writer.by, held.writer.now
-    person = resident or _find_known_guest(guest)
+    person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
     require(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
     _drop_duplicate_sign_up(held, row, person)
@@ -84,19 +84,21 @@ def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resi
         cardless.resolve_pending_sign_up(held, row, cardless.choose_sign_up_state(held, row.occasion))
     closes_at = held.activity.closes_at
     if closes_at and row.signed_at < closes_at and not row.occasion:
-        paper_sign_ups.add_sign_ups_to_draw(held, [row.code])
+        paper_sign_ups.add_sign_ups_to_lottery(held, [row.code])
 
 
-def resolve_unchecked_sign_ups(*, number: str, answers: Mapping[UUID, CheckDecision], by: Viewer, now: datetime) -> int:
+def confirm_or_decline_unverified_sign_ups(
+    *, number: str, answers: Mapping[UUID, CheckDecision], by: Viewer, now: datetime
+) -> int:
     """Confirm or decline sign-ups of unverified identity, oldest first; return how many were still unverified.
 
     A person who signed up in time and is confirmed on the closing day still joins the draw.
     """
     with activity_transaction(number, by=by, now=now) as held:
-        if not may_check_sign_ups(by, held.activity.place_path):
+        if not may_verify_sign_up_identities(by, held.activity.place_path):
             raise Http404
         lottery.advance_lottery(held)
-        waiting = cardless_review.list_unchecked_sign_ups(now).filter(activity=held.activity, uuid__in=answers)
+        waiting = cardless_review.list_unverified_sign_ups(now).filter(activity=held.activity, uuid__in=answers)
         rows = list(waiting.select_related("person", "occasion"))
         for row in rows:
             row.refresh_from_db(fields=["state"])  # an earlier row's merge may have offered her a place

@@ -34,7 +34,7 @@ STYLE = DateWordingStyle(
 )
 
 
-def get_occasion_slot(row: Occasion) -> Slot | None:
+def get_occasion_time_and_location(row: Occasion) -> Slot | None:
     """Return the time and location of an activity's date (occasion), or None if it is cancelled."""
     return None if row.cancelled else Slot(row.starts_at, row.ends_at, f"{row.room.name if row.room else ''}{row.spot}")
 
@@ -67,7 +67,7 @@ def list_date_notice_recipients(activity: Activity, now: datetime) -> tuple[list
     return list(Person.with_guests.filter(found).order_by("pk")), helpers
 
 
-def list_expected_people(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
+def list_participants_and_helpers(activity: Activity, dates: Sequence[Occasion], now: datetime) -> list[Person]:
     """Return an activity's participants together with the helpers of the given dates."""
     everybody, helpers = list_date_notice_recipients(activity, now)
     return [*everybody, *(person for row in dates for person in helpers.get(row.pk, ()))]
@@ -91,7 +91,11 @@ def notify_date_changes(held: ActivityTransaction, changed: Sequence[tuple[Occas
     warned = _list_closed_rooms(activity)
     changes = {
         row.pk: DateChange(
-            str(row.order), was, get_occasion_slot(row), row.why, bool(was and was.place.startswith(warned))
+            str(row.order),
+            was,
+            get_occasion_time_and_location(row),
+            row.why,
+            bool(was and was.place.startswith(warned)),
         )
         for row, was in changed
     }
@@ -116,7 +120,7 @@ def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
     """
     activity, now = held.activity, held.writer.now
     about = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
-    private_notices.withdraw_pending_notes([about], now=now)
+    private_notices.cancel_pending_private_notices([about], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():
         return
     listed = activity.sign_ups.filter(Q(occasion=None) | Q(occasion__ends_at__gt=now), state__in=ACTIVE)

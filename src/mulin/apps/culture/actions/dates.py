@@ -15,7 +15,7 @@ from django.db.models import Max, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import sign_up_deadline
-from mulin.apps.culture.actions.date_notices import get_occasion_slot, notify_date_changes
+from mulin.apps.culture.actions.date_notices import get_occasion_time_and_location, notify_date_changes
 from mulin.apps.culture.actions.locking import (
     CANCELLED,
     PLANNED,
@@ -107,7 +107,9 @@ def _require_rooms_free(activity: Activity, when: Sequence[OccasionPlan], others
             bookings.require_rooms_free(wanted, instead_of=whole, seats=activity.places or 0)
 
 
-def create_occasions(held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int) -> list[list[Any]]:
+def create_activity_occasions(
+    held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int
+) -> list[list[Any]]:
     """Validate and create an activity's dates (occasions); return their data for the register entry."""
     activity, now = held.activity, held.writer.now
     require(first + len(when) - 1 <= MAX_OCCASIONS, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
@@ -147,23 +149,27 @@ def _update_activity_state(held: ActivityTransaction) -> None:
         activity.save(update_fields=["look_at"])
 
 
-def add_occasions(*, number: str, when: Sequence[OccasionPlan], by: Viewer, now: datetime, key: str = "") -> None:
+def add_occasions_to_activity(
+    *, number: str, when: Sequence[OccasionPlan], by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Add dates to an activity and notify the people concerned."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         require(when, _("请写哪一天、几点到几点。"))
-        sign_up_deadline.bring_deadline_forward(held, min(one.starts for one in when))
+        sign_up_deadline.bring_sign_up_deadline_forward(held, min(one.starts for one in when))
         last = held.activity.occasions.aggregate(last=Max("order"))["last"] or 0
         held.writer.add_entry(
-            held.activity.thread, "occasions_added", {"occasions": create_occasions(held, when, first=last + 1)}
+            held.activity.thread,
+            "occasions_added",
+            {"occasions": create_activity_occasions(held, when, first=last + 1)},
         )
         _update_activity_state(held)
         added = held.activity.occasions.filter(order__gt=last).select_related("room")
         notify_date_changes(held, [(row, None) for row in added])
 
 
-def _release_busy_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
+def _remove_double_booked_helpers(held: ActivityTransaction, row: Occasion) -> list[SignUp]:
     """Remove and return the helpers who have another appointment at the occasion's new time."""
     helpers = list(row.helpers.filter(state=SignUp.State.IN, person__isnull=False).select_related("person"))
     taken = availability.list_busy_periods(
@@ -180,10 +186,10 @@ def _release_busy_helpers(held: ActivityTransaction, row: Occasion) -> list[Sign
 
 
 def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionPlan, why: str) -> None:
-    activity, now, before = held.activity, held.writer.now, get_occasion_slot(row)
+    activity, now, before = held.activity, held.writer.now, get_occasion_time_and_location(row)
     was = row.starts_at
     require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
-    sign_up_deadline.bring_deadline_forward(held, to.starts)
+    sign_up_deadline.bring_sign_up_deadline_forward(held, to.starts)
     _validate_occasion(activity, to, now)
     _require_rooms_free(activity, [to], list(activity.occasions.exclude(pk=row.pk).select_related("room")))
     same = (row.starts_at, row.ends_at, row.room, row.spot) == (
@@ -207,14 +213,14 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     row.rolled_at = None
     row.save()
     held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(row)})
-    busy = _release_busy_helpers(held, row)
+    busy = _remove_double_booked_helpers(held, row)
     notify_date_changes(held, [(row, before)])
     old_time, new_time = format_spoken_time(was), format_spoken_time(row.starts_at)
     text = f"原定{old_time}的一场改在{new_time}。那时您另有安排，这一场就不请您帮忙了。"
     held.notify_people((one.person, private_notices.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
 
-def move_occasion(
+def reschedule_activity_occasion(
     *, number: str, order: int, to: OccasionPlan, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Change the time, place or number of helpers of an activity's date; a cancelled date is reinstated."""
@@ -237,14 +243,14 @@ def _mark_occasion_cancelled(held: ActivityTransaction, row: Occasion, why: str)
 
 def _cancel_occasions_and_notify(held: ActivityTransaction, rows: Sequence[Occasion], why: str) -> None:
     """Cancel occasions, freeing their helpers, with one message per person however many dates go."""
-    changed = [(row, get_occasion_slot(row)) for row in rows]
+    changed = [(row, get_occasion_time_and_location(row)) for row in rows]
     for row in rows:
         _mark_occasion_cancelled(held, row, why)
     notify_date_changes(held, changed)
     _update_activity_state(held)
 
 
-def cancel_occasion(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
+def cancel_activity_occasion(*, number: str, order: int, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Cancel one date (occasion) of an activity, whether in the future or in the past."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay and not (row := held.get_occasion(order)).cancelled:
@@ -255,7 +261,7 @@ def _build_day_filter(day: date | None) -> Q:
     return Q(starts_at__gte=start_of_day(day), starts_at__lt=end_of_day(day)) if day else Q()
 
 
-def move_or_cancel_day(
+def move_or_cancel_activity_day(
     *,
     number: str,
     day: date | None,

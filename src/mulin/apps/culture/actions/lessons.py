@@ -180,7 +180,7 @@ def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
         require(by.ref not in row.writers.split(), _("这一课您写过，要请别人看过才能发布。"))
         row.published_at = row.published_at or now
         _apply_lesson_transition(writer, row, "lesson_published", content=row.digest)
-        if recording_storage.get_proxy_folder() and (row.film or row.sound):
+        if recording_storage.get_proxy_recordings_folder() and (row.film or row.sound):
             jobs.enqueue_job(OFFER, by=by, now=now)
 
 

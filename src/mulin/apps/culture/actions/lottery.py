@@ -36,9 +36,9 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
     """
     activity, today = held.activity, to_local_date(held.writer.now)
     rows = list(activity.sign_ups.filter(state=State.ENTERED).select_related("person").order_by("pk"))
-    losses = sign_up_lists.count_lost_draws(activity.sign_ups.filter(state=State.ENTERED).values("person"))
+    losses = sign_up_lists.count_lost_seat_lotteries(activity.sign_ups.filter(state=State.ENTERED).values("person"))
     by_slips: dict[int, list[SignUp]] = {}
-    for party in sign_up_lists.group_into_parties(rows):
+    for party in sign_up_lists.group_sign_ups_into_parties(rows):
         # A party gets one ticket, plus one for each lost draw that counts for its first person.
         by_slips.setdefault(1 + losses.get(party[0].person_id or 0, 0), []).extend(party)
     for slips, some in by_slips.items():
@@ -54,10 +54,10 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
         notify_admitted_people(held, rows)
 
 
-def _draw_places(held: ActivityTransaction, day: Day) -> None:
+def _draw_lots_for_seats(held: ActivityTransaction, day: Day) -> None:
     activity = held.activity
     activity.stage, activity.day_code = Stage.DRAWN, day.code
-    lots = sign_up_lists.compute_draw(activity, sign_up_lists.list_lottery_tickets(activity))
+    lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
     turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
     rows = list(activity.sign_ups.filter(slips__gt=0).select_related("person"))
     there = [row for row in rows if row.state == State.ENTERED]
@@ -96,8 +96,8 @@ def advance_lottery(held: ActivityTransaction) -> None:
         if activity.thread.state != CANCELLED:
             if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
                 _close_sign_up_list(own)
-            if activity.stage == Stage.CLOSED and (day := sign_up_lists.find_sealed_closing_day(activity)):
-                _draw_places(own, day)
+            if activity.stage == Stage.CLOSED and (day := sign_up_lists.find_sealed_sign_up_closing_day(activity)):
+                _draw_lots_for_seats(own, day)
             if activity.stage == Stage.OPEN:
                 look_at = activity.closes_at
             elif activity.stage == Stage.CLOSED:
@@ -105,7 +105,7 @@ def advance_lottery(held: ActivityTransaction) -> None:
             else:
                 look_at = waiting_list_offers.advance_waiting_list(own)
         else:
-            waiting_list_offers.withdraw_all_offers(own)
+            waiting_list_offers.withdraw_all_seat_offers(own)
         activity.look_at = look_at
         activity.save(update_fields=["stage", "closed_on", "drawn_for", "day_code", "look_at"])
 
@@ -117,7 +117,9 @@ def advance_due_lotteries(*, now: datetime) -> None:
             advance_lottery(held)
 
 
-def change_place_counts(*, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = "") -> None:
+def change_activity_seat_counts(
+    *, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Change an activity's total and reserved seats; after sign-up closes, public seats may only increase."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
@@ -139,7 +141,7 @@ def change_place_counts(*, number: str, places: int, kept: int, by: Viewer, now:
         advance_lottery(held)
 
 
-def record_draw_posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_lottery_result_posted(*, number: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the result of an activity's seat lottery has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as held:
         activity = held.activity

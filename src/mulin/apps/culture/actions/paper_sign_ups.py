@@ -22,7 +22,7 @@ def may_enter_paper_sign_ups(activity: Activity, viewer: Viewer) -> bool:
     return viewer.ref.startswith("login:") and viewer.can(RUN_PERMISSION, activity.place_path)
 
 
-def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
+def compute_paper_sign_up_time(held: ActivityTransaction, occasion: Occasion, day: date) -> datetime:
     """Validate the day of a paper sign-up for a shift, and return the time from which the sign-up counts."""
     announced = held.activity.thread.opened_at
     require(may_enter_paper_sign_ups(held.activity, held.writer.by), _("纸上的报名要请社区工作人员补录。"))
@@ -32,7 +32,7 @@ def compute_signed_at(held: ActivityTransaction, occasion: Occasion, day: date) 
     return max(start_of_day(day), announced)
 
 
-def can_add_paper_to_draw(activity: Activity, viewer: Viewer, now: datetime) -> bool:
+def can_paper_sign_ups_join_lottery(activity: Activity, viewer: Viewer, now: datetime) -> bool:
     """Return whether paper sign-ups that the viewer enters now still join the lottery for seats.
 
     They do until the end of the closing day, whose daily code decides the draw.
@@ -41,16 +41,16 @@ def can_add_paper_to_draw(activity: Activity, viewer: Viewer, now: datetime) -> 
     return closed_today and may_enter_paper_sign_ups(activity, viewer)
 
 
-def add_sign_ups_to_draw(held: ActivityTransaction, codes: Collection[str]) -> None:
+def add_sign_ups_to_lottery(held: ActivityTransaction, codes: Collection[str]) -> None:
     """Add new sign-ups, alone or in groups, to a closed sign-up list before its lottery is drawn.
 
     The list's new hash enters the register while the day's code is still unknown.
     """
     activity = held.activity
     rows = activity.sign_ups.filter(code__in=codes, state=SignUp.State.WAITING)
-    if not (can_add_paper_to_draw(activity, held.writer.by, held.writer.now) and rows.exists()):
+    if not (can_paper_sign_ups_join_lottery(activity, held.writer.by, held.writer.now) and rows.exists()):
         return
-    losses = sign_up_lists.count_lost_draws(rows.values("person"))
+    losses = sign_up_lists.count_lost_seat_lotteries(rows.values("person"))
     for code, person in list(rows.filter(first=True).values_list("code", "person")):
         rows.filter(code=code).update(state=SignUp.State.ENTERED, slips=1 + losses.get(person or 0, 0))
     tickets = sign_up_lists.list_lottery_tickets(activity)

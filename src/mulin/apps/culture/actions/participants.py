@@ -32,7 +32,7 @@ def get_or_create_participant(who: Participant, place_path: str, now: datetime) 
     return guests.get_or_create_guest(name=name, phone=phone, place_path=place_path, now=now)
 
 
-def resolve_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
+def resolve_sign_up_companion(who: Participant, first: Person, now: datetime) -> tuple[Person, str]:
     """Return the person record of a companion in a sign-up, and the name if only a name was given.
 
     A name that fits one resident of their community means that resident. Any other name creates a guest,
@@ -70,12 +70,12 @@ def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said:
     _reassign_attendance(row, person)
     # A guest who has more than this row stays, and a worker is asked whether to merge her.
     if guest is not None and not find_referenced_rows([guest], but=("notifications.Notification",)):
-        _readdress_notifications(guest, person, held.writer.now)
+        _readdress_guest_notifications(guest, person, held.writer.now)
         guest.delete()
     return row.code
 
 
-def _readdress_notifications(guest: Person, person: Person, now: datetime) -> None:
+def _readdress_guest_notifications(guest: Person, person: Person, now: datetime) -> None:
     draft = direct_recipients.build_person_addressee(person)
     Notification.objects.filter(person=guest).update(person=person, number=draft.number, place_path=draft.place_path)
     notifications.readdress_pending_notifications(draft, now=now)
@@ -86,7 +86,7 @@ def _reassign_attendance(row: SignUp, person: Person) -> None:
     Presence.objects.filter(~Exists(there), sign_up=row).update(person=person)
 
 
-def create_guests_for_bare_names(*, now: datetime) -> None:
+def create_guests_for_name_only_sign_ups(*, now: datetime) -> None:
     """Create guest records for name-only sign-ups to coming activities, so that they get notifications.
 
     Older versions stored such sign-ups. The periodic tick calls this.

@@ -90,7 +90,7 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
         require(seats == PlaceSettings(), _("这一类活动不用报名，来就是了。名额和截止时间请空着，或者换一类。"))
         return
     first = min(one.starts for one in when)
-    closes_at = seats.closes_at or sign_up_period.compute_default_deadline(first, now)
+    closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first, now)
     room = min((one.room.capacity for one in when if one.room and one.room.capacity), default=None)
     places = seats.places or (room if closes_at else None)
     if places is None:
@@ -103,7 +103,7 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
     activity.places, activity.kept, activity.words = (
         places,
         seats.kept,
-        sign_up_period.normalize_draw_phrase(seats.words),
+        sign_up_period.normalize_lottery_seed_phrase(seats.words),
     )
     activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
 
@@ -173,7 +173,7 @@ def announce_activity(
             "kept": activity.kept,
             "closes": format_chain_timestamp(activity.closes_at) if activity.closes_at else "",
             "words": activity.words,
-            "occasions": dates.create_occasions(ActivityTransaction(writer, activity), when, first=1),
+            "occasions": dates.create_activity_occasions(ActivityTransaction(writer, activity), when, first=1),
         }
         writer.add_entry(activity.thread, "activity_announced", facts)
         idempotency.store_form_token_result(key, activity.number)

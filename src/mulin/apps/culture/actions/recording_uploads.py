@@ -104,19 +104,19 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
 
     The last step returns the lesson's new field values; the others return None.
     """
-    part = partial(upload_parts.get_part_path, upload.uuid)
+    part = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
     found = ffmpeg.probe_recording(part())
     upload.done, upload.steps = step + 1, found.spans + 2
     if step < found.spans:
         ffmpeg.convert_video_segment(part(), part(str(step)), step, last=step == found.spans - 1)
-        upload_parts.store_step_result(upload.uuid, str(step))
+        upload_parts.store_conversion_step_output(upload.uuid, str(step))
         return None
     if step == found.spans:
         if found.sound:
             ffmpeg.convert_audio_to_mp3(part(), part("sound"))
-            upload_parts.store_step_result(upload.uuid, "sound")
+            upload_parts.store_conversion_step_output(upload.uuid, "sound")
         return None
-    fetch = partial(upload_parts.fetch_step_result, upload.uuid)
+    fetch = partial(upload_parts.fetch_conversion_step_output, upload.uuid)
     got = {"sound": recording_storage.store_recording(fetch("sound"), "mp3")} if found.sound else {}
     if spans := [part(str(one)) for one in range(found.spans) if _has_video_track(fetch(str(one)))]:
         part("film").unlink(missing_ok=True)  # a run that was killed may have linked it already
@@ -175,7 +175,7 @@ def _run_proxy_copy_job(work: JobRun) -> None:
 
 def sweep_recordings(*, now: datetime) -> None:
     """Delete abandoned uploads and stray files, and bring the proxy's folder up to date, also after a restore."""
-    names = lessons.list_recording_names(published=True) if recording_storage.get_proxy_folder() else set()
+    names = lessons.list_recording_names(published=True) if recording_storage.get_proxy_recordings_folder() else set()
     recording_storage.prune_proxy_folder(names)  # first: it needs no store
     files = storage.list_files(recording_storage.get_recording_storage_name(""))
     if files or upload_parts.get_working_folder().is_dir():

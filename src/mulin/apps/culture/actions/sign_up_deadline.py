@@ -22,23 +22,23 @@ from mulin.core.refusals import require
 MINIMUM_NOTICE = timedelta(hours=1)
 
 
-def _store_deadline(held: ActivityTransaction, closes_at: datetime) -> None:
+def _store_sign_up_deadline(held: ActivityTransaction, closes_at: datetime) -> None:
     activity = held.activity
     activity.closes_at = activity.look_at = closes_at
     activity.save(update_fields=["closes_at", "look_at"])
     held.writer.add_entry(activity.thread, "sign_up_end_moved", {"closes": format_chain_timestamp(closes_at)})
 
 
-def bring_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
+def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
     """Move the sign-up deadline to before a new first date, if enough time is left."""
     activity, now = held.activity, held.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
     if to_local_date(starts) <= to_local_date(activity.closes_at):
         last_hour = start_of_day(to_local_date(starts)) - MINIMUM_NOTICE
-        closes_at = sign_up_period.compute_default_deadline(starts, now) or last_hour
+        closes_at = sign_up_period.compute_default_sign_up_deadline(starts, now) or last_hour
         if closes_at >= now + MINIMUM_NOTICE:
-            _store_deadline(held, closes_at)
+            _store_sign_up_deadline(held, closes_at)
 
 
 def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: str = "") -> None:
@@ -61,7 +61,7 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
         require(
             to_local_date(closes_at) < to_local_date(first), _("报名最晚要在头一次的前一天截止：签是截止那天夜里抽的。")
         )
-        _store_deadline(held, closes_at)
+        _store_sign_up_deadline(held, closes_at)
         entered = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
         title = activity.title
         text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，第二天早上出结果。"
@@ -71,5 +71,5 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
             for row in entered
             if row.person
         ]
-        private_notices.withdraw_pending_notes([note.about for note in notes], now=now)
+        private_notices.cancel_pending_private_notices([note.about for note in notes], now=now)
         private_notices.queue_personal_notes(notes, now=now, by=by)

@@ -34,7 +34,7 @@ def restore_sign_up(
     """
     activity = held.activity
     if row.occasion:
-        return _restore_shift(held, row)
+        return _restore_helper_shift(held, row)
     if activity.places is None:
         seats = held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         return _save_sign_up_state(
@@ -44,36 +44,36 @@ def restore_sign_up(
         return _save_sign_up_state(row, state=State.IN)
     if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and row.slips):
         return _save_sign_up_state(row, state=State.ENTERED, kept=False)
-    if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_draw(activity, row):
+    if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, row):
         state, row.lost = State.WAITING, bool(row.slips)
     if state == State.WAITING:
-        for party in _list_new_offers(activity, offered):
-            if not _has_heard_of_offer(party, since):
-                _withdraw_mistaken_offer(held, party, since)
+        for party in _list_parties_newly_offered_seats(activity, offered):
+            if not _was_seat_offer_delivered(party, since):
+                _withdraw_mistaken_seat_offer(held, party, since)
         return _save_sign_up_state(row, state=State.WAITING, lost=row.lost)
-    return _restore_place(held, row, state, since, offered)
+    return _restore_activity_seat(held, row, state, since, offered)
 
 
-def _restore_place(
+def _restore_activity_seat(
     held: ActivityTransaction, row: SignUp, state: str, since: datetime, offered: Collection[int]
 ) -> str:
-    if held.activity.stage != Stage.CLOSED and _try_to_free_place(held, since, offered):
+    if held.activity.stage != Stage.CLOSED and _try_to_free_seat(held, since, offered):
         # An offer is made anew, because her time to answer was cut short.
         return _save_sign_up_state(row, state=State.WAITING if state == State.OFFERED else State.IN, kept=False)
     return _save_sign_up_state(row, state=State.WAITING, kept=False, rank=SignUp.FIRST_IN_LINE)
 
 
-def _has_won_draw(activity: Activity, row: SignUp) -> bool:
+def _has_won_seat_lottery(activity: Activity, row: SignUp) -> bool:
     if activity.stage != Stage.DRAWN or not row.slips:
         return False
     return any(
         lot.placed
-        for lot in sign_up_lists.compute_draw(activity, sign_up_lists.list_lottery_tickets(activity))
+        for lot in sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
         if lot.ticket.code == row.code
     )
 
 
-def _restore_shift(held: ActivityTransaction, row: SignUp) -> str:
+def _restore_helper_shift(held: ActivityTransaction, row: SignUp) -> str:
     shift = row.occasion
     if shift is None or shift.helpers.filter(state=State.IN).count() >= shift.helpers_wanted:
         return _save_sign_up_state(row, state=State.GONE)
@@ -87,13 +87,13 @@ def _restore_shift(held: ActivityTransaction, row: SignUp) -> str:
     return _save_sign_up_state(row, state=State.IN)
 
 
-def _list_new_offers(activity: Activity, offered: Collection[int]) -> list[list[SignUp]]:
+def _list_parties_newly_offered_seats(activity: Activity, offered: Collection[int]) -> list[list[SignUp]]:
     """Return the sign-up groups offered a seat since a sign-up was cancelled, the last in line first."""
     rows = activity.sign_ups.filter(state=State.OFFERED).exclude(pk__in=offered).select_related("person")
-    return sign_up_lists.group_into_parties(rows.order_by(F("rank").desc(nulls_first=True), "-pk"))
+    return sign_up_lists.group_sign_ups_into_parties(rows.order_by(F("rank").desc(nulls_first=True), "-pk"))
 
 
-def _has_heard_of_offer(party: list[SignUp], since: datetime) -> bool:
+def _was_seat_offer_delivered(party: list[SignUp], since: datetime) -> bool:
     return (
         delivery_records.list_delivered_notifications([format_sign_up_reference(row) for row in party])
         .filter(at__gte=since)
@@ -101,22 +101,24 @@ def _has_heard_of_offer(party: list[SignUp], since: datetime) -> bool:
     )
 
 
-def _withdraw_mistaken_offer(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
-    heard = _has_heard_of_offer(party, since)
+def _withdraw_mistaken_seat_offer(held: ActivityTransaction, party: list[SignUp], since: datetime) -> None:
+    heard = _was_seat_offer_delivered(party, since)
     SignUp.objects.filter(pk__in=[row.pk for row in party]).update(state=State.WAITING, untold=False)
-    private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in party], now=held.writer.now)
+    private_notices.cancel_pending_private_notices(
+        [format_sign_up_reference(row) for row in party], now=held.writer.now
+    )
     if heard:
         text = "对不起，先前说空出的名额是登记错了。您还在候补里，先后没有变。"
         held.notify_people((row.person, format_sign_up_reference(row), text) for row in party)
 
 
-def _try_to_free_place(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
+def _try_to_free_seat(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
     """Return whether an activity has a free seat, withdrawing unaccepted offers if that frees one."""
-    free, going = sign_up_lists.count_free_places(held.activity), []
-    for party in _list_new_offers(held.activity, offered):
+    free, going = sign_up_lists.count_free_seats(held.activity), []
+    for party in _list_parties_newly_offered_seats(held.activity, offered):
         if free < 1:
             going.append(party)
             free += len(party)
     for party in going if free >= 1 else ():
-        _withdraw_mistaken_offer(held, party, since)
+        _withdraw_mistaken_seat_offer(held, party, since)
     return free >= 1

@@ -20,7 +20,7 @@ from mulin.apps.culture.actions.participants import (
     Participant,
     get_or_create_participant,
     link_sign_up_to_resident,
-    resolve_companion,
+    resolve_sign_up_companion,
 )
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, SignUp
@@ -38,7 +38,7 @@ from mulin.core.refusals import Refusal, require
 Stage, State = Activity.Stage, SignUp.State
 
 
-def _may_act_for(held: ActivityTransaction, person: Person | None) -> bool:
+def _may_act_for_person(held: ActivityTransaction, person: Person | None) -> bool:
     """Return whether the actor is the person, a worker for the person's home, or runs the activity."""
     by = held.writer.by
     return (
@@ -51,7 +51,7 @@ def _build_sign_up(
     held: ActivityTransaction, who: Participant, comes_with: Person | None = None, **more: object
 ) -> SignUp:
     if comes_with is not None:
-        person, name = resolve_companion(who, comes_with, held.writer.now)
+        person, name = resolve_sign_up_companion(who, comes_with, held.writer.now)
     else:
         person = get_or_create_participant(who, held.activity.place_path, held.writer.now)
         name = "" if isinstance(who, Person) else person.name
@@ -117,7 +117,7 @@ class _SignUpRoster:
         return code
 
 
-def _choose_party_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
+def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
     activity, said = held.activity, {"size": size}
     seats = (
@@ -139,7 +139,7 @@ def _choose_party_state(held: ActivityTransaction, size: int, taken: int, *, kep
         return State.ENTERED
     return (
         State.IN
-        if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_places(activity)
+        if activity.stage != Stage.CLOSED and size <= sign_up_lists.count_free_seats(activity)
         else State.WAITING
     )
 
@@ -180,7 +180,7 @@ def sign_up_parties(
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         for party in parties:
-            if not party or not _may_act_for(held, party[0] if isinstance(party[0], Person) else None):
+            if not party or not _may_act_for_person(held, party[0] if isinstance(party[0], Person) else None):
                 raise Http404
         if (kept and not held.actor_is_organiser) or (
             (namesake or same) and not (by.can_somewhere(RUN_PERMISSION) or held.actor_is_organiser)
@@ -204,7 +204,7 @@ def sign_up_parties(
                 claimed.add(code)
                 listed.people.add(alone.pk)
                 continue
-            state = _choose_party_state(held, len(party), listed.size, kept=kept)
+            state = _choose_party_sign_up_state(held, len(party), listed.size, kept=kept)
             rows = [_build_sign_up(held, party[0], state=state, kept=kept)]
             rows += [_build_sign_up(held, who, rows[0].person, state=state, kept=kept) for who in party[1:]]
             named += [row for row in rows[1:] if row.name and row.is_resident]
@@ -221,7 +221,7 @@ def sign_up_parties(
         text = "有亲友替您报了名，报名号%s。不去的话，请告诉社区。"
         held.notify_people((row.person, format_sign_up_reference(row), text % row.code) for row in named)
         if on_paper:
-            paper_sign_ups.add_sign_ups_to_draw(held, [code for code in codes if code not in claimed])
+            paper_sign_ups.add_sign_ups_to_lottery(held, [code for code in codes if code not in claimed])
         held.store_result(" ".join(codes[:20]))
     return codes
 
@@ -249,7 +249,7 @@ def sign_up_helpers(
     sign-up afterwards gives its day as `signed_on`.
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        if not all(_may_act_for(held, who if isinstance(who, Person) else None) for who in people):
+        if not all(_may_act_for_person(held, who if isinstance(who, Person) else None) for who in people):
             raise Http404
         if held.earlier_result is not None:
             return held.earlier_result.split()
@@ -260,7 +260,7 @@ def sign_up_helpers(
         gap = occasion.helpers_wanted - listed.size
         rows = [_build_sign_up(held, who, state=State.IN, occasion=occasion) for who in people]
         if signed_on:
-            signed_at = paper_sign_ups.compute_signed_at(held, occasion, signed_on)
+            signed_at = paper_sign_ups.compute_paper_sign_up_time(held, occasion, signed_on)
             for row in rows:
                 require(not _is_actor_or_household(row, by), _("自己和家里人的报名，要请同事来补录。"))
                 row.signed_at = signed_at
@@ -278,35 +278,35 @@ def sign_up_helpers(
     return codes
 
 
-def _list_party_or_404(held: ActivityTransaction, code: str) -> list[SignUp]:
+def _list_party_sign_ups_or_404(held: ActivityTransaction, code: str) -> list[SignUp]:
     """Return the active sign-ups with this code; raise 404 unless the actor may act for one of the party."""
     rows = list(held.activity.sign_ups.filter(code=code).select_related("person", "occasion").order_by("pk"))
-    if not any(_may_act_for(held, row.person) for row in rows):
+    if not any(_may_act_for_person(held, row.person) for row in rows):
         raise Http404
     return [row for row in rows if row.state in ACTIVE]
 
 
-def accept_offered_place(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
+def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a seat in an activity that was offered from the waiting list."""
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         lottery.advance_lottery(held)
-        rows = _list_party_or_404(held, code)
+        rows = _list_party_sign_ups_or_404(held, code)
         rows = [row for row in rows if row.state == State.OFFERED] or rows  # one of a party may have waited alone
         if held.is_replay or (rows and rows[0].state == State.IN):
             return
-        last_start = waiting_list_offers.find_last_start(held.activity)
+        last_start = waiting_list_offers.find_last_occasion_start_time(held.activity)
         require(last_start and now < last_start, _("活动已经开始、办完或者取消了，这个名额不能再要。"))
         require(rows, _("回话的时间过了，或者已经退出。还想来，请重新报名。"))
         require(rows[0].state == State.OFFERED, _("还没有轮到这个报名号。"))
         SignUp.objects.filter(pk__in=[row.pk for row in rows]).update(state=State.IN, lost=False, untold=False)
-        private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in rows], now=now)
+        private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=now)
         lottery.advance_lottery(held)
 
 
 def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
     activity, now, first = held.activity, held.writer.now, going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
-    private_notices.withdraw_pending_notes([format_sign_up_reference(row) for row in going], now=now)
+    private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in going], now=now)
     drop_date_notices_for_leavers(held, [row.person for row in going])
     if first.occasion:
         leader = activity.leader or (activity.parent.leader if activity.parent else None)
@@ -329,9 +329,9 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
     """
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
         lottery.advance_lottery(held)
-        rows = _list_party_or_404(held, code)
-        if rows and not _may_act_for(held, rows[0].person):
-            rows = [row for row in rows if _may_act_for(held, row.person)]
+        rows = _list_party_sign_ups_or_404(held, code)
+        if rows and not _may_act_for_person(held, rows[0].person):
+            rows = [row for row in rows if _may_act_for_person(held, row.person)]
         rows = [row for row in rows if not only or str(row.uuid) == only]
         if held.is_replay or not rows:
             return

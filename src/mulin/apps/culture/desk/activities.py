@@ -26,7 +26,7 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.places.queries import list_communities
 from mulin.core.records import money
 from mulin.core.records.days import ZONE, to_local_date
@@ -62,7 +62,7 @@ def _may_create_activity(request: Request) -> bool:
     )
 
 
-def _filter_places(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activity]:
+def _filter_activities_by_community(rows: QuerySet[Activity], paths: list[str]) -> QuerySet[Activity]:
     """Filter activities by community, always including those of the whole sub-district."""
     return rows.filter(place_path__in=[*paths, *(path.partition("/")[0] + "/" for path in paths)])
 
@@ -111,7 +111,10 @@ def list_managed_activities(request: Request) -> HttpResponse:
             SearchFilter(_("名称或编号"), ["title", "thread__number"], storable=True),
             ChoiceFilter("kind", _("类别"), kinds.list_activity_kind_choices()),
             ChoiceFilter(
-                "place", _("社区"), [(one.path, one.title) for one in list_communities()], apply=_filter_places
+                "place",
+                _("社区"),
+                [(one.path, one.title) for one in list_communities()],
+                apply=_filter_activities_by_community,
             ),
             ChoiceFilter(
                 "only",
@@ -173,7 +176,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "posted": plan(
             _("张贴抽签结果"),
             ActivityActionForm,
-            lottery.record_draw_posted,
+            lottery.record_lottery_result_posted,
             offered=row.stage == Activity.Stage.DRAWN and not row.posted_on,
             note=_("请先打印并张贴。张贴日期记入公开台账。"),
             button=_("确认已张贴"),
@@ -183,7 +186,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
         "day": plan(
             _("整天改期或取消"),
             forms.ChangeDayForm,
-            dates.move_or_cancel_day,
+            dates.move_or_cancel_activity_day,
             offered=file.open,
             note=_("原因公开。报名的人和帮手都会收到通知。"),
             button=_("保存并通知"),
@@ -191,12 +194,16 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             icon="calendar-days",
         ),
         "dates": plan(
-            _("新增场次"), forms.AddOccasionsForm, dates.add_occasions, note=_("新的场次立即公开。"), icon="plus"
+            _("新增场次"),
+            forms.AddOccasionsForm,
+            dates.add_occasions_to_activity,
+            note=_("新的场次立即公开。"),
+            icon="plus",
         ),
         "places": plan(
             _("调整名额"),
             forms.PlaceCountsForm,
-            lottery.change_place_counts,
+            lottery.change_activity_seat_counts,
             offered=bool(row.places),
             note=_("名额公开。抽签后增加的名额，按顺序给候补的人。"),
             frequent=True,
@@ -229,7 +236,7 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
             _("冲销"),
             forms.ReverseMoneyForm,
             planning.reverse_activity_money,
-            offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_lines(file.money)),
+            offered=any(one.thread_id == row.thread_id for one in money.list_unreversed_money_lines(file.money)),
             note=_("原记录和冲销原因都公开。"),
             icon="undo-2",
         ),
@@ -288,7 +295,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     row, desk = file.row, ActivityDesk(request, file)
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
     actions = _build_activity_actions(desk, unrolled)
-    actions["places"] = add_dependency_check(request, actions["places"], row)
+    actions["places"] = add_affected_appointments_check(request, actions["places"], row)
     turn, next_step = _suggest_next_activity_step(desk, actions, unrolled)
 
     def build_context() -> dict[str, Any]:

@@ -12,12 +12,12 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture import entry_text
-from mulin.apps.culture.actions.cardless_review import may_check_sign_ups
+from mulin.apps.culture.actions.cardless_review import may_verify_sign_up_identities
 from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.queries.cardless_review import list_unchecked_sign_ups
+from mulin.apps.culture.queries.cardless_review import list_unverified_sign_ups
 from mulin.core.records.writing import EntryData
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Cell, Link, TimelineItem
@@ -91,8 +91,8 @@ class ActivityDesk:
         """Return the link for verifying sign-ups made without a neighbour card, if any wait and the viewer may."""
         row = self.file.row
         if (
-            may_check_sign_ups(self.request.viewer, row.place_path)
-            and list_unchecked_sign_ups(self.file.now).filter(activity=row).exists()
+            may_verify_sign_up_identities(self.request.viewer, row.place_path)
+            and list_unverified_sign_ups(self.file.now).filter(activity=row).exists()
         ):
             return [Link(_("核对扫码报名"), self.build_page_url("check_sign_ups"), "shield-check")]
         return []

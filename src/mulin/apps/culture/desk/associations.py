@@ -27,7 +27,7 @@ from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
@@ -112,7 +112,7 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
         )
         found["back"] = build(
             _("退回申请"),
-            lambda form: actions.return_filing_request(**form.cleaned_data, **how),
+            lambda form: actions.send_back_filing_request(**form.cleaned_data, **how),
             association_forms.AssociationReasonForm,
             offered=bool(row.applied_at),
             note=_("负责人会收到通知，补齐后可以再申请。"),
@@ -210,7 +210,7 @@ def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year:
             _("冲销"),
             reverse_line,
             partial(MoneyReversalForm, rows=lines),
-            offered=bool(money.list_unreversed_lines(lines)),
+            offered=bool(money.list_unreversed_money_lines(lines)),
             note=_("原记录和冲销原因都公开。"),
             icon="undo-2",
         ),
@@ -252,10 +252,10 @@ def _suggest_next_association_step(
         return _("成员人数已够，可以申请备案。"), "apply"
     if owed:
         return _("去年的账目还没有公示。"), "post"
-    return "", _link_new_activity(row) if row.state in associations.ACTIVE else "wake"
+    return "", _build_new_activity_link(row) if row.state in associations.ACTIVE else "wake"
 
 
-def _link_new_activity(row: Association) -> Link:
+def _build_new_activity_link(row: Association) -> Link:
     href = reverse("culture:new", query={"kind": "practice", "group": row.group.uuid})
     return Link(_("安排社团活动"), href, "calendar-days", _("资料和成员"))
 
@@ -279,7 +279,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         | _build_filing_actions(row, viewer, rules)
     )
     offered |= {
-        name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
+        name: add_affected_appointments_check(request, offered[name], row.group)
+        for name in {"lead", "close"} & offered.keys()
     }
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
     turn, next_step = _suggest_next_association_step(
@@ -310,6 +311,6 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         context=lambda: context | {"history": build_register_timeline(row.thread, ENTRIES)},
         layout="desk.html" if staff else "base.html",
     )
-    links = [_link_new_activity(row)] if row.state not in {associations.CLOSED, associations.ASLEEP} else []
+    links = [_build_new_activity_link(row)] if row.state not in {associations.CLOSED, associations.ASLEEP} else []
     links.append(Link(_("预览公开页面"), reverse("culture:association", args=[number]), "eye", _("资料和成员")))
     return serve_record(request, record, offered, next_step=next_step, links=links)

@@ -25,20 +25,20 @@ MOST_ROWS = 100
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
-def check_sign_ups(request: Request, number: str) -> HttpResponse:
+def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
     """List an activity's and its shifts' unverified sign-ups, each with the residents it may match."""
     viewer, now = request.viewer, timezone.now()
     row = activities.get_activity_or_404(number, viewer, now, "run").row
-    if not cardless_review.may_check_sign_ups(viewer, row.place_path):
+    if not cardless_review.may_verify_sign_up_identities(viewer, row.place_path):
         raise Http404
     waiting = gate.filter_visible(
-        cardless_review_queries.list_unchecked_sign_ups(now).filter(activity=row), viewer, "list"
+        cardless_review_queries.list_unverified_sign_ups(now).filter(activity=row), viewer, "list"
     )
     rows = list(waiting.select_related("person__place", "occasion")[:MOST_ROWS])
     proposals = cardless_review_queries.match_sign_ups_to_residents(rows, row.place_path, viewer)
 
     def save_decisions(form: CheckSignUpsForm) -> str:
-        done = cardless_review.resolve_unchecked_sign_ups(
+        done = cardless_review.confirm_or_decline_unverified_sign_ups(
             number=number, answers=form.read_answers(), by=viewer, now=now
         )
         left = waiting.count()

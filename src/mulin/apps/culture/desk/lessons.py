@@ -79,7 +79,7 @@ def _build_lesson_state_cell(row: Lesson) -> Cell:
     return Cell(word, style=style, tags=((_("退回修改"), "gold"),) if row.state == State.DRAFT and row.note else ())
 
 
-def _describe_media(row: Lesson) -> str:
+def _describe_lesson_media_type(row: Lesson) -> str:
     return str(_("录像") if row.film else _("录音") if row.sound else _("仅讲义"))
 
 
@@ -117,7 +117,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
             Column(_("状态"), _build_lesson_state_cell, sort="state"),
             Column(_("主讲人"), "teacher"),
             Column(_("所属课程"), "course__title"),
-            Column(_("形式"), _describe_media),
+            Column(_("形式"), _describe_lesson_media_type),
             Column(_("社区"), "place__title", sort="place__path"),
             Column(_("更新时间"), "thread__changed_at", sort="thread__changed_at"),
         ],
@@ -254,13 +254,13 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),
-        "proxy": recording_storage.get_proxy_folder(),
+        "proxy": recording_storage.get_proxy_recordings_folder(),
         "piece": recording_uploads.CHUNK_BYTES,
     }
     context |= build_player_context(row, desk=True) | {
         "turn": turn,
         "status": _build_lesson_state_cell(row),
-        "media": _describe_media(row),
+        "media": _describe_lesson_media_type(row),
     }
     if upload:
         have = upload_parts.count_received_bytes(upload.uuid)

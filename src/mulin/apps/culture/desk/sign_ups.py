@@ -61,11 +61,11 @@ def _build_sign_up_state_cell(row: SignUp) -> Cell:
 
 def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
     row, code = desk.file.row, parse_sign_up_code(typed)
-    found = sign_up_lists.find_parties_for_viewer(row, desk.request.viewer, code) if code else []
+    found = sign_up_lists.find_sign_up_parties_for_viewer(row, desk.request.viewer, code) if code else []
     return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
 
 
-def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
+def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
     request, head = desk.request, party.head
     how: dict[str, Any] = {
         "number": desk.file.row.number,
@@ -76,7 +76,7 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
     actions = {
         "accept": Action(
             _("确认递补"),
-            lambda _form: sign_ups.accept_offered_place(**how),
+            lambda _form: sign_ups.accept_offered_seat(**how),
             forms.Form,
             offered=head.state == SignUp.State.OFFERED,
             note=_("本人答复要这个名额后再确认。"),
@@ -84,7 +84,7 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
         ),
         "told": Action(
             _("已通知，等本人回话"),
-            lambda _form: waiting_list_offers.record_offer_notified(**how),
+            lambda _form: waiting_list_offers.record_seat_offer_notified(**how),
             offered=head.state == SignUp.State.OFFERED and head.untold,
             note=_("请告诉本人：下一个工作日下班以前回话，最晚不过活动开始。过时名额给下一位。"),
             icon="phone",
@@ -116,7 +116,7 @@ def _serve_party_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> H
     return serve_record(request, record, actions, next_step="accept")
 
 
-def _build_export(viewer: Viewer) -> Export | None:
+def _build_sign_up_export(viewer: Viewer) -> Export | None:
     field = "contact" if viewer.can_somewhere("people.edit") else "name"
 
     def build_export_disclosure(rows: QuerySet[SignUp]) -> Disclosure:
@@ -125,7 +125,7 @@ def _build_export(viewer: Viewer) -> Export | None:
     return Export(build_export_disclosure) if viewer.grants else None
 
 
-def _build_columns(desk: ActivityDesk, own: Column) -> list[Column]:
+def _build_sign_up_columns(desk: ActivityDesk, own: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists, plus `own`: the lottery rank or the shift."""
     viewer, url = (
         desk.request.viewer,
@@ -151,7 +151,7 @@ def _build_columns(desk: ActivityDesk, own: Column) -> list[Column]:
     return columns
 
 
-def _build_filters() -> list[SearchFilter | ChoiceFilter]:
+def _build_sign_up_filters() -> list[SearchFilter | ChoiceFilter]:
     return [
         SearchFilter(_("姓名或报名号"), ["person__name", "name", "code"]),
         ChoiceFilter("state", _("状态"), [(name, word) for name, (word, _style) in STATES.items()]),
@@ -168,9 +168,9 @@ def list_activity_helpers(request: Request, number: str) -> HttpResponse:
         title=_("帮手名单"),
         parent=desk.parent,
         rows=rows.select_related("person__place", "occasion").order_by("occasion__starts_at", "pk"),
-        columns=_build_columns(desk, Column(_("场次"), "occasion__starts_at", sort="occasion__starts_at")),
-        filters=_build_filters(),
-        export=_build_export(viewer),
+        columns=_build_sign_up_columns(desk, Column(_("场次"), "occasion__starts_at", sort="occasion__starts_at")),
+        filters=_build_sign_up_filters(),
+        export=_build_sign_up_export(viewer),
         links=desk.list_sign_up_check_links(),
         layout=choose_base_template(viewer),
     )
@@ -187,7 +187,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         party = _find_party_by_code(desk, request.GET["code"])
         if party is None:
             raise Http404
-        return _serve_party_page(desk, party)
+        return _serve_party_sign_up_page(desk, party)
     come = desk.build_action(
         _("登记报名"),
         CounterSignUpForm,
@@ -205,13 +205,13 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         % sign_up_lists.compute_sign_up_totals(row)._asdict(),
         parent=desk.parent,
         rows=rows.order_by(F("rank").asc(nulls_last=True), "pk"),
-        columns=_build_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),
+        columns=_build_sign_up_columns(desk, Column(_("抽签顺序"), "rank", sort="rank", numeric=True)),
         views=[
             ListTab(_("全部")),
             *(ListTab(STATES[name][0], f"?state={name}") for name in ("in", "offered", "waiting")),
         ],
-        filters=_build_filters(),
-        export=_build_export(viewer),
+        filters=_build_sign_up_filters(),
+        export=_build_sign_up_export(viewer),
         actions={"come": come},
         primary="come",
         links=[*(desk.list_paste_links() if come.offered else []), *desk.list_sign_up_check_links()],

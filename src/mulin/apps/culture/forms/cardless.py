@@ -17,7 +17,7 @@ from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries.cardless_review import ResidentMatch
 from mulin.core.forms.fields import PhoneField
 from mulin.core.people import disambiguation
-from mulin.core.people.queries import build_namesake
+from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.actions import clean_place_name
 from mulin.core.refusals import catch_refusal
 
@@ -80,10 +80,14 @@ class ReceiptForm(forms.Form):
     )
 
 
-def _list_decision_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
+def _list_sign_up_identity_choices(proposal: ResidentMatch) -> Iterator[tuple[str, str]]:
     yield "", _("先不定")
     for person in proposal.candidates:
-        yield str(person.uuid), _("居民：%(who)s") % {"who": disambiguation.describe_namesake(build_namesake(person))}
+        yield (
+            str(person.uuid),
+            _("居民：%(who)s")
+            % {"who": disambiguation.describe_person_among_namesakes(build_namesake_details(person))},
+        )
     if not proposal.row.is_resident:
         yield "guest", _("来宾，没有居民档案")
     yield "decline", _("不予报名")
@@ -108,7 +112,7 @@ class CheckSignUpsForm(forms.Form):
         for one in proposals:
             self.fields[f"who{one.row.code}"] = forms.ChoiceField(
                 label=_("记作"),
-                choices=list(_list_decision_choices(one)),
+                choices=list(_list_sign_up_identity_choices(one)),
                 initial=str(one.clear.uuid) if one.clear else "",
                 required=False,
             )

@@ -12,12 +12,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture.actions.attendance import MAX_UNNAMED_ATTENDEES, Attendee
-from mulin.apps.culture.actions.paper_sign_ups import can_add_paper_to_draw, may_enter_paper_sign_ups
+from mulin.apps.culture.actions.paper_sign_ups import can_paper_sign_ups_join_lottery, may_enter_paper_sign_ups
 from mulin.apps.culture.forms.step_form import ActivityActionForm, build_textarea_field
 from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
-from mulin.apps.culture.queries.activities import ProgrammeSlot, group_slots_by_day
+from mulin.apps.culture.queries.activities import ProgrammeSlot, group_programme_by_day
 from mulin.apps.culture.rules import formatting
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
 from mulin.core.people.guests import GuestDetails
@@ -87,7 +87,7 @@ class SignUpForm(_ParticipantForm):
             del self.fields["kept"]
         if not (self.for_others and self.is_bound):
             del self.fields["namesake"], self.fields["same"]
-        if not can_add_paper_to_draw(self.file.row, self.viewer, self.file.now):
+        if not can_paper_sign_ups_join_lottery(self.file.row, self.viewer, self.file.now):
             del self.fields["on_paper"]
 
     def build_action_arguments(self) -> dict[str, Any]:
@@ -158,7 +158,7 @@ class ShiftSignUpForm(_ParticipantForm):
                 formatting.format_day_with_weekday(day),
                 [(str(slot.row.uuid), f"{self._format_shift_label(slot)} · {gap % {'n': slot.gap}}") for slot in some],
             )
-            for day, some in group_slots_by_day(shown)
+            for day, some in group_programme_by_day(shown)
         ]
         self.set_choices("shift", days)
         if len(shown) == 1:

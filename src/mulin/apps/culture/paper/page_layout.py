@@ -14,7 +14,7 @@ from mulin.apps.culture.rules import formatting
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.core.records.days import to_local_date
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.engines.typeset import Block, Column, Facts, Poster, Table
 
 
@@ -38,7 +38,7 @@ class ActivityPrintContext:
 
     def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a poster for the activity, in type as large as the page allows."""
-        row, sealed = self.file.row, find_latest_sealed_day()
+        row, sealed = self.file.row, find_latest_day_with_checksum()
         usual = {"title": row.title, "link": self.link, "day_code": sealed.code if sealed else ""}
         signed = row.group.title if row.group else ""
         return Poster(kind=str(kind)[:24], blocks=blocks, number=row.number, signed=signed, **self.head, **usual | more)

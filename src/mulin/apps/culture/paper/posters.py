@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.paper.page_layout import ActivityPrintContext, build_dates_block
 from mulin.apps.culture.queries import sign_up_lists
-from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
+from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
 from mulin.apps.culture.rules import formatting
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.i18n.language import format_short_date
@@ -19,7 +19,7 @@ from mulin.engines.sample.lottery import SCRIPT
 from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, Paragraph, Poster, Table
 
 
-def _arrange_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
+def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
     """Lay short table rows side by side, the given number (`times`) to a line."""
     flat, width = [cell for row in cells for cell in row], len(cells[0]) * times
     return [(flat[at : at + width] + [""] * width)[:width] for at in range(0, len(flat), width)]
@@ -31,7 +31,7 @@ def _build_programme_blocks(file: ActivityDetails) -> Iterator[Block]:
     yield build_dates_block(shown)
     parts = [slot for slot in (file.coming or file.slots) if slot.activity != file.row]
     ground = {slot.row.room_id for slot in shown}
-    for day, slots in group_slots_by_day(parts):
+    for day, slots in group_programme_by_day(parts):
         yield Heading(formatting.format_day_with_weekday(day))
         rows = [
             [
@@ -73,7 +73,7 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
         yield Framed(_("不用报名，来就是了"), tone="good")
 
 
-def build_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
+def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that says what is on, when and where, and how to take part."""
     file, row = frame.file, frame.file.row
     blocks: list[Block] = [
@@ -89,12 +89,12 @@ def build_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     return [frame.build_poster(row.traits.title, [*blocks, *([Facts(more)] if more else [])], scan=scan)]
 
 
-def build_draw_posters(frame: ActivityPrintContext) -> list[Poster]:
+def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
     row, sheets = frame.file.row, []
     tickets = sign_up_lists.list_lottery_tickets(row)
     if row.day_code:
-        lots = sign_up_lists.compute_draw(row, tickets)
+        lots = sign_up_lists.compute_lottery_result(row, tickets)
         placed = sorted(lot.ticket.code for lot in lots if lot.placed)
         waiting = [lot.ticket.code for lot in lots if not lot.placed]
         said = {"n": sum(one.people for one in tickets), "places": row.drawn_for}
@@ -112,18 +112,21 @@ def build_draw_posters(frame: ActivityPrintContext) -> list[Poster]:
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     listed = [
         Facts([(_("抽签用的话"), row.words), (seed, row.day_code or unknown), (_("名额"), str(row.drawn_for))]),
-        Table(columns * 3, _arrange_side_by_side([[one.code, str(one.people), str(one.slips)] for one in tickets], 3)),
+        Table(
+            columns * 3,
+            _arrange_table_rows_side_by_side([[one.code, str(one.people), str(one.slips)] for one in tickets], 3),
+        ),
         Paragraph(_("名单的 SHA-256，截止时记进了台账：")),
         Code(digest),
     ]
     sheets.append(frame.build_poster(_("报名的名单"), listed))  # type: ignore[arg-type]
     return [
         *sheets,
-        frame.build_poster(_("自己再算一遍"), [Paragraph(formatting.describe_draw_algorithm()), Code(SCRIPT)]),
+        frame.build_poster(_("自己再算一遍"), [Paragraph(formatting.describe_lottery_algorithm()), Code(SCRIPT)]),
     ]
 
 
-def build_account_posters(frame: ActivityPrintContext) -> list[Poster]:
+def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that compares an activity's results with its plans and lists every sum of money."""
     file, row, outcome = frame.file, frame.file.row, frame.file.outcome
     real, planned = money.compute_money_totals(file.money), money.compute_money_totals(file.money, planned=True)
@@ -147,7 +150,7 @@ def build_account_posters(frame: ActivityPrintContext) -> list[Poster]:
             ("+" if one.incoming else "−") + amounts.format_hundredths(one.fen),
             _("有") if one.receipt else _("没有"),
         ]
-        for one in money.list_unreversed_lines(file.money)
+        for one in money.list_unreversed_money_lines(file.money)
         if not one.planned
     ]
     if sums:

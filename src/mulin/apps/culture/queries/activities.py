@@ -23,7 +23,7 @@ from mulin.core.places.models import Facility
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
-from mulin.core.records.queries import annotate_register_head
+from mulin.core.records.queries import annotate_latest_register_hash
 
 State = SignUp.State
 ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
@@ -135,7 +135,7 @@ class ActivityDetails:
     def signing_notes(self) -> list[str]:
         """Return a sentence on how to sign up for each sub-activity that requires it."""
         return [
-            formatting.describe_part_sign_up(part.title, part.places, part.closes_at, self.now)
+            formatting.describe_sub_activity_sign_up(part.title, part.places, part.closes_at, self.now)
             for part in self.parts_to_sign_up
         ]
 
@@ -171,7 +171,7 @@ class ActivityDetails:
         )
 
 
-def group_slots_by_day(slots: list[ProgrammeSlot]) -> list[tuple[date, list[ProgrammeSlot]]]:
+def group_programme_by_day(slots: list[ProgrammeSlot]) -> list[tuple[date, list[ProgrammeSlot]]]:
     """Group a time-ordered programme by day."""
     return [(day, list(there)) for day, there in groupby(slots, key=lambda slot: to_local_date(slot.row.starts_at))]
 
@@ -182,7 +182,7 @@ def get_activity_or_404(number: str, viewer: Viewer, now: datetime, purpose: str
     With the purpose `run`, only an organiser gets it. The row is annotated with the register's `head`.
     """
     rows = Activity.objects.select_related("thread", "place", "group", "leader")
-    row = gate.get_visible_or_404(annotate_register_head(rows), viewer, purpose, thread__number=number)
+    row = gate.get_visible_or_404(annotate_latest_register_hash(rows), viewer, purpose, thread__number=number)
     if row.parent_id:  # few have one, and joining it costs every page
         row.parent = Activity.objects.select_related("thread", "leader").get(pk=row.parent_id)
     return ActivityDetails(row, now)
@@ -227,7 +227,7 @@ def list_activity_room_bookings(rooms: Collection[int], first: datetime, last: d
         yield Booking(room, starts, ends, number, title)
 
 
-def list_shift_spans(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
+def list_helper_shift_periods(people: Collection[int], first: datetime, last: datetime) -> Iterator[BusyPeriod]:
     """Yield the times at which these people have shifts, for `people.availability`."""
     rows = SignUp.objects.filter(person__in=people, state=State.IN, occasion__cancelled=False)
     rows = rows.filter(occasion__starts_at__lt=last, occasion__ends_at__gt=first)

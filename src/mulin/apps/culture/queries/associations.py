@@ -54,7 +54,7 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
     return Membership.objects.filter(group=association.group, ends_on=None, person__left_on=None)
 
 
-def build_owes_account_filter(year: int) -> Q:
+def build_annual_account_due_filter(year: int) -> Q:
     """Build the filter for associations that must post a year's account: active, and entered before that July."""
     return Q(state__in=associations.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
 

@@ -93,13 +93,13 @@ def list_next_occasions(now: datetime, until: datetime, *, within: str, most: in
     return list(first.values())[:most]
 
 
-def _is_covered_by_parent(part: CalendarOccasion, wholes: list[CalendarOccasion]) -> bool:
+def _is_covered_by_festival_event(part: CalendarOccasion, wholes: list[CalendarOccasion]) -> bool:
     """Return whether a sub-activity needs no calendar event: it has no sign-up and is in its festival's hours."""
     around = (one for one in wholes if part.cancelled or not one.cancelled)
     return not part.kind.signs_up and any(one.starts <= part.starts and part.ends <= one.ends for one in around)
 
 
-def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
+def list_calendar_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for each activity date from `since` on, except those a festival's event covers."""
     found, dates = (
         _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since)),
@@ -121,5 +121,5 @@ def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
             cancelled=one.cancelled,
         )
         for one in found
-        if not _is_covered_by_parent(one, dates[one.whole])
+        if not _is_covered_by_festival_event(one, dates[one.whole])
     ]

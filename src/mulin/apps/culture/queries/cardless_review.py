@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules import kinds
-from mulin.apps.culture.rules.cardless_limits import compute_unchecked_limit
+from mulin.apps.culture.rules.cardless_limits import compute_unverified_sign_up_limit
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import SignUpParty
 from mulin.core.people import phone
@@ -22,7 +22,7 @@ from mulin.core.people.pasted_lines import match_signups_to_residents
 State = SignUp.State
 
 
-def count_public_places(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
+def count_public_seats(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
     """Return how many unreserved seats an activity or shift has, or None if it is unlimited."""
     if shift:
         return shift.helpers_wanted
@@ -32,39 +32,42 @@ def count_public_places(activity: Activity, shift: Occasion | None, now: datetim
     return ahead.aggregate(seats=Min("room__capacity"))["seats"] or None
 
 
-def find_unchecked_limit(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
+def find_unverified_sign_up_limit(activity: Activity, shift: Occasion | None, now: datetime) -> int | None:
     """Return how many sign-ups of unverified identity may be active on a list, or None if there is no limit."""
-    places = count_public_places(activity, shift, now)
-    return None if places is None else compute_unchecked_limit(places)
+    places = count_public_seats(activity, shift, now)
+    return None if places is None else compute_unverified_sign_up_limit(places)
 
 
 def _build_upcoming_dates_subquery(now: datetime) -> QuerySet[Occasion]:
     return Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False, ends_at__gt=now)
 
 
-def _build_upcoming_filter(now: datetime) -> Q:
+def _build_upcoming_sign_ups_filter(now: datetime) -> Q:
     return Q(occasion__cancelled=False, occasion__ends_at__gt=now) | Q(
         Exists(_build_upcoming_dates_subquery(now)), occasion=None
     )
 
 
-def list_unchecked_sign_ups(now: datetime) -> QuerySet[SignUp]:
+def list_unverified_sign_ups(now: datetime) -> QuerySet[SignUp]:
     """Return the sign-ups whose identity a worker can still verify, the earliest first."""
     rows = SignUp.objects.filter(unchecked=True, person__isnull=False, person__left_on=None)
-    return rows.filter(Q(state__in=ACTIVE) | Q(_build_upcoming_filter(now), state=State.PENDING)).order_by("pk")
+    return rows.filter(Q(state__in=ACTIVE) | Q(_build_upcoming_sign_ups_filter(now), state=State.PENDING)).order_by(
+        "pk"
+    )
 
 
-def list_sign_ups_needing_check(now: datetime) -> QuerySet[SignUp]:
+def list_sign_ups_needing_verification(now: datetime) -> QuerySet[SignUp]:
     """Return the unverified sign-ups on which admission, a seat, a shift or time-bank hours depend."""
     scarce = Q(activity__places__isnull=False) | Q(occasion__isnull=False) | Q(state=State.PENDING)
     scarce |= Q(Exists(_build_upcoming_dates_subquery(now).filter(room__capacity__gt=0)))
     helped = Exists(Presence.objects.filter(sign_up=OuterRef("pk"), helped=True))
-    return list_unchecked_sign_ups(now).filter(
-        (_build_upcoming_filter(now) & scarce) | Q(helped, activity__kind__in=kinds.list_kinds_with_trait("earns"))
+    return list_unverified_sign_ups(now).filter(
+        (_build_upcoming_sign_ups_filter(now) & scarce)
+        | Q(helped, activity__kind__in=kinds.list_kinds_with_trait("earns"))
     )
 
 
-def list_unchecked_guests() -> QuerySet[Any, Any]:
+def list_unverified_guest_ids() -> QuerySet[Any, Any]:
     """Return the ids of the guests known only from a sign-up whose identity is not yet verified."""
     return SignUp.objects.filter(unchecked=True, person__isnull=False).values("person")
 

@@ -20,7 +20,7 @@ from mulin.engines import sample
 State = SignUp.State
 
 
-def group_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
+def group_sign_ups_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
     """Group sign-ups by activity and code, keeping their order."""
     found: dict[tuple[int, str], list[SignUp]] = {}
     for row in rows:
@@ -28,7 +28,7 @@ def group_into_parties(rows: Iterable[SignUp]) -> list[list[SignUp]]:
     return list(found.values())
 
 
-def count_lost_draws(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
+def count_lost_seat_lotteries(people: Iterable[int] | QuerySet[Any, Any]) -> dict[int, int]:
     """Count each person's lost seat lotteries since last winning a seat and missing every date unexcused."""
     lost = SignUp.objects.filter(person__in=people, lost=True)
     dates = Occasion.objects.filter(activity=OuterRef("activity"), cancelled=False)
@@ -50,17 +50,17 @@ def list_lottery_tickets(activity: Activity) -> list[sample.Ticket]:
     return sorted(sample.Ticket(code, people, slips) for code, slips, people in rows)
 
 
-def find_sealed_closing_day(activity: Activity) -> Day | None:
+def find_sealed_sign_up_closing_day(activity: Activity) -> Day | None:
     """Return the register's record of the day an activity's sign-up closed, or None until that day is sealed."""
     return Day.objects.filter(date=activity.closed_on).first() if activity.closed_on else None
 
 
-def compute_draw(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
+def compute_lottery_result(activity: Activity, listed: Iterable[sample.Ticket]) -> list[sample.Lot]:
     """Compute an activity's seat lottery from its published tickets, seed phrase and the register's day code."""
     return sample.draw_lots(listed, activity.drawn_for, f"{activity.words}\n{activity.day_code}")
 
 
-def count_free_places(activity: Activity) -> int:
+def count_free_seats(activity: Activity) -> int:
     """Count an activity's unreserved seats that are neither taken nor on offer."""
     taken = activity.sign_ups.filter(occasion=None, kept=False, state__in=(State.IN, State.OFFERED)).count()
     return (activity.places or 0) - activity.kept - taken
@@ -103,7 +103,7 @@ class SignUpParty(NamedTuple):
         return ([row for row in self.rows if row.state == State.OFFERED] or self.active or self.rows)[0]
 
 
-def _build_parties_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
+def _group_sign_ups_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[SignUpParty]:
     """Group sign-ups into parties and mark the names that the viewer may read.
 
     Whoever may read a party's first person may also read its typed names, having written or been told them.
@@ -114,18 +114,18 @@ def _build_parties_for_viewer(rows: QuerySet[SignUp], viewer: Viewer) -> list[Si
         SignUpParty(
             some, [row for row in some if vars(row)["seen"] or (vars(some[0])["seen"] and (row.name or not row.person))]
         )
-        for some in group_into_parties(found)
+        for some in group_sign_ups_into_parties(found)
     ]
 
 
-def find_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
+def find_sign_up_parties_for_viewer(activity: Activity, viewer: Viewer, code: str) -> list[SignUpParty]:
     """Return the sign-up group with this public code, and the viewer's own in the activity and sub-activities."""
     wanted = Q(activity=activity, code=code) if code else Q()
     if viewer.person:
         own = SignUp.objects.filter(person__uuid=viewer.person, state__in=ACTIVE)
         for key, parent, hers in own.values_list("activity", "activity__parent", "code"):
             wanted |= Q(activity=key, code=hers) if activity.pk in (key, parent) else Q()
-    return _build_parties_for_viewer(SignUp.objects.filter(wanted), viewer) if wanted else []
+    return _group_sign_ups_for_viewer(SignUp.objects.filter(wanted), viewer) if wanted else []
 
 
 def list_own_upcoming_sign_ups(viewer: Viewer, now: datetime) -> QuerySet[SignUp]:

@@ -29,11 +29,11 @@ STEPS: dict[str, dict[str, str]] = {
 }
 
 
-def fold_association_state(verbs: Iterable[str]) -> str:
+def compute_association_state(verbs: Iterable[str]) -> str:
     """Return an association's state after these entry types, ignoring those that are not transitions.
 
     >>> entries = ["association_begun", "association_registered", "money", "association_asleep", "association_woke"]
-    >>> fold_association_state(entries)
+    >>> compute_association_state(entries)
     'registered'
     """
     state = before = ""

@@ -5,10 +5,10 @@ from __future__ import annotations
 MOST_UNCHECKED = 300  # on one list, whether they count or not
 
 
-def compute_unchecked_limit(places: int) -> int:
+def compute_unverified_sign_up_limit(places: int) -> int:
     """Return how many seats unverified sign-ups may take: a quarter, rounded up, and never all.
 
-    >>> [compute_unchecked_limit(places) for places in (1, 2, 4, 5, 20, 21)]
+    >>> [compute_unverified_sign_up_limit(places) for places in (1, 2, 4, 5, 20, 21)]
     [0, 1, 1, 2, 5, 6]
     """
     return max(0, min((places + 3) // 4, places - 1))

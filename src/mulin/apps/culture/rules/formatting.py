@@ -26,7 +26,7 @@ def format_weekday_and_time(at: datetime) -> str:
     return f"{format_day_with_weekday(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"
 
 
-def describe_part_sign_up(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
+def describe_sub_activity_sign_up(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
     """Return the sentence saying that a part of a festival requires sign-up, and until when."""
     if not (places and closes_at):
         return _("“%(title)s”要先报名。") % {"title": title}
@@ -68,7 +68,7 @@ def describe_lottery_rules() -> list[str]:
     ]
 
 
-def describe_draw_algorithm() -> str:
+def describe_lottery_algorithm() -> str:
     """Return the seat lottery's algorithm in words, for anybody who wants to write their own script."""
     return _(
         "每支签是一个 SHA-256：抽签的话、校验码、报名号、第几支（从 1 起），各占一行，UTF-8，末尾不换行。"
@@ -76,18 +76,18 @@ def describe_draw_algorithm() -> str:
     )
 
 
-def describe_consent() -> str:
+def describe_sign_up_consent() -> str:
     """Return the consent text of a sign-up without a card, which is stored with the consent."""
     return _("报名就是同意社区用姓名、门牌和电话核对身份、联系您。这些都不公开。不满十四周岁的，请由家长来报。")
 
 
-def describe_unchecked_limit(limit: int | None) -> str:
+def describe_unverified_sign_up_limit(limit: int | None) -> str:
     """Return the sentence on how many unverified sign-ups can hold a seat, or an empty string if all can."""
     if limit is None:
         return ""
     return _("为了防止冒名占位，还没核对的报名最多先算 %(n)s 位；后面的，社区核对以后就算。") % {"n": limit}
 
 
-def describe_shift_limit() -> str:
+def describe_unverified_helper_limit() -> str:
     """Return the sentence limiting unverified sign-ups for shifts, as a fraction since shifts vary in size."""
     return _("还没核对的报名，最多先占一场帮手的四分之一（不足一位算一位，不占满）。核对是居民以后才记时间。")

@@ -15,16 +15,16 @@ MAX_PHRASE_LENGTH = 40
 LARGEST_PARTY = 8
 
 
-def compute_default_deadline(first: datetime, now: datetime) -> datetime | None:
+def compute_default_sign_up_deadline(first: datetime, now: datetime) -> datetime | None:
     """Return the earliest 17:00, three to one days before the first date, that is still six hours off, or None."""
     ends = (start_of_day(to_local_date(first) - timedelta(days=days)) + timedelta(hours=17) for days in (3, 2, 1))
     return next((end for end in ends if end >= now + timedelta(hours=6)), None)
 
 
-def normalize_draw_phrase(typed: str) -> str:
+def normalize_lottery_seed_phrase(typed: str) -> str:
     """Reduce the lottery's seed phrase to letters and digits, so that it is unambiguous on a poster.
 
-    >>> normalize_draw_phrase("活到老， 学到老！２０２６"), normalize_draw_phrase("")
+    >>> normalize_lottery_seed_phrase("活到老， 学到老！２０２６"), normalize_lottery_seed_phrase("")
     ('活到老学到老2026', '远亲不如近邻')
     """
     kept = "".join(sign for sign in unicodedata.normalize("NFKC", typed) if sign.isalnum())

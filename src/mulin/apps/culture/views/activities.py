@@ -25,7 +25,7 @@ from mulin.apps.culture.arrangements import has_closed_room
 from mulin.apps.culture.forms.sign_ups import ShiftSignUpForm, SignUpForm
 from mulin.apps.culture.models import Activity, Presence
 from mulin.apps.culture.queries import activities, sign_up_lists
-from mulin.apps.culture.queries.activities import ActivityDetails, group_slots_by_day
+from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
 from mulin.apps.culture.rules import formatting, kinds
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
@@ -40,7 +40,7 @@ from mulin.core.places.queries import choose_duty_phone, list_communities
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
-from mulin.core.records.queries import pin_register_head
+from mulin.core.records.queries import pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.engines import sample
@@ -81,13 +81,13 @@ def list_activities(request: Request) -> HttpResponse:
     return render(request, "culture/activities.html", context)
 
 
-def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse:
+def _handle_activity_page_button(request: Request, file: ActivityDetails) -> HttpResponse:
     """Handle a button that accepts an offered seat, cancels a sign-up or requests a certificate."""
     viewer, do, code = request.viewer, request.POST["do"], parse_sign_up_code(request.POST.get("code", ""))
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
     with refusal_as_message(request):
         if do == "accept":
-            sign_ups.accept_offered_place(code=code, **how)
+            sign_ups.accept_offered_seat(code=code, **how)
             messages.success(request, _("名额定下了。"))
         elif do == "give_back":
             sign_ups.cancel_sign_up(code=code, only=request.POST.get("only", ""), **how)
@@ -100,12 +100,12 @@ def _handle_button_post(request: Request, file: ActivityDetails) -> HttpResponse
     return redirect(f"{request.path}?code={code}" if code else request.path)
 
 
-def _build_draw_context(row: Activity) -> dict[str, Any]:
+def _build_lottery_context(row: Activity) -> dict[str, Any]:
     """Return the closed sign-up list's hash and size, with the recomputed result of the seat lottery."""
     if row.stage not in (Activity.Stage.CLOSED, Activity.Stage.DRAWN):
         return {}
     tickets = sign_up_lists.list_lottery_tickets(row)
-    lots = sign_up_lists.compute_draw(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
+    lots = sign_up_lists.compute_lottery_result(row, tickets) if row.day_code and len(tickets) <= MOST_CODES else []
     return {
         "hash": sample.list_hash(tickets),
         "people": sum(one.people for one in tickets),
@@ -121,8 +121,8 @@ def _render_activity_sidebar(file: ActivityDetails) -> SafeString:
     context = {
         "file": file,
         "row": row,
-        "days": group_slots_by_day(file.coming[:MOST_DATES]),
-        "past": group_slots_by_day(file.past[-MOST_DATES:]),
+        "days": group_programme_by_day(file.coming[:MOST_DATES]),
+        "past": group_programme_by_day(file.past[-MOST_DATES:]),
         "lessons": lessons.order_by("published_at") if row.traits.learning else [],
         "real": money.build_money_table(file.money, MONEY_KINDS),
         "planned": money.build_money_table(file.money, MONEY_KINDS, planned=True),
@@ -142,7 +142,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     file = activities.get_activity_or_404(number, viewer, now)
     if request.POST.get("do") in ("accept", "give_back", "certify"):
-        return _handle_button_post(request, file)
+        return _handle_activity_page_button(request, file)
     row, runs = file.row, policies.may_run_activity(viewer, file.row, to_local_date(now))
     steps, writes = (
         ActivityPageForms(request, file, SIGN_UP_FORMS, runs=runs),
@@ -159,13 +159,13 @@ def show_activity(request: Request, number: str) -> HttpResponse:
         return redirect(f"{reverse('culture:activity', args=[there])}?code={steps.result[0]}")
     signs = writes or viewer.person
     asked = "" if steps.bound else request.GET.get("code", "").strip()  # not the last one's slip above this refusal
-    parties = sign_up_lists.find_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
+    parties = sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code := parse_sign_up_code(asked))
     listed = any(
         one.occasion is None and one.person and str(one.person.uuid) == viewer.person
         for party in parties
         for one in party.active
     )
-    with pin_register_head(vars(row)["head"]):
+    with pin_latest_register_hash(vars(row)["head"]):
         beside = get_cached_fragment(
             f"activity.{number}.{to_local_date(now)}.{file.open}.{file.next is None}",
             partial(_render_activity_sidebar, file),
@@ -185,9 +185,9 @@ def show_activity(request: Request, number: str) -> HttpResponse:
             come=signs and row.traits.signs_up and file.open and (writes or not listed), help=signs and file.gaps
         ),
         "sums": sign_up_lists.compute_sign_up_totals(row) if row.traits.signs_up and file.open else None,
-        "draw": _build_draw_context(row),
+        "draw": _build_lottery_context(row),
         "rule": formatting.describe_lottery_rules(),
-        "method": formatting.describe_draw_algorithm(),
+        "method": formatting.describe_lottery_algorithm(),
         "learnt": _can_request_certificate(file, viewer),
     }
     context["has_receipt"] = bool(cardless.read_receipt_cookie(request, number))
@@ -199,7 +199,7 @@ def show_activity(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def download_draw_file(request: Request, number: str, what: str) -> HttpResponse:
+def download_lottery_data_or_script(request: Request, number: str, what: str) -> HttpResponse:
     """Download the data of an activity's seat lottery, or the script that recomputes the result from it."""
     row = activities.get_activity_or_404(number, request.viewer, timezone.now()).row
     if row.stage != Activity.Stage.DRAWN or what not in ("txt", "py"):

@@ -20,7 +20,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, clean_public_place_path, find_subdistrict, list_communities
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
@@ -86,7 +86,7 @@ def download_annual_account(request: Request, number: str, year: int) -> HttpRes
     account = YearAccount.objects.filter(association=row, year=year).first() if year <= 9999 else None
     if account is None:
         raise Http404
-    place, sealed = row.group.place, find_latest_sealed_day()
+    place, sealed = row.group.place, find_latest_day_with_checksum()
     part = _("这一年还没过完，算到公示的这一天。") if not account.whole else ""
     poster = Poster(
         community=place.title,

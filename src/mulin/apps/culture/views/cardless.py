@@ -40,7 +40,7 @@ def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
     return [SignUpReceipt(*one.split(".")) for one in kept.split("_") if one]
 
 
-def _redirect_with_receipts(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
+def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
     response, name = redirect("culture:receipt", number), f"{COOKIE}_{number}"
     path = reverse("culture:activities")  # the shift of a part is taken on the page of its festival
     if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MAX_RECEIPTS]):
@@ -54,13 +54,15 @@ def _redirect_with_receipts(request: Request, number: str, receipts: Sequence[Si
 def build_cardless_form_context(request: Request, file: ActivityDetails, *data: Any, helping: bool) -> dict[str, Any]:
     """Return the context for `cardless_form.html`: the form, its URL, and the limit and consent texts."""
     form, do = (CardlessHelpForm, "help") if helping else (CardlessForm, "come")
-    limit = None if helping else cardless_review.find_unchecked_limit(file.row, None, file.now)
+    limit = None if helping else cardless_review.find_unverified_sign_up_limit(file.row, None, file.now)
     return {
         "form": form(*data, auto_id=f"{do}-%s", file=file, viewer=request.viewer, runs=False),
         "url": reverse("culture:join_shift" if helping else "culture:join", args=[file.row.number]),
         "label": _("报名帮忙") if helping else _("报名参加"),
-        "limit": formatting.describe_shift_limit() if helping else formatting.describe_unchecked_limit(limit),
-        "consent": formatting.describe_consent(),
+        "limit": formatting.describe_unverified_helper_limit()
+        if helping
+        else formatting.describe_unverified_sign_up_limit(limit),
+        "consent": formatting.describe_sign_up_consent(),
     }
 
 
@@ -71,13 +73,13 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
     offer = build_cardless_form_context(request, file, *([request.POST] if sent else []), helping=helping)
     if (form := offer["form"]).is_valid():
         with refusal_as_form_error(form):
-            allowed = rate_limits.consume_attempt(
+            allowed = rate_limits.consume_rate_limit_attempt(
                 f"join:{rate_limits.get_client_ip(request)}", limit=SIGN_UPS_AN_HOUR, window=HOUR, now=file.now
             )
             require(allowed, _("这个网络上报名的太多了。请过一个小时再报，或者给社区打电话。"))
             said = {"number": number} | form.build_action_arguments()
             receipt = cardless.sign_up_without_card(by=request.viewer, now=file.now, **said)
-            return _redirect_with_receipts(
+            return _redirect_setting_receipt_cookie(
                 request, said["number"], [receipt, *read_receipt_cookie(request, said["number"])]
             )
     return render(request, "culture/join.html", {"row": file.row, "offer": offer}, status=get_form_status_code(request))
@@ -105,7 +107,7 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in buckets.items():
-        allowed = rate_limits.consume_attempt(bucket, limit=limit, window=HOUR, now=file.now)
+        allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=file.now)
         require(allowed, _("试的次数太多了。请过一个小时再试，或者给社区打电话。"))
     require(
         cardless.find_sign_up_by_receipt(number, receipt),
@@ -113,14 +115,14 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
     )
     for bucket in buckets:
         # Only wrong attempts count towards the limit.
-        rate_limits.refund_attempt(bucket)
+        rate_limits.refund_rate_limit_attempt(bucket)
     return receipt
 
 
 def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[SignUpReceipt]) -> HttpResponse:
     do, number = request.POST["do"], file.row.number
     if do == "forget":
-        return _redirect_with_receipts(request, number, [])
+        return _redirect_setting_receipt_cookie(request, number, [])
     chosen = next((one for one in kept if one.code == request.POST.get("code")), None)
     if chosen is None or do not in ("accept", "give_back"):
         raise Http404
@@ -143,7 +145,7 @@ def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            return _redirect_with_receipts(
+            return _redirect_setting_receipt_cookie(
                 request, number, [_authenticate_receipt(request, file, form.cleaned_data), *kept]
             )
     receipts = []

@@ -52,7 +52,7 @@ def list_lessons(request: Request) -> HttpResponse:
     )
     context = {
         "page": Paginator(rows, ROWS).get_page(request.GET.get("page")),
-        "proxy": recording_storage.get_proxy_folder(),
+        "proxy": recording_storage.get_proxy_recordings_folder(),
     }
     return render(request, "culture/lessons.html", context)
 
@@ -83,10 +83,12 @@ class _LimitedDownload:
 
     def __init__(self, stream: IO[bytes]) -> None:
         self.read = stream.read
-        self.close = weakref.finalize(self, _end_download, stream)  # Django calls it when the answer ends
+        self.close = weakref.finalize(
+            self, _close_stream_and_release_semaphore, stream
+        )  # Django calls it when the answer ends
 
 
-def _end_download(stream: IO[bytes]) -> None:
+def _close_stream_and_release_semaphore(stream: IO[bytes]) -> None:
     stream.close()
     _downloads.release()
 

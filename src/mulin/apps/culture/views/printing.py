@@ -44,8 +44,8 @@ def download_activity_poster(request: Request, number: str, name: str) -> HttpRe
     frame = _build_print_context(request, number)
     row = frame.file.row
     closed = row.stage in (Activity.Stage.CLOSED, Activity.Stage.DRAWN)
-    sheets = {"notice": posters.build_notice_posters, "account": posters.build_account_posters} | (
-        {"list": posters.build_draw_posters} if closed else {}
+    sheets = {"notice": posters.build_activity_notice_posters, "account": posters.build_activity_report_posters} | (
+        {"list": posters.build_lottery_result_posters} if closed else {}
     )
     if name not in sheets:
         raise Http404
@@ -54,7 +54,7 @@ def download_activity_poster(request: Request, number: str, name: str) -> HttpRe
     )
 
 
-def _serve_pdf_with_names(
+def _serve_pdf_with_personal_names(
     name: str, row: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
 ) -> HttpResponse:
     discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
@@ -68,11 +68,11 @@ def download_activity_document(request: Request, number: str, name: str) -> Http
     row = frame.file.row
     runs, to_pdf = (
         policies.may_run_activity(viewer, row, to_local_date(frame.file.now)),
-        partial(_serve_pdf_with_names, name, row),
+        partial(_serve_pdf_with_personal_names, name, row),
     )
     if name == "slip":
         code = parse_sign_up_code(request.GET.get("code", ""))
-        for party in sign_up_lists.find_parties_for_viewer(row, viewer, code):
+        for party in sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code):
             if party.head.code == code and party.head.activity_id == row.pk and party.shown:
                 return to_pdf(
                     "poster",

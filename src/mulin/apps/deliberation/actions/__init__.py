@@ -4,7 +4,7 @@ Each act in the meeting room carries a uuid (`act`) and the time it happened (`a
 changes nothing, so a device that was offline can resend everything until it is acknowledged.
 """
 
-from mulin.apps.deliberation.actions.appraisals import record_appraisal
+from mulin.apps.deliberation.actions.appraisals import record_duty_appraisal
 from mulin.apps.deliberation.actions.motions import (
     close_debate,
     propose_motion,
@@ -21,11 +21,11 @@ from mulin.apps.deliberation.actions.option_ballots import (
     set_spending_options,
 )
 from mulin.apps.deliberation.actions.paper_votes import record_paper_vote
-from mulin.apps.deliberation.actions.remarks import record_remark
+from mulin.apps.deliberation.actions.remarks import record_meeting_remark
 from mulin.apps.deliberation.actions.resolutions import (
-    add_duty,
+    add_resolution_duty,
     create_resolution,
-    delete_duty,
+    delete_resolution_duty,
     post_resolution,
     put_resolution_in_force,
     record_duty_done,
@@ -36,7 +36,7 @@ from mulin.apps.deliberation.actions.speaking_queue import record_speech, reques
 from mulin.apps.deliberation.actions.vote_counts import correct_vote_count, reopen_motion
 
 __all__ = [
-    "add_duty",
+    "add_resolution_duty",
     "answer_objections",
     "answer_opinion",
     "close_debate",
@@ -44,17 +44,17 @@ __all__ = [
     "correct_vote_count",
     "create_follow_up_meeting",
     "create_resolution",
-    "delete_duty",
+    "delete_resolution_duty",
     "object_to_resolution",
     "post_resolution",
     "propose_motion",
     "put_resolution_in_force",
-    "record_appraisal",
+    "record_duty_appraisal",
     "record_duty_done",
+    "record_meeting_remark",
     "record_opinion",
     "record_option_ballots",
     "record_paper_vote",
-    "record_remark",
     "record_speech",
     "record_vote_count",
     "reopen_motion",

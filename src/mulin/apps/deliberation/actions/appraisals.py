@@ -9,11 +9,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.room_transaction import room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
-from mulin.core.access.queries import list_employing_units, list_login_refs
+from mulin.core.access.queries import list_employing_units, list_login_actor_references
 from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
-from mulin.core.meetings.queries.name_matching import list_logins_matching_seat
+from mulin.core.meetings.queries.name_matching import list_logins_named_like_attendee
 from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
@@ -29,11 +29,11 @@ def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> No
     people = [seat.person] if seat.person else []
     comes_for = seat.office.group if seat.office else seat.unit
     of_unit = comes_for == duty.owner or owner in list_employing_units(people, since=since)
-    if of_unit or writers & (list_login_refs(people) | list_logins_matching_seat(seat)):
+    if of_unit or writers & (list_login_actor_references(people) | list_logins_named_like_attendee(seat)):
         raise Refusal(_("这位在办这件事的单位做事，或者替单位记过答复，不参加评议。"))
 
 
-def record_appraisal(
+def record_duty_appraisal(
     *,
     number: str,
     item: int,
@@ -80,7 +80,7 @@ def record_appraisal(
                         by=by.ref,
                         groups=tuple(sorted(by.groups)),
                         at=now,
-                        logins=tuple(sorted(list_logins_matching_seat(judge))),
+                        logins=tuple(sorted(list_logins_named_like_attendee(judge))),
                     )
                 )
         return room.get_row(Appraisal, room.act)

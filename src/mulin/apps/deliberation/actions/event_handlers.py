@@ -7,9 +7,9 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import notifying
-from mulin.apps.deliberation.actions.remarks import on_remark_heard
+from mulin.apps.deliberation.actions.remarks import on_remark_registered_as_voice
 from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
-from mulin.apps.deliberation.actions.vote_counts import on_sitting_changed
+from mulin.apps.deliberation.actions.vote_counts import on_meeting_sitting_changed
 from mulin.apps.deliberation.models import Duty, Motion, ResolvedMatter
 from mulin.apps.deliberation.rules.state import OPEN
 from mulin.core import events
@@ -20,7 +20,7 @@ from mulin.core.refusals import Refusal
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
 
 
-def _record_matter_event(number: str, verb: str, at: datetime, **more: bool) -> None:
+def _record_matter_event_on_resolutions(number: str, verb: str, at: datetime, **more: bool) -> None:
     """Record a matter's event on every active resolution that covers the matter."""
     rows = ResolvedMatter.objects.filter(number=number, resolution__state__in=_ACTIVE_STATES).order_by("resolution")
     for told in rows.values_list("resolution__thread__number", flat=True):
@@ -43,19 +43,19 @@ def on_commitment_delivered(event: CommitmentDelivered) -> None:
 
 def on_matter_delivered(event: MatterDelivered) -> None:
     """Record on a matter's resolutions that all of the matter's commitments are delivered."""
-    _record_matter_event(event.number, "matter_delivered", event.at)
+    _record_matter_event_on_resolutions(event.number, "matter_delivered", event.at)
 
 
 def on_matter_closed(event: MatterClosed) -> None:
     """Record on a matter's resolutions that it is closed, whether or not those who raised it evaluated it."""
-    _record_matter_event(
+    _record_matter_event_on_resolutions(
         event.number, "matter_closed", event.at, **({"explained": True} if event.outcome == "explained" else {})
     )
 
 
 def on_matter_reopened(event: MatterReopened) -> None:
     """Record on a matter's resolutions that the residents who raised the matter reopened it as unsolved."""
-    _record_matter_event(event.number, "matter_reopened", event.at)
+    _record_matter_event_on_resolutions(event.number, "matter_reopened", event.at)
 
 
 def on_meeting_closing(event: MeetingClosing) -> None:
@@ -67,10 +67,10 @@ def on_meeting_closing(event: MeetingClosing) -> None:
 
 def register_event_handlers() -> None:
     """Subscribe to the events of residents' reports (voices), matters and meetings."""
-    events.subscribe(events.RemarkHeard, on_remark_heard)
+    events.subscribe(events.RemarkHeard, on_remark_registered_as_voice)
     events.subscribe(CommitmentDelivered, on_commitment_delivered)
     events.subscribe(MatterDelivered, on_matter_delivered)
     events.subscribe(MatterClosed, on_matter_closed)
     events.subscribe(MatterReopened, on_matter_reopened)
     events.subscribe(MeetingClosing, on_meeting_closing)
-    events.subscribe(events.SittingChanged, on_sitting_changed)
+    events.subscribe(events.SittingChanged, on_meeting_sitting_changed)

@@ -9,10 +9,10 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT, room_transaction
-from mulin.apps.deliberation.actions.vote_counts import require_impartial_counter
+from mulin.apps.deliberation.actions.vote_counts import require_impartial_vote_counter
 from mulin.apps.deliberation.models import Motion
 from mulin.apps.deliberation.rules import vote_counts
-from mulin.apps.deliberation.rules.motions import require_votable_item
+from mulin.apps.deliberation.rules.motions import require_votable_agenda_item
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.models import Attendance
@@ -118,11 +118,13 @@ def record_vote_count(
             motion_state = room.state.motions.get(str(motion))
             if motion_state is None:
                 raise Refusal(_("没有这个动议。"))
-            require_impartial_counter(room, motion_state)
-            require_votable_item(room.meeting_transaction.state, motion_state.item, room.at)
+            require_impartial_vote_counter(room, motion_state)
+            require_votable_agenda_item(room.meeting_transaction.state, motion_state.item, room.at)
             # The entry stores the verdict with its figures; `apply_vote_counted` recomputes and compares them.
-            vote = vote_counts.compute_vote(room.meeting_transaction.state, motion_state.item, room.at, tuple(counts))
-            count_dicts = [vote_counts.serialize_count(count) for count in counts]
+            vote = vote_counts.compute_motion_vote_result(
+                room.meeting_transaction.state, motion_state.item, room.at, tuple(counts)
+            )
+            count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
             room.apply_entry(
                 "counted", {"motion": str(motion), "counts": count_dicts, **vote_counts.serialize_vote_figures(vote)}
             )

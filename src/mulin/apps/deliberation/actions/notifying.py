@@ -45,7 +45,7 @@ _ITEMS = AgendaItem.objects.values_list(
 )
 
 
-def _list_seat_recipients(seat: Attendance, place_path: str) -> Iterator[Recipient]:
+def _list_recipients_for_attendee(seat: Attendance, place_path: str) -> Iterator[Recipient]:
     """Yield the notification recipient for a meeting attendee: the person, else the organisation represented."""
     if seat.person:
         yield Recipient(direct_recipients.build_person_addressee(seat.person))
@@ -77,7 +77,7 @@ def get_objector_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
 
 def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield everyone who spoke, moved, gave an opinion, objected or holds a duty on these topics, at any meeting."""
-    items = _list_attended_items(topics)
+    items = _list_attended_agenda_items(topics)
     motions = _list_agenda_item_column_values(items, Motion, "pk", "mover", "seconder")
     took_part = {seat for _pk, *seats in motions for seat in seats}
     took_part.update(
@@ -85,7 +85,7 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
     )
     if took_part:
         for seat in Attendance.objects.filter(pk__in=took_part - {None}).select_related("person").order_by("pk"):
-            yield from _list_seat_recipients(seat, topics.place_path)
+            yield from _list_recipients_for_attendee(seat, topics.place_path)
     resolved = Q(resolution__motion__in=[pk for pk, *_seats in motions]) if motions else Q()
     if motions or topics.numbers:
         for duty in (
@@ -97,7 +97,7 @@ def list_participant_recipients(topics: AgendaTopics) -> Iterator[Recipient]:
         yield from map(_build_objector_recipient, objections.order_by("pk"))
 
 
-def _list_attended_items(topics: AgendaTopics) -> set[tuple[int, int]]:
+def _list_attended_agenda_items(topics: AgendaTopics) -> set[tuple[int, int]]:
     """Return (meeting, order) of the given agenda items and others on the same matters, if anybody attended."""
     rows = list(_ITEMS.filter(about__in=topics.numbers)) if topics.numbers else []
     if rest := set(topics.items) - {row[:2] for row in rows}:
@@ -129,7 +129,7 @@ def _notify_resolution_audience(
     there and are skipped.
     """
     row = held.row
-    state = rules.fold_meeting_entries(held.writer.list_thread_entries(row.meeting.thread))
+    state = rules.replay_meeting_entries(held.writer.list_thread_entries(row.meeting.thread))
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     numbers = [number for number in on_matters if number]
     told = (
@@ -152,10 +152,10 @@ def _describe_duties_with_deadlines(rows: Iterable[Duty]) -> str:
 
 def _cancel_pending_resolution_notices(held: ResolutionTransaction, *kinds: str) -> None:
     for kind in kinds:
-        private_notices.withdraw_pending_notes([held.row.thread.number], now=held.writer.now, kind=kind)
+        private_notices.cancel_pending_private_notices([held.row.thread.number], now=held.writer.now, kind=kind)
 
 
-def announce_corrected_period(held: ResolutionTransaction, last: date) -> None:
+def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
     _cancel_pending_resolution_notices(held, POSTED)
     where, ends = format_for_quoting(held.state.posted_where), end_of_day(last)
@@ -266,7 +266,10 @@ def notify_opinion_answered(row: Opinion, now: datetime) -> None:
         title, reason = shorten_title(row.meeting.title), format_for_quoting(row.reason)
         text = f"您在“{title}”上提的意见，{row.get_answer_display()}：{reason}。"
     audience.notify_recipients(
-        _list_seat_recipients(row.seat, row.meeting.place_path), about=row.meeting.thread.number, text=text, now=now
+        _list_recipients_for_attendee(row.seat, row.meeting.place_path),
+        about=row.meeting.thread.number,
+        text=text,
+        now=now,
     )
 
 

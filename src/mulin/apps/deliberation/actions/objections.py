@@ -15,7 +15,7 @@ from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.meetings.actions.postponing import carry_items_over
+from mulin.core.meetings.actions.postponing import carry_agenda_items_to_new_meeting
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.people.models import Person
@@ -53,7 +53,7 @@ def object_to_resolution(
         elif not gate.has_permission(by, "keep", held.row):
             require_permission_at(by, "voice.record", held.row.place_path)
         if held.earlier_result is not None:
-            return _get_replayed_objection(held.row, held.earlier_result)
+            return _get_already_submitted_objection(held.row, held.earlier_result)
         words, sealed = store_sealed_text(said)
         order, due = (
             len(held.state.objections) + 1,
@@ -69,7 +69,7 @@ def object_to_resolution(
         )
 
 
-def _get_replayed_objection(resolution: Resolution, order: str) -> ResolutionObjection:
+def _get_already_submitted_objection(resolution: Resolution, order: str) -> ResolutionObjection:
     """Return the objection that an already used form token created, or raise 404."""
     row = resolution.objections.filter(order=int(order)).first() if order.isdecimal() else None
     if row is None:
@@ -105,4 +105,4 @@ def answer_objections(
             notifying.notify_objection_answered(one, now)
         if upheld:
             revoke_resolution(number=number, reason=f"异议成立，开会重议。{said}", by=by, now=now)
-            carry_items_over(meeting, [row.motion.order])
+            carry_agenda_items_to_new_meeting(meeting, [row.motion.order])

@@ -14,7 +14,7 @@ from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, ro
 from mulin.apps.deliberation.rules import option_ballots
 from mulin.apps.deliberation.rules.state import OptionPoll
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries.name_matching import list_seats_of_logins
+from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_logins
 from mulin.core.refusals import require
 
 
@@ -48,16 +48,18 @@ def _apply_ballot_event(
     with held as room:
         if not room.is_replay:
             aside = {name for name, seat in room.meeting_transaction.state.seats.items() if item in seat.conflicts}
-            hers = aside and aside & list_seats_of_logins(
+            hers = aside and aside & list_meeting_sign_ins_of_logins(
                 room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]
             )
             require(not hers, _("这个议题您要回避，请另一位同事登录来记。"))
             room.apply_entry(verb, {"item": item, **facts(room)})
-        return option_ballots.get_option_poll(room.state, item)
+        return option_ballots.get_spending_option_poll(room.state, item)
 
 
 def _parse_ballot_line(room: RoomTransaction, item: int, line: str) -> list[int] | str:
-    slip = option_ballots.parse_option_ballot(line, len(option_ballots.get_option_poll(room.state, item).options))
+    slip = option_ballots.parse_option_ballot(
+        line, len(option_ballots.get_spending_option_poll(room.state, item).options)
+    )
     return slip if isinstance(slip, str) else list(slip)
 
 

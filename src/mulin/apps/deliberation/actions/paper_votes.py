@@ -16,7 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
-from mulin.core.meetings.actions.deadlines import compute_posting_period_end
+from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
@@ -51,7 +51,7 @@ def _estimate_vote_time(state: rules.MeetingState) -> datetime:
     return max(filter(None, known))
 
 
-def _replay_paper_vote(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
+def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, how: dict[str, Any]) -> Motion:
     """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
     comers = [meetings.SignInLine(listed=line, at=at) for line in vote.present]
     for seat in meetings.record_sign_in_sheet(lines=comers, **how):
@@ -90,16 +90,18 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
             raise Refusal(_("这个议题没有等待表决的草案。"))
         require(state.starts_at and state.starts_at <= now, _("会还没有开。"))
         at, made = _estimate_vote_time(state), None
-        motion = _replay_paper_vote(vote, draft.motion, at, how)
+        motion = _enter_paper_vote_steps(vote, draft.motion, at, how)
         passed = motion.state == Motion.State.PASSED
-        meetings.record_item_result(
+        meetings.record_agenda_item_result(
             order=vote.item, text=f"{'通过' if passed else '没有通过'}：{draft.motion}", at=at, **how
         )
         if passed:
             made = resolutions.create_resolution(motion=motion.uuid, **how)
         if made and vote.owner:
-            due = max(draft.due, compute_posting_period_end(state.procedure, now) + DUTY_DAYS)
-            resolutions.add_duty(**how | {"number": made.thread.number}, owner=vote.owner, what=draft.duty, due=due)
+            due = max(draft.due, compute_resolution_posting_end(state.procedure, now) + DUTY_DAYS)
+            resolutions.add_resolution_duty(
+                **how | {"number": made.thread.number}, owner=vote.owner, what=draft.duty, due=due
+            )
         if not _read_meeting_state(how).unsettled:
             meetings.close_meeting(at=at, **how)
         idempotency.store_form_token_result(key, made.thread.number if made else "")

@@ -18,7 +18,7 @@ from mulin.core.refusals import Refusal
 _heard: ContextVar[dict[str, RemarkHeard] | None] = ContextVar("mulin_remarks_heard", default=None)
 
 
-def on_remark_heard(event: RemarkHeard) -> None:
+def on_remark_registered_as_voice(event: RemarkHeard) -> None:
     """Pass the number of the resident's report (voice) made from a meeting remark to the waiting request."""
     waiting = _heard.get()
     if waiting is not None:
@@ -39,7 +39,7 @@ def _create_voice_for_remark(event: RemarkNoted) -> RemarkHeard:
     return told[event.act]
 
 
-def record_remark(
+def record_meeting_remark(
     *,
     number: str,
     words: str,

@@ -24,11 +24,11 @@ from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTo
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
-from mulin.core.meetings.actions.deadlines import compute_posting_period_end
+from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import AgendaItem
-from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
+from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.attachments import create_attachment
 from mulin.core.records.days import to_local_date
@@ -67,14 +67,16 @@ def create_resolution(
         there = Resolution.objects.filter(motion=row).select_related("thread").first()
         if there is not None:
             return there
-        meeting, room = room_rules.compute_meeting_and_room(held.lines)
+        meeting, room = room_rules.compute_meeting_and_room_states(held.lines)
         moved = room.motions[str(motion)]
         if moved.state != "passed" or moved.amends:
             raise Refusal(_("只有表决通过的动议才能成为决议。"))
-        if doubt := vote_counts.find_vote_invalidity(meeting, moved):
+        if doubt := vote_counts.find_reason_vote_is_invalid(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         require_no_blocking_violations(
-            list_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item)
+            list_meeting_action_violations(
+                vote_counts.get_meeting_procedure(meeting), meeting, "resolve", now, moved.item
+            )
         )
         about = meeting.items[moved.item].about
         numbers = _parse_thread_numbers([*([about] if about else []), *(matters or [])])
@@ -112,7 +114,7 @@ def create_resolution(
         return made
 
 
-def add_duty(
+def add_resolution_duty(
     *,
     number: str,
     owner: Group | None,
@@ -144,16 +146,18 @@ def add_duty(
                     "budget": budget,
                 },
             )
-            meeting, _room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
+            meeting, _room = room_rules.compute_meeting_and_room_states(load_thread_entries(held.row.meeting.thread))
             if due < (
-                until := compute_posting_period_end(vote_counts.get_meeting_procedure(meeting), held.state.passed_at)
+                until := compute_resolution_posting_end(
+                    vote_counts.get_meeting_procedure(meeting), held.state.passed_at
+                )
             ):
                 early = _("公示最早到%(day)s才满，满了才开始办。请写这一天或者以后的日子。")
                 raise Refusal(early % {"day": format_short_date(until)})
     return held.row
 
 
-def delete_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str = "") -> Resolution:
+def delete_resolution_duty(*, number: str, duty: UUID, by: Viewer, now: datetime, key: str = "") -> Resolution:
     """Delete a wrongly entered duty from a resolution that is not yet posted."""
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
@@ -178,21 +182,21 @@ def post_resolution(
     with resolution_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return held.row
-        meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
+        meeting, room = room_rules.compute_meeting_and_room_states(load_thread_entries(held.row.meeting.thread))
         moved = room.motions[held.state.motion]
         procedure = vote_counts.get_meeting_procedure(meeting)
-        require_no_blocking_violations(list_action_violations(procedure, meeting, "post_resolution", hung))
-        if doubt := vote_counts.find_vote_invalidity(meeting, moved):
+        require_no_blocking_violations(list_meeting_action_violations(procedure, meeting, "post_resolution", hung))
+        if doubt := vote_counts.find_reason_vote_is_invalid(meeting, moved):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
         if left := len(room.list_unanswered_opinions(moved.item)) + _count_unanswered_opinions_elsewhere(held):
             raise Refusal(_("还有 %(n)s 条意见没有答复；每条都要写采纳、部分采纳还是没有采纳，和理由。") % {"n": left})
-        until = compute_posting_period_end(procedure, hung)
+        until = compute_resolution_posting_end(procedure, hung)
         shown = _store_posting_photo(held, photo, now) if photo else ""
         held.apply_entry(
             "resolution_posted",
             {"where": place, "posted_at": hung.isoformat(), "until": until.isoformat(), "photo": shown},
         )
-        postpone_early_duties(held, until)
+        postpone_duties_due_too_early(held, until)
         notifying.notify_resolution_posted(held)
     return held.row
 
@@ -207,7 +211,7 @@ def _store_posting_photo(held: ResolutionTransaction, photo: bytes, now: datetim
     return create_attachment(held.row.thread, photo, role="posted", audience=Attachment.PUBLIC, now=now).sha256
 
 
-def postpone_early_duties(held: ResolutionTransaction, first: date) -> None:
+def postpone_duties_due_too_early(held: ResolutionTransaction, first: date) -> None:
     """Postpone duties due before a resolution takes effect, keeping the days each had after the notice period."""
     for name, duty in held.state.duties.items():
         if duty.due < first:
@@ -223,10 +227,10 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
         if held.is_replay:
             return held.row
         held.apply_entry("resolution_in_force", {})
-        meeting, room = room_rules.compute_meeting_and_room(load_thread_entries(held.row.meeting.thread))
-        if doubt := vote_counts.find_vote_invalidity(meeting, room.motions[held.state.motion]):
+        meeting, room = room_rules.compute_meeting_and_room_states(load_thread_entries(held.row.meeting.thread))
+        if doubt := vote_counts.find_reason_vote_is_invalid(meeting, room.motions[held.state.motion]):
             raise Refusal(_("这次表决要重来：%(why)s") % {"why": doubt})
-        postpone_early_duties(held, to_local_date(now))
+        postpone_duties_due_too_early(held, to_local_date(now))
         save_resolution_rows(held)
         for name, duty in held.state.duties.items():
             if duty.number:

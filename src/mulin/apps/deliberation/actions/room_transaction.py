@@ -11,7 +11,7 @@ from typing import Any, TypeVar
 
 from django.db.models import Model
 
-from mulin.apps.deliberation.projection import save_room_rows
+from mulin.apps.deliberation.projection import save_meeting_room_rows
 from mulin.apps.deliberation.rules import room as rules
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core.gate import Viewer
@@ -50,12 +50,12 @@ class RoomTransaction(FoldedTransaction[Room]):
 
     def check_entry(self, entry: EntryData) -> Room:
         """Validate a register entry against the meeting room's rules and return the new state."""
-        return rules.apply_room_entry(self.state, self.meeting_transaction.state, entry)
+        return rules.apply_meeting_room_entry(self.state, self.meeting_transaction.state, entry)
 
     def project_entry(self, entry: EntryData, before: Room, /) -> None:
         """Update the meeting room's database rows after a register entry."""
         self.meeting_transaction.lines.append(entry)
-        self.rows |= save_room_rows(self.meeting_transaction.meeting, before, self.state, self.rows)
+        self.rows |= save_meeting_room_rows(self.meeting_transaction.meeting, before, self.state, self.rows)
 
     def store_erasable_text(self, text: str) -> dict[str, Any] | None:
         """Store a text as an erasable row and return its reference for an entry, or None if the text is empty."""
@@ -78,7 +78,7 @@ def room_transaction(
     """Lock the meeting with this number and yield a transaction with its current speeches, motions and votes."""
     action_id = act or uuid.uuid4()
     with meeting_transaction(number, by=by, now=now, act=action_id) as locked:
-        _meeting, room = rules.compute_meeting_and_room(locked.lines)
+        _meeting, room = rules.compute_meeting_and_room_states(locked.lines)
         yield RoomTransaction(
             locked.writer, room, locked, str(action_id), at or now, earlier_result=locked.earlier_result
         )

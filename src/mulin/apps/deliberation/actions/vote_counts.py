@@ -14,9 +14,9 @@ from mulin.apps.deliberation.models import Motion, Resolution
 from mulin.apps.deliberation.rules import speaking_queue, state, vote_counts
 from mulin.core.events import SittingChanged
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.meetings.actions.results import correct_item_result
+from mulin.core.meetings.actions.results import correct_agenda_item_result
 from mulin.core.meetings.actions.scheduling import clean_long_text
-from mulin.core.meetings.queries.name_matching import list_seats_of_logins, list_viewer_names
+from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_logins, list_viewer_names
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.refusals import Changed, Refusal
 
@@ -26,12 +26,12 @@ ELECTION_KEYWORDS = ("选", "推荐", "推举", "提名", "担任", "聘", "罢�
 VOID_VOTE_REASON = "表决时在场的人数不对，这次表决不算，下次重议。"
 
 
-def require_impartial_counter(room: RoomTransaction, motion: state.Motion) -> None:
+def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
     """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
     recused_seats = {
         name for name, seat in room.meeting_transaction.state.seats.items() if motion.item in seat.conflicts
     }
-    if list_seats_of_logins(room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]) & {
+    if list_meeting_sign_ins_of_logins(room.meeting_transaction.meeting, [room.meeting_transaction.writer.by.ref]) & {
         motion.mover,
         *recused_seats,
     }:
@@ -72,12 +72,12 @@ def correct_vote_count(
                 raise Refusal(_("这个动议还没有记过票数。"))
             if based_on not in {None, len(motion_state.earlier)}:
                 raise Changed(_("您打开以后，有人改过票数。请对照上面新的票数再保存一次。"))
-            require_impartial_counter(room, motion_state)
+            require_impartial_vote_counter(room, motion_state)
             # The corrected figures are judged against the attendance at the time of the original vote.
-            vote = vote_counts.compute_vote(
+            vote = vote_counts.compute_motion_vote_result(
                 room.meeting_transaction.state, motion_state.item, motion_state.vote.at, tuple(counts)
             )
-            count_dicts = [vote_counts.serialize_count(count) for count in counts]
+            count_dicts = [vote_counts.serialize_vote_count(count) for count in counts]
             room.apply_entry(
                 "count_corrected",
                 {
@@ -91,7 +91,7 @@ def correct_vote_count(
                 if Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED).exists():
                     raise Refusal(_("照新的票数，动议没有通过。它已经立成决议，请先撤销决议，再更正。"))
                 verdict = "通过" if vote.passed else "没有通过"
-                correct_item_result(
+                correct_agenda_item_result(
                     room.meeting_transaction, motion_state.item, f"票数更正以后，动议{verdict}：{motion_state.text}"
                 )
         return Motion.objects.get(uuid=motion)
@@ -105,17 +105,19 @@ def reopen_motion(*, number: str, motion: UUID, by: Viewer, now: datetime, act: 
             for resolution in Resolution.objects.filter(motion__uuid=motion).exclude(state=Resolution.State.REVOKED):
                 revoke_resolution(number=resolution.thread.number, reason=VOID_VOTE_REASON, by=by, now=now)
             if not motion_state.amends:
-                correct_item_result(room.meeting_transaction, motion_state.item, VOID_VOTE_REASON, postponed=True)
+                correct_agenda_item_result(
+                    room.meeting_transaction, motion_state.item, VOID_VOTE_REASON, postponed=True
+                )
         return Motion.objects.get(uuid=motion)
 
 
-def on_sitting_changed(event: SittingChanged) -> None:
+def on_meeting_sitting_changed(event: SittingChanged) -> None:
     """Clear the speaking queue and reopen the motions that a broken-off sitting could not validly decide."""
     with room_transaction(event.meeting, by=SYSTEM, now=event.at) as room:
         if speaking_queue.list_stale_floor_requests(room.state, room.meeting_transaction.state):
             room.apply_entry("queue_cleared", {})
     for motion_id, motion_state in room.state.motions.items():
-        if motion_state.state == "closed" or vote_counts.find_vote_invalidity(
+        if motion_state.state == "closed" or vote_counts.find_reason_vote_is_invalid(
             room.meeting_transaction.state, motion_state
         ):
             reopen_motion(number=event.meeting, motion=UUID(motion_id), by=SYSTEM, now=event.at)

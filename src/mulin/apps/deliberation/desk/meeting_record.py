@@ -211,7 +211,7 @@ def _find_post_meeting_step(held: MeetingFollowUp, opinions: Link) -> MeetingNex
     return None
 
 
-def extend_meeting_record(request: Request, meeting: Meeting) -> MeetingRecordExtension:
+def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingRecordExtension:
     """Return the actions, links and results that deliberation adds to a meeting's staff page."""
     held = load_meeting_follow_up(meeting, now=timezone.now())
     address = reverse("deliberation:opinions", args=[meeting.thread.number])

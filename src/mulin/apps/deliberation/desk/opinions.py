@@ -24,11 +24,11 @@ from mulin.core.workbench import Action, BulkAction, Cell, ChoiceFilter, Column,
 WAITING = "waiting"
 
 
-def _build_answer_url(request: Request, row: Opinion) -> str:
+def _build_opinion_answer_url(request: Request, row: Opinion) -> str:
     return f"{request.path}?do=answer&opinion={row.uuid}"
 
 
-def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
+def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
     def save_answer(form: OpinionAnswerForm) -> str:
         number, by, now = meeting.thread.number, request.viewer, timezone.now()
         data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
@@ -36,7 +36,7 @@ def _build_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]
             for row in rows:
                 actions.answer_opinion(number=number, opinion=row.uuid, by=by, now=now, **data)
         following = meeting.opinions.filter(answer="").order_by("at", "pk").first()
-        return _build_answer_url(request, following) if following else request.path
+        return _build_opinion_answer_url(request, following) if following else request.path
 
     return Action(
         _("答复意见"),
@@ -65,7 +65,7 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
     def build_answer_cell(row: Opinion) -> Cell:
         if row.answer:
             return Cell(row.get_answer_display(), note=row.reason[:24] + ("…" if row.reason[24:] else ""))
-        return Cell(_("答复"), href=_build_answer_url(request, row), style="button", value="")
+        return Cell(_("答复"), href=_build_opinion_answer_url(request, row), style="button", value="")
 
     listing = Listing(
         title=_("会上意见"),
@@ -91,7 +91,9 @@ def list_opinions(request: Request, number: str) -> HttpResponse:
         ],
         key="uuid",
         tick_name="opinion",
-        bulk={"answer": BulkAction(_("批量答复"), partial(_build_answer_action, request, meeting), icon="send")},
+        bulk={
+            "answer": BulkAction(_("批量答复"), partial(_build_opinion_answer_action, request, meeting), icon="send")
+        },
         default_post="answer",
         export=Export(NOBODY),
         empty=_("本次会议没有登记意见"),

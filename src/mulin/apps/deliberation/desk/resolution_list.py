@@ -63,7 +63,7 @@ def _build_title_cell(row: Resolution) -> Cell:
     return Cell(Truncator(row.text).chars(60), href=address, note=f"{row.thread.number} · {row.meeting.place.title}")
 
 
-def _build_owners_cell(row: Resolution) -> Cell:
+def _build_responsible_units_cell(row: Resolution) -> Cell:
     owners = list(dict.fromkeys(duty.owner.title for duty in row.duties.all()))
     return Cell(owners[0] if owners else "", note=_("另有 %(n)s 家") % {"n": len(owners) - 1} if owners[1:] else "")
 
@@ -102,7 +102,7 @@ def list_resolutions(request: Request) -> HttpResponse:
         columns=[
             Column(_("决议"), _build_title_cell),
             Column(_("状态"), build_resolution_status_cell, sort="state"),
-            Column(_("承办单位"), _build_owners_cell),
+            Column(_("承办单位"), _build_responsible_units_cell),
             Column(_("通过日期"), lambda row: to_local_date(row.passed_at), sort="passed_at"),
             Column(
                 _("办理时限"),

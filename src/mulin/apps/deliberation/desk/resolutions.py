@@ -59,7 +59,7 @@ HEADINGS: dict[str, Heading] = {
 }
 
 
-def _list_reportable_duties(held: ResolutionPage) -> list[Duty]:
+def _list_open_duties_without_matter(held: ResolutionPage) -> list[Duty]:
     """Return the open duties that belong to no matter; the others are reported on their matter."""
     return [one.duty for one in held.duties if not one.duty.number and not one.duty.done_at]
 
@@ -78,7 +78,11 @@ def _is_posting_period_over(row: Resolution) -> bool:
 
 
 def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Action]:
-    row, waiting, reportable = held.resolution, _list_unanswered_objections(held), _list_reportable_duties(held)
+    row, waiting, reportable = (
+        held.resolution,
+        _list_unanswered_objections(held),
+        _list_open_duties_without_matter(held),
+    )
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
     duties, unposted = [one.duty for one in held.duties], row.state == State.PASSED
     written = [
@@ -94,7 +98,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
     return {
         "duty": action(
             _("新增分工"),
-            lambda form: actions.add_duty(**how, **form.cleaned_data),
+            lambda form: actions.add_resolution_duty(**how, **form.cleaned_data),
             lambda *sent: DutyForm(*sent, units=list_units_for_place(row.place_path), matters=matters),
             offered=unposted,
             note=_("分工会公开。张贴公示以后不能再修改。"),
@@ -102,7 +106,7 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
         ),
         "strike": action(
             _("删除分工"),
-            lambda form: actions.delete_duty(**how, **form.cleaned_data),
+            lambda form: actions.delete_resolution_duty(**how, **form.cleaned_data),
             partial(DeleteDutyForm, duties=written),
             offered=unposted and bool(duties),
             note=_("删除会留在公开台账。需要修改的，删除后重新添加。"),

@@ -18,14 +18,14 @@ from mulin.apps.deliberation.desk.room_handlers import ROOM_HANDLERS
 from mulin.apps.deliberation.desk.submissions import Choices, Rest, RoomActionResult, RoomSubmission
 from mulin.apps.deliberation.forms.room import COUNT_FIELD_LABELS
 from mulin.apps.deliberation.models import Count, Side
-from mulin.apps.deliberation.queries.room import RoomPage, build_room_page
+from mulin.apps.deliberation.queries.room import RoomPage, build_meeting_room_page
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.meetings import pre_meeting_input
 from mulin.core.meetings.actions import AlreadyThere
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.queries import describe_roll_shortfall
+from mulin.core.meetings.queries import describe_voter_roll_shortfall
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
@@ -57,7 +57,7 @@ def _get_managed_meeting_and_viewer(request: Request, number: str) -> tuple[Meet
     return meeting, viewer
 
 
-def _get_default_contribution_kind(room: RoomPage) -> str:
+def _get_default_speaking_kind(room: RoomPage) -> str:
     """Return the default kind of contribution: opinion at a hearing, speech in a debate, otherwise remark."""
     procedure = room.state.procedure
     if procedure is not None and procedure.answer_opinions:
@@ -80,16 +80,16 @@ def _list_ballot_fields(typed_values: dict[str, str]) -> list[tuple[str, list[tu
     ]
 
 
-def _parse_item_number(text: str | None) -> int:
+def _parse_agenda_item_number(text: str | None) -> int:
     return int(text) if text and text.isascii() and text.isdigit() and len(text) < 4 else 0
 
 
-def _render_room_page(
+def _render_meeting_room_page(
     request: Request, meeting: Meeting, viewer: Viewer, item: int, refused_input: dict[str, Any] | None = None
 ) -> HttpResponse:
     """Render the meeting room page; `refused_input` holds the refused input, by form."""
     now, refused_input = timezone.now(), refused_input or {}
-    room = build_room_page(meeting, viewer, now, item=item)
+    room = build_meeting_room_page(meeting, viewer, now, item=item)
     agenda_numbers = [
         agenda_item.about
         for agenda_item in room.state.items.values()
@@ -100,9 +100,9 @@ def _render_room_page(
         "elections": Thread.objects.filter(kind="election", number__in=agenda_numbers).values_list("number", flat=True),
         "meeting": meeting,
         "procedure": room.state.procedure,
-        "left_out": describe_roll_shortfall(room.state) if room.phase == "before" else "",
+        "left_out": describe_voter_roll_shortfall(room.state) if room.phase == "before" else "",
         "sent": pre_meeting_input.list_pre_meeting_input(meeting, viewer) if room.phase in {"before", "open"} else [],
-        "usual": _get_default_contribution_kind(room),
+        "usual": _get_default_speaking_kind(room),
         "typed": refused_input,
         "here": reverse("deliberation:room", args=[meeting.thread.number]),
         "fresh": FreshUuid(),
@@ -118,12 +118,12 @@ def _render_room_page(
 @declare_page_access(verb="meeting.call")
 def show_meeting_room(request: Request, number: str) -> HttpResponse:
     """Show the meeting room page in its current state."""
-    return _render_room_page(
-        request, *_get_managed_meeting_and_viewer(request, number), _parse_item_number(request.GET.get("item"))
+    return _render_meeting_room_page(
+        request, *_get_managed_meeting_and_viewer(request, number), _parse_agenda_item_number(request.GET.get("item"))
     )
 
 
-def _clamp_action_time(device_time: datetime | None, now: datetime) -> datetime:
+def _cap_device_time_at_now(device_time: datetime | None, now: datetime) -> datetime:
     """Return the time of a submitted action, capped at now in case the device's clock runs ahead."""
     return min(device_time, now) if device_time else now
 
@@ -142,7 +142,7 @@ def _build_refusal_response(refusal: Refusal) -> dict[str, Any]:
     return body
 
 
-def _run_room_handler(
+def _run_meeting_room_form_handler(
     request: Request, meeting: Meeting, viewer: Viewer, action_name: str
 ) -> RoomActionResult | dict[str, Any]:
     """Validate a live meeting's form and run its handler; return the result, or a dict explaining the refusal."""
@@ -153,7 +153,7 @@ def _run_room_handler(
     data = form.cleaned_data
     try:
         return handler(
-            RoomSubmission(meeting, data, viewer, now, _clamp_action_time(data["at"], now), data["act"] or uuid4())
+            RoomSubmission(meeting, data, viewer, now, _cap_device_time_at_now(data["at"], now), data["act"] or uuid4())
         )
     except AlreadyThere as duplicate:
         # Two recorders signed in the same person. The device is told the existing seat, and uses it from now on.
@@ -177,18 +177,20 @@ def submit_meeting_room_action(request: Request, number: str, what: str) -> Http
     meeting, viewer = _get_managed_meeting_and_viewer(request, number)
     if what not in ROOM_HANDLERS:
         raise Http404
-    result = _run_room_handler(request, meeting, viewer, what)
+    result = _run_meeting_room_form_handler(request, meeting, viewer, what)
     if _is_json_request(request):
         body = {"said": result.message, "seat": result.seat} if isinstance(result, RoomActionResult) else result
         return JsonResponse(body, status=200 if isinstance(result, RoomActionResult) else INVALID_FORM_STATUS)
-    item = _parse_item_number(request.POST.get("item"))
+    item = _parse_agenda_item_number(request.POST.get("item"))
     if isinstance(result, RoomActionResult):
         messages.success(request, result.message)
         section = "slips" if what in {"options", "slips", "slip"} else "say"
         query = f"?item={item}&on={section}#{section}" if item else "?on=come#come"
         return redirect(reverse("deliberation:room", args=[number]) + query)
     refused_input = {**request.POST.dict(), **result.get("rest", {}), **result}
-    return _render_room_page(request, meeting, viewer, item, {_get_submitted_form_name(request, what): refused_input})
+    return _render_meeting_room_page(
+        request, meeting, viewer, item, {_get_submitted_form_name(request, what): refused_input}
+    )
 
 
 def _get_submitted_form_name(request: Request, action_name: str) -> str:
@@ -199,7 +201,7 @@ def _get_submitted_form_name(request: Request, action_name: str) -> str:
 
 
 @declare_page_access(everybody=True)
-def show_room_status(request: Request, number: str) -> HttpResponse:
+def show_meeting_room_sync_status(request: Request, number: str) -> HttpResponse:
     """Return the login, CSRF token, entry count and server time, which a meeting device checks before syncing."""
     viewer = request.viewer
     response = JsonResponse({"owner": ""})
@@ -218,12 +220,12 @@ def show_room_status(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_offline_room_shell(request: Request) -> HttpResponse:
+def show_offline_meeting_room_page(request: Request) -> HttpResponse:
     """Show the empty meeting room page that a device caches for offline use; it holds no personal data."""
     return render(request, "deliberation/room_shell.html")
 
 
 @declare_page_access(everybody=True)
-def serve_room_service_worker(request: Request) -> HttpResponse:
+def serve_meeting_room_service_worker(request: Request) -> HttpResponse:
     """Serve the service worker of the meeting room pages."""
     return offline.serve_service_worker(request, SHELL)

@@ -11,11 +11,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.desk import sign_in
 from mulin.apps.deliberation.desk.submissions import RoomActionResult, RoomSubmission
-from mulin.apps.deliberation.desk.vote_counts import confirm_missing_votes
+from mulin.apps.deliberation.desk.vote_counts import require_vote_shortfall_confirmed
 from mulin.apps.deliberation.forms import room as forms
 from mulin.apps.deliberation.models import Side
 from mulin.apps.deliberation.queries.option_ballots import format_option_ballot
-from mulin.apps.deliberation.queries.room import load_room_state
+from mulin.apps.deliberation.queries.room import load_meeting_room_state
 from mulin.core.meetings import actions as meetings
 from mulin.core.parsing import amounts
 from mulin.core.records.writing import write_to_register
@@ -32,7 +32,7 @@ def _handle_attendee_return(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("%(name)s 回来了。") % {"name": attendee.name})
 
 
-def _handle_take_chair(submission: RoomSubmission) -> RoomActionResult:
+def _handle_set_meeting_chairperson(submission: RoomSubmission) -> RoomActionResult:
     meetings.record_meeting_chair(seat=submission.resolve_seat_id(), **submission.action_kwargs)
     return RoomActionResult(_("主持人已记录。"))
 
@@ -44,7 +44,7 @@ def _handle_recusal(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("已登记回避，这个议题表决时不算这位。"))
 
 
-def _handle_open_session(submission: RoomSubmission) -> RoomActionResult:
+def _handle_open_meeting_session(submission: RoomSubmission) -> RoomActionResult:
     meetings.open_meeting_sitting(**submission.action_kwargs)
     return RoomActionResult(_("开会了。"))
 
@@ -54,14 +54,16 @@ def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("人不够，今天的会不算。请另外定时间，议题都还在。"))
 
 
-def _handle_contribution(submission: RoomSubmission) -> RoomActionResult:
+def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionResult:
     """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
     data, item = submission.data, submission.item
     kind = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
     side = data["side"] or Side.ASK
     if kind == "remark":
         speaker_seat = submission.resolve_seat_id() if data["seat"] or data["who"] else None
-        remark = actions.record_remark(item=item, seat=speaker_seat, words=data["words"], **submission.action_kwargs)
+        remark = actions.record_meeting_remark(
+            item=item, seat=speaker_seat, words=data["words"], **submission.action_kwargs
+        )
         return RoomActionResult(_("已登记为诉求 %(number)s。") % {"number": remark.number})
     seat = submission.resolve_seat_id()
     if kind == "hand":
@@ -85,7 +87,7 @@ def _handle_contribution(submission: RoomSubmission) -> RoomActionResult:
 
 def _find_floor_request(submission: RoomSubmission, seat: UUID) -> tuple[UUID | None, str]:
     """Return an attendee's pending request to speak on the current agenda item, and the side it named."""
-    for speech_id, speech in load_room_state(submission.meeting).speeches.items():
+    for speech_id, speech in load_meeting_room_state(submission.meeting).speeches.items():
         if (speech.item, speech.seat, speech.state) == (submission.item, str(seat), "asked"):
             return UUID(speech_id), speech.side
     return None, ""
@@ -100,7 +102,7 @@ def _get_target_motion_id(submission: RoomSubmission) -> UUID:
     """Return the motion named in the form, else the pending amendment or main motion of the item."""
     if submission.data["motion"]:
         return UUID(str(submission.data["motion"]))
-    room = load_room_state(submission.meeting)
+    room = load_meeting_room_state(submission.meeting)
     main = room.find_pending_motion(submission.item)
     if not main:
         raise Refusal(_("这个议题还没有人提动议。"))
@@ -149,11 +151,11 @@ def _handle_vote_count(submission: RoomSubmission) -> RoomActionResult:
         motion = actions.record_vote_count(
             motion=_get_target_motion_id(submission), counts=submission.data["counts"], **submission.action_kwargs
         )
-        confirm_missing_votes(motion, submission.data["pick"])
+        require_vote_shortfall_confirmed(motion, submission.data["pick"])
     return RoomActionResult(_("表决：%(said)s") % {"said": motion.get_state_display()})
 
 
-def _handle_spending_options(submission: RoomSubmission) -> RoomActionResult:
+def _handle_set_spending_options(submission: RoomSubmission) -> RoomActionResult:
     data = submission.data
     money = amounts.parse_amount(data["money"])
     options = amounts.parse_costed_options(data["text"], money)
@@ -168,7 +170,7 @@ def _handle_spending_options(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("列好了，请大家勾。"))
 
 
-def _handle_option_ballots(submission: RoomSubmission) -> RoomActionResult:
+def _handle_spending_option_ballots(submission: RoomSubmission) -> RoomActionResult:
     ballots = actions.record_option_ballots(
         item=submission.item, text=submission.data["text"], **submission.action_kwargs
     ).slips
@@ -184,21 +186,21 @@ def _handle_ballot_correction(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(_("改好了。"))
 
 
-def _handle_appraisal(submission: RoomSubmission) -> RoomActionResult:
+def _handle_duty_appraisal(submission: RoomSubmission) -> RoomActionResult:
     data = submission.data
     answers = {name: data[name] for name in ("duty", "heard", "solved", "satisfied")}
-    actions.record_appraisal(
+    actions.record_duty_appraisal(
         item=submission.item, seat=submission.resolve_seat_id(), **answers, **submission.action_kwargs
     )
     return RoomActionResult(_("评议已记录。"))
 
 
-def _handle_item_result(submission: RoomSubmission) -> RoomActionResult:
+def _handle_agenda_item_result(submission: RoomSubmission) -> RoomActionResult:
     # A settled item takes no vote, so its pending motion would keep the meeting from ever closing.
-    if load_room_state(submission.meeting).find_pending_motion(submission.item):
+    if load_meeting_room_state(submission.meeting).find_pending_motion(submission.item):
         raise Refusal(_("这个议题还有动议没有表决。请先表决，或者在“修正、撤回”里撤回。"))
     text = submission.data["text"] or (_("没有议到，留到下次。") if submission.data["postponed"] else "")
-    meetings.record_item_result(
+    meetings.record_agenda_item_result(
         order=submission.item, text=text, postponed=submission.data["postponed"], **submission.action_kwargs
     )
     return RoomActionResult(_("结果已记录。"))
@@ -218,11 +220,11 @@ ROOM_HANDLERS: dict[str, tuple[type[django_forms.Form], Callable[[RoomSubmission
     "sheet": (forms.SignInSheetForm, sign_in.handle_sign_in_sheet),
     "went": (forms.AttendeeForm, _handle_sign_out),
     "back": (forms.AttendeeForm, _handle_attendee_return),
-    "chair": (forms.AttendeeForm, _handle_take_chair),
+    "chair": (forms.AttendeeForm, _handle_set_meeting_chairperson),
     "aside": (forms.AttendeeForm, _handle_recusal),
-    "open": (forms.ActForm, _handle_open_session),
+    "open": (forms.ActForm, _handle_open_meeting_session),
     "break": (forms.ActForm, _handle_break_off_meeting),
-    "say": (forms.ContributionForm, _handle_contribution),
+    "say": (forms.ContributionForm, _handle_speech_opinion_or_remark),
     "waive": (forms.SpeechForm, _handle_withdraw_floor_request),
     "move": (forms.MotionForm, _handle_propose_motion),
     "second": (forms.MotionForm, _handle_second_motion),
@@ -230,10 +232,10 @@ ROOM_HANDLERS: dict[str, tuple[type[django_forms.Form], Callable[[RoomSubmission
     "withdraw": (forms.MotionForm, _handle_withdraw_motion),
     "vote": (forms.MotionForm, _handle_close_debate),
     "count": (forms.VoteCountForm, _handle_vote_count),
-    "options": (forms.SpendingOptionsForm, _handle_spending_options),
-    "slips": (forms.OptionBallotsForm, _handle_option_ballots),
+    "options": (forms.SpendingOptionsForm, _handle_set_spending_options),
+    "slips": (forms.OptionBallotsForm, _handle_spending_option_ballots),
     "slip": (forms.BallotCorrectionForm, _handle_ballot_correction),
-    "appraise": (forms.AppraiseForm, _handle_appraisal),
-    "result": (forms.ItemResultForm, _handle_item_result),
+    "appraise": (forms.AppraiseForm, _handle_duty_appraisal),
+    "result": (forms.ItemResultForm, _handle_agenda_item_result),
     "end": (forms.CloseMeetingForm, _handle_close_meeting),
 }

@@ -43,7 +43,7 @@ CAPACITY_PRIORITY = (
 )
 
 
-def _choose_attendee_capacity(submission: RoomSubmission, match: SignInMatch) -> str:
+def _choose_attendee_role(submission: RoomSubmission, match: SignInMatch) -> str:
     """Return the role in which somebody attends: from the meeting's list or an office held, else its procedure."""
     if match.office is not None:
         return Capacity.OFFICE
@@ -81,12 +81,12 @@ def _parse_picked_attendee(submission: RoomSubmission, key: str, typed: str) -> 
 
 
 def _identify_attendee(submission: RoomSubmission, typed: str) -> SignInMatch:
-    return _require_single_match(
+    return _require_single_matching_attendee(
         find_people_to_sign_in(typed, submission.meeting, submission.by, submission.now), typed
     )
 
 
-def _require_single_match(found: list[SignInMatch], typed: str) -> SignInMatch:
+def _require_single_matching_attendee(found: list[SignInMatch], typed: str) -> SignInMatch:
     """Return the only attendee who matches the typed text.
 
     Raises
@@ -113,7 +113,7 @@ def _build_sign_in_arguments(submission: RoomSubmission, match: SignInMatch) -> 
         "office": match.office,
         "listed": match.listed,
         "name": match.name,
-        "capacity": _choose_attendee_capacity(submission, match),
+        "capacity": _choose_attendee_role(submission, match),
         "of_age": submission.data.get("pick", "").startswith(ADULT),
         "another": submission.data.get("pick", "").endswith(ANOTHER),
     }
@@ -123,7 +123,7 @@ def _build_signed_in_result(row: Attendance) -> RoomActionResult:
     return RoomActionResult(_("%(name)s 签到了。") % {"name": row.name}, seat=str(row.uuid))
 
 
-def _build_namesake_question(refusal: Namesake, key: str) -> Choices:
+def _build_same_name_attendee_question(refusal: Namesake, key: str) -> Choices:
     return Choices(str(refusal), [(key + ANOTHER, refusal.seat.name, _("是另一位，签到"))])
 
 
@@ -140,7 +140,7 @@ def handle_sign_in(submission: RoomSubmission) -> RoomActionResult:
             actions.sign_in_attendee(**_build_sign_in_arguments(submission, match), **submission.action_kwargs)
         )
     except Namesake as refusal:
-        raise _build_namesake_question(refusal, submission.data["pick"] or match.key) from refusal
+        raise _build_same_name_attendee_question(refusal, submission.data["pick"] or match.key) from refusal
     except (NoVote, AgeUnclear) as refusal:
         if match.person is None or match.listed is not None:
             raise
@@ -176,7 +176,7 @@ def handle_unit_sign_in(submission: RoomSubmission) -> RoomActionResult:
             )
         )
     except Namesake as refusal:
-        raise _build_namesake_question(refusal, NAME) from refusal
+        raise _build_same_name_attendee_question(refusal, NAME) from refusal
 
 
 def handle_proxy_sign_in(submission: RoomSubmission) -> RoomActionResult:
@@ -201,7 +201,7 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     """
     start = timezone.localtime(submission.state.starts_at or submission.now)
     resolved = [
-        (line.typed, _resolve_sheet_line(submission, line, start))
+        (line.typed, _resolve_sign_in_sheet_line(submission, line, start))
         for line in sign_in_sheet.parse_sign_in_sheet(submission.data["sheet"])
     ]
     lines = [one for _typed, one in resolved if isinstance(one, SignInLine)]
@@ -222,17 +222,19 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     return RoomActionResult(message)
 
 
-def _resolve_sheet_line(submission: RoomSubmission, line: ParsedSignInLine, start: datetime) -> SignInLine | Refusal:
+def _resolve_sign_in_sheet_line(
+    submission: RoomSubmission, line: ParsedSignInLine, start: datetime
+) -> SignInLine | Refusal:
     """Return a sign-in sheet line's attendee with arrival and departure times, or a refusal naming the fault."""
     try:
-        at = sign_in_sheet.resolve_meeting_time(start, line.came) if line.came else min(start, submission.at)
-        went = sign_in_sheet.resolve_meeting_time(start, line.went) if line.went else None
+        at = sign_in_sheet.resolve_clock_time_near_meeting(start, line.came) if line.came else min(start, submission.at)
+        went = sign_in_sheet.resolve_clock_time_near_meeting(start, line.went) if line.went else None
         found = find_people_to_sign_in(line.who, submission.meeting, submission.by, submission.now, door=line.door)
         if not (found or line.is_one_name):
             message = _("没有查到“%(who)s”。一行只写一位的姓名、门牌和时间，别的话不写；名字分两段的，中间写“·”。")
             return Refusal(message % {"who": line.who})
         # The person attended, whether or not a known resident.
-        match = _require_single_match(found, line.who) if found else SignInMatch(line.who, "")
+        match = _require_single_matching_attendee(found, line.who) if found else SignInMatch(line.who, "")
     except Refusal as refusal:
         return refusal
     act = uuid5(submission.meeting.uuid, f"{line.who} {line.door} {at:%H:%M}")

@@ -11,7 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.access.views.wrong_person import serve_wrong_person_page
+from mulin.core.access.views.wrong_person import serve_record_reassignment_page
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.views.record import build_meeting_subject
@@ -38,14 +38,14 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
             intro="deliberation/strike_seat_intro.html",
         )
         return serve_action(request, subject, action)
-    return serve_wrong_person_page(
+    return serve_record_reassignment_page(
         request,
         replace(build_meeting_subject(row.meeting), url=reverse("deliberation:meeting", args=[number])),
         _("更正签到人"),
         what=row.meeting.title,
         was=f"{row.name} · {row.person.place.title}" if row.person else row.name,
         then=[_("到会的人数不变；这个座位上的发言和表决还算在这个座位上。")],
-        move=lambda person, _form: actions.correct_seat_holder(
+        move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now
         ),
         instead=Link(_("删除签到"), "?do=strike", "trash-2", _("这个签到没有对应的人？")),

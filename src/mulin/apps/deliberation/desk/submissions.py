@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 from uuid import UUID
 
-from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_room_attendees
+from mulin.apps.deliberation.queries.attendees import get_attendee_by_name, list_current_sitting_attendees
 from mulin.core.gate import Viewer
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings import rules
@@ -81,5 +81,5 @@ class RoomSubmission:
         if self.data.get("seat"):
             return UUID(str(self.data["seat"]))
         return get_attendee_by_name(
-            list_room_attendees(self.meeting, self.state, self.by, self.now), self.data["who"]
+            list_current_sitting_attendees(self.meeting, self.state, self.by, self.now), self.data["who"]
         ).uuid

@@ -28,7 +28,7 @@ from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def confirm_missing_votes(motion: Motion, answer: str) -> None:
+def require_vote_shortfall_confirmed(motion: Motion, answer: str) -> None:
     """Ask for confirmation if fewer votes were counted than voters present, unless `answer` confirms that gap.
 
     Raises
@@ -61,7 +61,7 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
                 corrected = actions.correct_vote_count(
                     number=record.meeting.thread.number, motion=motion, by=by, now=now, **fields
                 )
-                confirm_missing_votes(corrected, data["pick"])
+                require_vote_shortfall_confirmed(corrected, data["pick"])
         except Choices as question:
             form.choices = question.choices
             raise
@@ -94,7 +94,7 @@ def edit_vote_count(request: Request, number: str, motion: UUID) -> HttpResponse
         lambda: {
             "motion": motion_state,
             "account": vote_counts.describe_motion_result(record.meeting_state, motion_state),
-            "doubt": vote_counts.find_vote_invalidity(record.meeting_state, motion_state),
+            "doubt": vote_counts.find_reason_vote_is_invalid(record.meeting_state, motion_state),
             "reopening": reopening,
             "by_area": vote_counts.get_meeting_procedure(record.meeting_state).by_area,
             "act": uuid4(),

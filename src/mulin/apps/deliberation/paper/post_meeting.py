@@ -26,7 +26,7 @@ def _build_duty_table(owed: Sequence[DutyProgress]) -> typeset.Table:
     )
 
 
-def _build_posting_blocks(row: Resolution) -> Iterator[typeset.Block]:
+def _build_objection_or_revocation_blocks(row: Resolution) -> Iterator[typeset.Block]:
     """Yield the blocks on how to object to a resolution and the answers so far, or on its revocation."""
     if row.state == Resolution.State.REVOKED:
         yield typeset.Framed(_("这个决议撤销了"), truncate_for_poster(row.revoked_why), tone="warm")
@@ -61,7 +61,7 @@ def build_objection_forms(shown: MeetingPage, frame: MeetingLetterhead, *, count
     return [slip] * count
 
 
-def _build_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterator[typeset.Block]:  # noqa: FBT001
+def _build_agenda_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterator[typeset.Block]:  # noqa: FBT001
     if several:
         yield typeset.Heading(topic.item.title)
     counted = [vote for vote in topic.votes if not vote.amends]
@@ -85,7 +85,7 @@ def _build_item_result_blocks(topic: AgendaItemSummary, several: bool) -> Iterat
     if topic.owed:
         yield _build_duty_table(topic.owed)
     for row in topic.resolutions:
-        yield from _build_posting_blocks(row)
+        yield from _build_objection_or_revocation_blocks(row)
 
 
 def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Poster:
@@ -100,7 +100,7 @@ def build_meeting_result_poster(shown: MeetingPage, frame: MeetingLetterhead) ->
         facts.append((_("张贴"), _("至少 %(days)s 天") % {"days": POSTING_DAYS}))
     blocks: list[typeset.Block] = [typeset.Facts(facts)]
     for topic in shown.topics:
-        blocks += _build_item_result_blocks(topic, several=len(shown.topics) > 1)
+        blocks += _build_agenda_item_result_blocks(topic, several=len(shown.topics) > 1)
     return _build_meeting_poster(shown, frame, _("会议结果"), meeting.title, blocks)
 
 

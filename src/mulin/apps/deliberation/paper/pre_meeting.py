@@ -48,7 +48,7 @@ def describe_speaking_rules(procedure: Procedure | None) -> str:
     return "".join([*said, _("来不了的打值班电话，我们替您带话。")])
 
 
-def _describe_item_purpose(item: AgendaItemState) -> str:
+def _describe_agenda_item_purpose(item: AgendaItemState) -> str:
     told = {
         "inform": _("通报一下"),
         "hear": _("听一听大家的意见"),
@@ -79,7 +79,7 @@ def build_meeting_notice(
         typeset.Facts(facts),
     ]
     if shown.topics:
-        points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
+        points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
         blocks += [typeset.Heading(_("议什么")), typeset.Points(points)]
     blocks += [typeset.Heading(_("怎么说话")), typeset.Paragraph(describe_speaking_rules(procedure))]
     return typeset.Poster(
@@ -99,7 +99,7 @@ def build_meeting_notice(
     )
 
 
-def _build_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block]:
+def _build_reading_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block]:
     for topic in shown.topics:
         if topic.item.material or topic.item.files:
             yield typeset.Heading(_("材料：%(title)s") % {"title": topic.item.title})
@@ -112,7 +112,7 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
     facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
         facts.append((_("按什么规矩"), describe_voting_rules(state.procedure)))
-    points = [typeset.Point(topic.item.title, _describe_item_purpose(topic.item)) for topic in shown.topics]
+    points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in shown.topics]
     return typeset.Record(
         community=frame.community,
         title=_("%(title)s：议程和材料") % {"title": meeting.title},
@@ -121,7 +121,7 @@ def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> types
             typeset.Facts(facts),
             typeset.Heading(_("议程")),
             typeset.Points(points),
-            *_build_material_blocks(shown),
+            *_build_reading_material_blocks(shown),
         ],
         phone=frame.phone,
         day=frame.day,

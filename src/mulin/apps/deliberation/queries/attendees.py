@@ -38,11 +38,11 @@ class RoomAttendee:
         return f"{self.n} {self.name}"
 
 
-def list_room_attendees(
+def list_current_sitting_attendees(
     meeting: Meeting, state: rules.MeetingState, viewer: Viewer, now: datetime
 ) -> list[RoomAttendee]:
     """Return the attendees of the current sitting, ordered by their numbers."""
-    there = set(rules.list_seats_present(state.seats, now))
+    there = set(rules.list_attendees_present(state.seats, now))
     procedure = state.procedure or rules.NO_PROCEDURE
     rows = meetings.list_meeting_attendance(meeting, viewer).select_related("unit").order_by("pk")
     found: list[RoomAttendee] = []
@@ -55,7 +55,7 @@ def list_room_attendees(
             uuid=row.uuid,
             n=numbers[str(row.uuid)],
             name=row.name,
-            note=_describe_affiliation(row),
+            note=_describe_attendee_affiliation(row),
             letters=get_pinyin_initials(row.name),
             here=str(row.uuid) in there,
             votes=rules.has_voting_right(procedure, state, seat),
@@ -66,7 +66,7 @@ def list_room_attendees(
     return found
 
 
-def _describe_affiliation(row: Attendance) -> str:
+def _describe_attendee_affiliation(row: Attendance) -> str:
     if row.office is not None:
         return f"{row.office.group.title} {_(row.office.title)}"
     if row.unit is not None:

@@ -38,13 +38,13 @@ def list_meetings_between(viewer: Viewer, first: datetime, last: datetime, *, wi
     return _list_scheduled_meetings(viewer, within).filter(starts_at__gte=first, starts_at__lt=last).only(*LIST_COLUMNS)
 
 
-def list_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
+def list_meeting_calendar_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for every meeting from `since` on, the same for every subscriber."""
     rows = _list_scheduled_meetings(ANONYMOUS, within).filter(starts_at__gte=since)
-    return [build_feed_event(row) for row in rows.prefetch_related("agenda")]
+    return [build_meeting_calendar_event(row) for row in rows.prefetch_related("agenda")]
 
 
-def build_feed_event(row: Meeting) -> FeedEvent:
+def build_meeting_calendar_event(row: Meeting) -> FeedEvent:
     """Build the calendar event of a scheduled meeting, without an end time, which is not known."""
     assert row.starts_at is not None  # noqa: S101  only called meetings are asked for
     items = sorted(row.agenda.all(), key=attrgetter("order"))

@@ -27,7 +27,7 @@ from mulin.core.groups.models import Group
 from mulin.core.i18n import language
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Attendance, Capacity, Meeting
-from mulin.core.meetings.queries import get_visible_threads_by_number, list_visible_roll
+from mulin.core.meetings.queries import get_visible_threads_by_number, list_visible_meeting_roll
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.records.writing import EntryData, load_thread_entries
@@ -157,7 +157,7 @@ class MeetingRecord:
 def load_meeting_record(meeting: Meeting, lines: list[EntryData] | None = None) -> MeetingRecord:
     """Load a meeting's entries and compute its state; pass `lines` if the entries are already loaded."""
     lines = lines or load_thread_entries(meeting.thread)
-    meeting_state, room_state = room.compute_meeting_and_room(lines)
+    meeting_state, room_state = room.compute_meeting_and_room_states(lines)
     return MeetingRecord(meeting, lines, meeting_state, room_state)
 
 
@@ -188,13 +188,13 @@ def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, st
 
 
 def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
-    doubt = vote_counts.find_vote_invalidity(meeting, motion)
+    doubt = vote_counts.find_reason_vote_is_invalid(meeting, motion)
     return vote_counts.describe_motion_result(meeting, motion) + (
         _("这次表决要重来：%(why)s") % {"why": doubt} if doubt else ""
     )
 
 
-def _list_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> list[CountedMotion]:
+def _list_agenda_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> list[CountedMotion]:
     """Return an item's counted motions in order of voting, so an amendment precedes its main motion."""
     passed = {one.amends for one in said.motions.values() if one.amends and one.state == "passed"}
     found = [
@@ -205,7 +205,7 @@ def _list_item_votes(meeting: rules.MeetingState, said: Room, order: int) -> lis
     return sorted(found, key=lambda vote: vote.counted.at)
 
 
-def _list_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
+def _list_agenda_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
     sides, answers = dict(Side.choices), dict(Opinion.Answer.choices)
     return [
         AnsweredOpinion(
@@ -280,9 +280,9 @@ def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: b
         return None
     if not alone and not held.procedure.answer_opinions:
         return None
-    lines = rules.list_eligible_roll_lines(held.procedure, held)
+    lines = rules.list_roll_lines_with_vote(held.procedure, held)
     # Read as an anonymous visitor, so that only those who agreed to be named are listed.
-    names = list_visible_roll(meeting, gate.ANONYMOUS).values_list("name", flat=True)
+    names = list_visible_meeting_roll(meeting, gate.ANONYMOUS).values_list("name", flat=True)
     return Delegates(len(lines), sum(line.affected for line in lines), list(names))
 
 
@@ -306,7 +306,9 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
     topics = []
     for order, item in sorted(meeting_state.items.items()):
         here = [
-            duty for duty in duties if duty.resolution.meeting_id == meeting.pk and _get_duty_item_number(duty) == order
+            duty
+            for duty in duties
+            if duty.resolution.meeting_id == meeting.pk and _get_duty_agenda_item_number(duty) == order
         ]
         topics.append(
             AgendaItemSummary(
@@ -314,12 +316,12 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
                 item=item,
                 thread=faces.get(item.about),
                 sides=_group_speeches_by_side(room_state, order, texts),
-                votes=_list_item_votes(meeting_state, room_state, order),
-                opinions=_list_item_opinions(room_state, order, texts),
+                votes=_list_agenda_item_votes(meeting_state, room_state, order),
+                opinions=_list_agenda_item_opinions(room_state, order, texts),
                 resolutions=list({duty.resolution_id: duty.resolution for duty in here}.values()),
                 owed=list_duty_progress(here, today),
                 appraised=list_duty_progress(
-                    (duty for duty in duties if _is_appraised_under_item(room_state, order, duty)), today
+                    (duty for duty in duties if _is_duty_appraised_under_agenda_item(room_state, order, duty)), today
                 ),
                 files=[files[sha256] for sha256 in item.files if sha256 in files],
                 ticked=find_option_ballots(room_state, order, item.title),
@@ -339,9 +341,9 @@ def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, 
     )
 
 
-def _get_duty_item_number(duty: Duty) -> int:
+def _get_duty_agenda_item_number(duty: Duty) -> int:
     return duty.resolution.motion.order
 
 
-def _is_appraised_under_item(said: Room, order: int, duty: Duty) -> bool:
+def _is_duty_appraised_under_agenda_item(said: Room, order: int, duty: Duty) -> bool:
     return any((one.item, one.duty) == (order, str(duty.uuid)) for one in said.appraisals.values())

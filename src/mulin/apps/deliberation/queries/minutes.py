@@ -29,7 +29,7 @@ from mulin.core.records.days import to_local_date
 RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})
 
 
-def _describe_chair(record: MeetingRecord) -> str:
+def _describe_meeting_chairperson(record: MeetingRecord) -> str:
     """Describe a meeting's chair: an office holder by name, a resident only by capacity."""
     seat = next((row for row in record.seats if row.office and str(row.uuid) == record.meeting_state.chair), None)
     if seat is not None and seat.office is not None:
@@ -41,7 +41,7 @@ def _describe_chair(record: MeetingRecord) -> str:
     )
 
 
-def _format_recorder_names(record: MeetingRecord) -> str:
+def _format_minute_taker_names(record: MeetingRecord) -> str:
     """Return the names of the two staff members who recorded most of a meeting, the busier first."""
     actors = Counter(
         line.actor for line in record.lines if line.verb in RECORDER_EVENT_TYPES and line.actor != "system"
@@ -50,15 +50,15 @@ def _format_recorder_names(record: MeetingRecord) -> str:
     return _("、").join(known[actor] for actor, _n in actors.most_common(2) if actor in known)
 
 
-def _list_minutes_header_facts(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
+def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
     meeting, state = page.meeting, page.state
     yield _("时间"), format_meeting_time(state.opened_at or meeting.starts_at, state.closed_at)
     yield _("地点"), meeting.room
     if meeting.convenor:
         yield _("召集"), meeting.convenor.title
-    if chair := _describe_chair(record):
+    if chair := _describe_meeting_chairperson(record):
         yield _("主持"), chair
-    yield _("记录"), _format_recorder_names(record)
+    yield _("记录"), _format_minute_taker_names(record)
     entitled = rules.count_entitled_voters(state)
     if entitled:
         yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
@@ -91,7 +91,7 @@ def _add_full_stop(text: str) -> str:
     return said if said[-1:] in "。！？；…”）.!?" else f"{said}。"
 
 
-def _list_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
+def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
     for title, texts in topic.sides:
         yield f"{title}：{' '.join(_add_full_stop(text) for text in texts)}"
     for opinion in topic.opinions:
@@ -127,14 +127,14 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     parts = [
         MinutesSection(
             f"{format_chinese_numeral(n)}、{topic.item.title}",
-            tuple(_list_item_paragraphs(topic)) or (_("没有记下发言。"),),
+            tuple(_list_agenda_item_paragraphs(topic)) or (_("没有记下发言。"),),
         )
         for n, topic in enumerate(page.topics, 1)
     ]
     return format_minutes_text(
         ParsedMinutes(
             _("%(title)s会议纪要") % {"title": record.meeting.title},
-            tuple(_list_minutes_header_facts(record, page)),
+            tuple(_list_minutes_header_lines(record, page)),
             parts,
         )
     )

@@ -36,7 +36,7 @@ class OptionBallotSummary:
     @cached_property
     def outcome(self) -> budget.Outcome:
         """Return which spending options the budget pays for, as computed from these ballots."""
-        return option_ballots.compute_poll_outcome(self.state)
+        return option_ballots.compute_spending_poll_outcome(self.state)
 
     @cached_property
     def result(self) -> BudgetResult:
@@ -84,12 +84,12 @@ def find_option_ballots(said: Room, order: int, title: str) -> OptionBallotSumma
     return OptionBallotSummary(title, said.tickings[order]) if order in said.tickings else None
 
 
-def list_settled_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
+def list_final_spending_poll_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the results of the polls on spending options in a meeting's settled items, for other apps."""
     meeting = gate.filter_visible(Meeting.objects.filter(thread__number=number), viewer, "read").first()
     if meeting is None:
         return []
-    held, said = room.compute_meeting_and_room(load_thread_entries(meeting.thread))
+    held, said = room.compute_meeting_and_room_states(load_thread_entries(meeting.thread))
     return [
         OptionBallotSummary(item.title, one).result
         for order, one in said.tickings.items()

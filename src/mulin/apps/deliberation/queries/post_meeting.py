@@ -77,7 +77,7 @@ class MeetingFollowUp:
                 "",
                 "",
                 vote_counts.describe_motion_result(self.state, one),
-                vote_counts.find_vote_invalidity(self.state, one),
+                vote_counts.find_reason_vote_is_invalid(self.state, one),
             )
             for name, one in self.record.room_state.motions.items()
             if one.vote

@@ -13,13 +13,13 @@ from mulin.core.meetings.queries import list_related_meetings
 from mulin.core.records.models import Thread
 
 
-def build_remark_meetings_filter(numbers: Collection[str]) -> Q:
+def build_matter_origin_meetings_filter(numbers: Collection[str]) -> Q:
     """Return a filter for the meetings at which an attendee's remark gave rise to one of these matters."""
     voices = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
     return Q(pk__in=Remark.objects.filter(number__in=voices).values("meeting"))
 
 
-def build_posting_end_subquery(numbers: Collection[str]) -> Subquery:
+def build_posting_period_end_subquery(numbers: Collection[str]) -> Subquery:
     """Return a subquery for the earliest day on which a meeting's resolutions on these matters end posting."""
     rows = Resolution.objects.filter(meeting=OuterRef("pk"), state=Resolution.State.POSTED, matters__number__in=numbers)
     return Subquery(rows.order_by("posted_until").values("posted_until")[:1])

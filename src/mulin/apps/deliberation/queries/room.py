@@ -12,9 +12,9 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, ResolvedMatter, Side
-from mulin.apps.deliberation.queries.attendees import RoomAttendee, list_room_attendees
+from mulin.apps.deliberation.queries.attendees import RoomAttendee, list_current_sitting_attendees
 from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary, find_option_ballots
-from mulin.apps.deliberation.queries.sign_in_search import describe_listed_residence
+from mulin.apps.deliberation.queries.sign_in_search import describe_listed_person_address
 from mulin.apps.deliberation.rules import room as rules
 from mulin.apps.deliberation.rules import speaking_queue, vote_counts
 from mulin.apps.deliberation.rules import state as states
@@ -149,7 +149,7 @@ class RoomPage:
         return [attendee for attendee in self.people if attendee.here]
 
 
-def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
+def compute_meeting_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
     """Return the meeting room page's phase: "wanted" (no date yet), "before", "open", "broken" or "over".
 
     A meeting without a procedure is open from its announced start.
@@ -164,14 +164,16 @@ def compute_room_phase(state: meeting_rules.MeetingState, now: datetime) -> str:
     return "wanted" if state.phase is MeetingPhase.WANTED else "over"
 
 
-def build_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> RoomPage:
+def build_meeting_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: int = 0) -> RoomPage:
     """Build the meeting room page, reading entries, names and texts once; `item` is the current agenda item."""
     entries = load_thread_entries(meeting.thread)
-    state, room = rules.compute_meeting_and_room(entries)
+    state, room = rules.compute_meeting_and_room_states(entries)
     procedure = state.procedure or meeting_rules.NO_PROCEDURE
-    people = list_room_attendees(meeting, state, viewer, now)
-    phase = compute_room_phase(state, now)
-    builder = _RoomItemBuilder(state, room, {str(each.uuid): each for each in people}, _load_room_texts(room), now)
+    people = list_current_sitting_attendees(meeting, state, viewer, now)
+    phase = compute_meeting_room_phase(state, now)
+    builder = _RoomItemBuilder(
+        state, room, {str(each.uuid): each for each in people}, _load_meeting_contribution_texts(room), now
+    )
     duties = _list_duties_to_appraise(state)
     items = [builder.build_item(order, duties) for order in state.items]
     unsettled = [each for each in items if not each.item.disposition]
@@ -185,7 +187,7 @@ def build_room_page(meeting: Meeting, viewer: Viewer, now: datetime, *, item: in
         head=meeting_rules.compute_headcount_at(procedure, state, now),
         lost=meeting_rules.describe_missing_quorum(procedure, state, now) if phase == "open" else "",
         since=meeting_rules.find_quorum_lost_time(procedure, state, now) if phase == "open" else None,
-        hindered=_list_opening_obstacles(state, now) if phase == "before" else (),
+        hindered=_list_obstacles_to_opening_meeting(state, now) if phase == "before" else (),
         phase=phase,
         missing=_list_absent_members(meeting, state, viewer) if phase in {"before", "open"} else (),
     )
@@ -198,31 +200,33 @@ def _list_absent_members(
     signed_in = {seat.listed for seat in state.sitting_seats.values()}
     if set(state.roll) <= signed_in:
         return []
-    rows = list(meetings.list_visible_roll(meeting, viewer))
+    rows = list(meetings.list_visible_meeting_roll(meeting, viewer))
     names = Counter(row.name for row in rows)
     return [
         (
             row.uuid,
             row.name,
-            describe_listed_residence(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
+            describe_listed_person_address(row) if names[row.name] > 1 or (row.person and row.person.left_on) else "",
         )
         for row in rows
         if str(row.uuid) not in signed_in
     ]
 
 
-def _list_opening_obstacles(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
+def _list_obstacles_to_opening_meeting(state: meeting_rules.MeetingState, now: datetime) -> list[str]:
     """Return the reasons why the meeting cannot be opened yet."""
-    violations = meeting_rules.list_action_violations(state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now)
+    violations = meeting_rules.list_meeting_action_violations(
+        state.procedure or meeting_rules.NO_PROCEDURE, state, "open", now
+    )
     return [violation.words for violation in violations if violation.blocks]
 
 
-def load_room_state(meeting: Meeting) -> states.Room:
+def load_meeting_room_state(meeting: Meeting) -> states.Room:
     """Compute a meeting's speeches, motions and opinions so far from its entries."""
-    return rules.compute_meeting_and_room(load_thread_entries(meeting.thread))[1]
+    return rules.compute_meeting_and_room_states(load_thread_entries(meeting.thread))[1]
 
 
-def _load_room_texts(room: states.Room) -> dict[str, str]:
+def _load_meeting_contribution_texts(room: states.Room) -> dict[str, str]:
     """Return the texts of a room's speeches, opinions and remarks by uuid; erased ones are empty."""
     text_ids = [one.gist for one in room.speeches.values() if one.gist]
     text_ids += [one.text for one in room.opinions.values()] + [one.text for one in room.remarks.values()]
@@ -274,7 +278,7 @@ class _RoomItemBuilder:
             for name, motion in self.room.motions.items()
             if motion.item == order and motion.state not in states.OPEN
         ]
-        violations = meeting_rules.list_action_violations(
+        violations = meeting_rules.list_meeting_action_violations(
             self.state.procedure or meeting_rules.NO_PROCEDURE, self.state, "vote", self.at, order
         )
         draft = None if item.disposition else drafts.find_undecided_draft(self.state.kind, item.about)
@@ -303,7 +307,7 @@ class _RoomItemBuilder:
     def build_motion_row(self, motion_id: str) -> MotionRow:
         motion = self.room.motions[motion_id]
         result = vote_counts.describe_motion_result(self.state, motion)
-        invalidity = vote_counts.find_vote_invalidity(self.state, motion) if motion.vote else ""
+        invalidity = vote_counts.find_reason_vote_is_invalid(self.state, motion) if motion.vote else ""
         return MotionRow(
             motion_id,
             motion,

@@ -47,7 +47,7 @@ def find_people_to_sign_in(
     """Return the people who match a name, part of one, initials, a door or a card; entitled ones first, once each."""
     card = find_scanned_or_typed_card(typed)
     if card is not None:
-        line = meetings.list_visible_roll(meeting, viewer).filter(person=card.person).first()
+        line = meetings.list_visible_meeting_roll(meeting, viewer).filter(person=card.person).first()
         name, listed = (line.name, line.uuid) if line else (card.person.name, None)
         return [SignInMatch(name, "", card.person, listed=listed)]
     person = (
@@ -55,7 +55,7 @@ def find_people_to_sign_in(
     )  # refuses a door where the named person does not live
     people = [person] if person else meetings.search_possible_attendees(typed, meeting, viewer)
     holders = _find_office_holders(typed, meeting, to_local_date(now))
-    found = [*_find_listed_matches(typed, meeting, viewer, people, holders), *holders]
+    found = [*_find_matches_on_meeting_list(typed, meeting, viewer, people, holders), *holders]
     known = {comer.person.pk for comer in found if comer.person}
     found += [SignInMatch(one.name, one.place.title, one) for one in people if one.pk not in known]
     if person:
@@ -71,23 +71,23 @@ def find_people_to_sign_in(
     return (exact or found)[: MOST + 1]
 
 
-def describe_listed_residence(line: Listed) -> str:
+def describe_listed_person_address(line: Listed) -> str:
     """Return a listed person's address, or a note of having moved away, to tell namesakes apart."""
     if line.person is None:
         return ""
     return _("登记上已经不在这里住了") if line.person.left_on else str(line.person.place.title)
 
 
-def _find_listed_matches(
+def _find_matches_on_meeting_list(
     typed: str, meeting: Meeting, viewer: Viewer, people: list[Person], holders: list[SignInMatch]
 ) -> list[SignInMatch]:
     """Return matches from the meeting's list, leaving out people who are already offered as office holders."""
     by_office = {"capacity__in": (Capacity.COMMITTEE, Capacity.SUPERVISOR), "name__in": [one.name for one in holders]}
-    rows: list[Listed] = list(meetings.list_visible_roll(meeting, viewer).exclude(**by_office))
+    rows: list[Listed] = list(meetings.list_visible_meeting_roll(meeting, viewer).exclude(**by_office))
     return [
         SignInMatch(
             row.name,
-            f"{row.get_capacity_display()} {describe_listed_residence(row)}".strip(),
+            f"{row.get_capacity_display()} {describe_listed_person_address(row)}".strip(),
             row.person,
             listed=row.uuid,
         )

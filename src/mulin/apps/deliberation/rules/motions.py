@@ -9,14 +9,14 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import vote_counts
 from mulin.apps.deliberation.rules.preconditions import (
-    get_action_time,
+    get_meeting_action_time,
     require_agenda_item,
+    require_attendee_may_debate,
     require_attendee_present,
-    require_may_debate,
 )
 from mulin.apps.deliberation.rules.state import DECIDED, OPEN, Motion, Room
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
-from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
+from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.refusals import Refusal, require
 
 
@@ -32,13 +32,13 @@ def _replace_motion(room: Room, motion_id: str, motion: Motion) -> Room:
 
 
 def _require_voting_attendee(meeting: MeetingState, seat: str, entry: MeetingEntry, item: int) -> None:
-    require_may_debate(meeting, seat, get_action_time(entry))
-    require(vote_counts.has_vote_on_item(meeting, seat, item), _("列席的和要回避的不能提动议、附议。"))
+    require_attendee_may_debate(meeting, seat, get_meeting_action_time(entry))
+    require(vote_counts.may_vote_on_agenda_item(meeting, seat, item), _("列席的和要回避的不能提动议、附议。"))
 
 
-def require_votable_item(meeting: MeetingState, item: int, at: datetime) -> None:
+def require_votable_agenda_item(meeting: MeetingState, item: int, at: datetime) -> None:
     """Refuse unless the procedure lets the agenda item be voted on at this time, ignoring the quorum."""
-    violations = list_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "vote", at, item)
+    violations = list_meeting_action_violations(vote_counts.get_meeting_procedure(meeting), meeting, "vote", at, item)
     require_no_blocking_violations(violation for violation in violations if violation.code != "quorum")
 
 
@@ -46,7 +46,7 @@ def apply_motion_moved(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     """Add a new motion, or an amendment to the pending motion, to the room state."""
     payload = entry.payload
     require_agenda_item(meeting, payload["item"])
-    require_votable_item(meeting, payload["item"], get_action_time(entry))
+    require_votable_agenda_item(meeting, payload["item"], get_meeting_action_time(entry))
     require(payload["text"], _("请写动议的原文：一句话，能办、能表决。"))
     require(payload["mover"], _("动议要有人提：请选提议的人。"))
     _require_voting_attendee(meeting, payload["mover"], entry, payload["item"])
@@ -58,7 +58,7 @@ def apply_motion_moved(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     else:
         require(not pending_id, _("一次只议一个动议：请先表决或撤回前一个。"))
     motion = Motion(
-        payload["item"], payload["text"], payload["mover"], get_action_time(entry), amends=payload["amends"]
+        payload["item"], payload["text"], payload["mover"], get_meeting_action_time(entry), amends=payload["amends"]
     )
     if motion.amends:
         motion = replace(motion, replaces=room.motions[motion.amends].text)
@@ -82,7 +82,7 @@ def apply_motion_reworded(room: Room, meeting: MeetingState, entry: MeetingEntry
     require(motion.state == "moved", _("只能修正正在议的动议。"))
     require(not room.list_pending_amendments(payload["motion"]), _("还有修正没有表决。"))
     require(payload["text"] and payload["text"] != motion.text, _("请写修正后的原文。"))
-    require_attendee_present(meeting, motion.mover, get_action_time(entry))
+    require_attendee_present(meeting, motion.mover, get_meeting_action_time(entry))
     return _replace_motion(room, payload["motion"], replace(motion, text=payload["text"]))
 
 
@@ -120,19 +120,19 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     """
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
-    is_revote = motion.state in DECIDED and vote_counts.find_vote_invalidity(meeting, motion)
+    is_revote = motion.state in DECIDED and vote_counts.find_reason_vote_is_invalid(meeting, motion)
     require(motion.state not in DECIDED or is_revote, _("这个动议已经记过票数了。记错了，请用“更正票数”。"))
     require(motion.state == "closed" or is_revote, _("先结束讨论，再表决。"))
-    require_votable_item(meeting, motion.item, get_action_time(entry))
-    vote = vote_counts.compute_vote(
-        meeting, motion.item, get_action_time(entry), vote_counts.parse_counts(payload["counts"])
+    require_votable_agenda_item(meeting, motion.item, get_meeting_action_time(entry))
+    vote = vote_counts.compute_motion_vote_result(
+        meeting, motion.item, get_meeting_action_time(entry), vote_counts.parse_vote_counts(payload["counts"])
     )
     require(
         vote_counts.serialize_vote_figures(vote)
         == {field: payload[field] for field in vote_counts.RECORDED_VOTE_FIELDS},
         _("记下的票数和算出来的不一样。"),
     )
-    motion = _move_vote_to_history(motion)
+    motion = _archive_superseded_motion_vote(motion)
     after = _replace_motion(
         room, payload["motion"], replace(motion, state="passed" if vote.passed else "failed", vote=vote)
     )
@@ -141,11 +141,11 @@ def apply_vote_counted(room: Room, meeting: MeetingState, entry: MeetingEntry) -
     return after
 
 
-def _move_vote_to_history(motion: Motion, reason: str = "") -> Motion:
+def _archive_superseded_motion_vote(motion: Motion, reason: str = "") -> Motion:
     return replace(motion, vote=None, earlier=(*motion.earlier, (motion.vote, reason))) if motion.vote else motion
 
 
-def apply_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+def apply_vote_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Replace mistyped vote figures, checking the new ones against the attendance at the vote; keep both."""
     payload = entry.payload
     motion = _get_motion(room, payload["motion"])
@@ -153,7 +153,9 @@ def apply_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry
         raise Refusal(_("这个动议还没有记过票数。"))
     require(meeting.confirmed_at is None, _("纪要已经确认，不能再改；可以加一条说明。"))
     require(payload["reason"], _("请写为什么更正，比如照计票单核对过。"))
-    vote = vote_counts.compute_vote(meeting, motion.item, motion.vote.at, vote_counts.parse_counts(payload["counts"]))
+    vote = vote_counts.compute_motion_vote_result(
+        meeting, motion.item, motion.vote.at, vote_counts.parse_vote_counts(payload["counts"])
+    )
     require(vote.counts != motion.vote.counts, _("和现在记的票数一样，不用更正。"))
     require(
         vote_counts.serialize_vote_figures(vote)
@@ -171,7 +173,9 @@ def apply_count_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry
         )
         room = _replace_motion(room, motion.amends, replace(main, text=new_text))
     after = replace(
-        _move_vote_to_history(motion, payload["reason"]), state="passed" if vote.passed else "failed", vote=vote
+        _archive_superseded_motion_vote(motion, payload["reason"]),
+        state="passed" if vote.passed else "failed",
+        vote=vote,
     )
     return _replace_motion(room, payload["motion"], after)
 
@@ -181,7 +185,8 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
     motion_id = entry.payload["motion"]
     motion = _get_motion(room, motion_id)
     require(
-        motion.state == "closed" or vote_counts.find_vote_invalidity(meeting, motion), _("这次表决是算数的，不用重议。")
+        motion.state == "closed" or vote_counts.find_reason_vote_is_invalid(meeting, motion),
+        _("这次表决是算数的，不用重议。"),
     )
     state = "void" if meeting.items[motion.item].disposition else "moved"
     if motion.amends:
@@ -190,4 +195,4 @@ def apply_motion_reopened(room: Room, meeting: MeetingState, entry: MeetingEntry
             state = "void"
         elif motion.state == "passed" and main.text == motion.text:
             room = _replace_motion(room, motion.amends, replace(main, text=motion.replaces, state="moved"))
-    return _replace_motion(room, motion_id, replace(_move_vote_to_history(motion), state=state))
+    return _replace_motion(room, motion_id, replace(_archive_superseded_motion_vote(motion), state=state))

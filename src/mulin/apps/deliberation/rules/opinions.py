@@ -6,7 +6,11 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules.preconditions import get_action_time, require_agenda_item, require_attendee_present
+from mulin.apps.deliberation.rules.preconditions import (
+    get_meeting_action_time,
+    require_agenda_item,
+    require_attendee_present,
+)
 from mulin.apps.deliberation.rules.speaking_queue import SIDES
 from mulin.apps.deliberation.rules.state import Appraisal, Opinion, Room
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
@@ -23,9 +27,9 @@ def apply_opinion_given(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     payload = entry.payload
     require_agenda_item(meeting, payload["item"])
     require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require_attendee_present(meeting, payload["seat"], get_action_time(entry))
+    require_attendee_present(meeting, payload["seat"], get_meeting_action_time(entry))
     opinion = Opinion(
-        payload["item"], payload["seat"], payload["side"], get_action_time(entry), payload["text"]["sealed"]
+        payload["item"], payload["seat"], payload["side"], get_meeting_action_time(entry), payload["text"]["sealed"]
     )
     return replace(room, opinions={**room.opinions, payload["act"]: opinion})
 
@@ -39,13 +43,15 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
     require(not opinion.answer, _("这条意见已经答复过了。"))
     require(payload["answer"] in ANSWERS, _("请选采纳、部分采纳，或者没有采纳。"))
     require(payload["reason"], _("请写理由：采纳了哪些、怎么用，或者为什么没有采纳。"))
-    after = replace(opinion, answer=payload["answer"], reason=payload["reason"], answered_at=get_action_time(entry))
+    after = replace(
+        opinion, answer=payload["answer"], reason=payload["reason"], answered_at=get_meeting_action_time(entry)
+    )
     return replace(room, opinions={**room.opinions, payload["opinion"]: after})
 
 
 def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Add an attendee's appraisal of a duty; units, office holders and workers may not appraise."""
-    payload, at = entry.payload, get_action_time(entry)
+    payload, at = entry.payload, get_meeting_action_time(entry)
     require_agenda_item(meeting, payload["item"])
     require_attendee_present(meeting, payload["seat"], at)
     require(

@@ -12,8 +12,8 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import vote_counts
-from mulin.apps.deliberation.rules.motions import require_votable_item
-from mulin.apps.deliberation.rules.preconditions import get_action_time, require_agenda_item
+from mulin.apps.deliberation.rules.motions import require_votable_agenda_item
+from mulin.apps.deliberation.rules.preconditions import get_meeting_action_time, require_agenda_item
 from mulin.apps.deliberation.rules.state import STRUCK, VOID, OptionBallot, OptionPoll, Room
 from mulin.core import parsing
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
@@ -45,7 +45,7 @@ def parse_option_ballot(line: str, top: int) -> OptionBallot:
     return tuple(sorted(map(int, numbers)))
 
 
-def get_option_poll(room: Room, item: int) -> OptionPoll:
+def get_spending_option_poll(room: Room, item: int) -> OptionPoll:
     """Return an agenda item's poll on spending options, refusing if it has none."""
     found = room.tickings.get(item)
     if found is None:
@@ -57,7 +57,7 @@ def _require_open_agenda_item(meeting: MeetingState, entry: MeetingEntry) -> int
     item: int = entry.payload["item"]
     require_agenda_item(meeting, item)
     require(not meeting.items[item].disposition, _("这个议题已经记了结果，不能再改勾的单子。"))
-    require_votable_item(meeting, item, get_action_time(entry))
+    require_votable_agenda_item(meeting, item, get_meeting_action_time(entry))
     return item
 
 
@@ -74,12 +74,14 @@ def _clean_option_ballot(ticking: OptionPoll, plain: Any) -> OptionBallot:
     return tuple(plain)
 
 
-def _store_option_poll(room: Room, meeting: MeetingState, entry: MeetingEntry, ticking: OptionPoll) -> Room:
+def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: MeetingEntry, ticking: OptionPoll) -> Room:
     """Store a poll, refusing more ballots than voters; voters who left since the options were listed still count."""
     item = entry.payload["item"]
-    before = get_option_poll(room, item)
-    require(before.at <= get_action_time(entry), _("选项后来重新列过，这张单子是原来的，不算。"))
-    voters = max(before.voters, vote_counts.compute_item_headcount(meeting, item, get_action_time(entry)).counted)
+    before = get_spending_option_poll(room, item)
+    require(before.at <= get_meeting_action_time(entry), _("选项后来重新列过，这张单子是原来的，不算。"))
+    voters = max(
+        before.voters, vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
+    )
     require(
         ticking.returned <= voters,
         _("这样就有 %(n)s 张单子，多于能投票的 %(voters)s 位，没有记。请对一对是不是录重了。")
@@ -88,7 +90,7 @@ def _store_option_poll(room: Room, meeting: MeetingState, entry: MeetingEntry, t
     return replace(room, tickings={**room.tickings, item: replace(ticking, voters=voters)})
 
 
-def apply_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
     payload, item = entry.payload, _require_open_agenda_item(meeting, entry)
     options = [(name, cost) for name, cost in payload["options"]]
@@ -99,33 +101,33 @@ def apply_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry)
         payload["anew"] or not (before and before.returned),
         _("已经录了单子。要重新列，请勾上“录过的单子不算，重新勾”。"),
     )
-    voters = vote_counts.compute_item_headcount(meeting, item, get_action_time(entry)).counted
-    ticking = OptionPoll(payload["money"], tuple(options), payload["most"], get_action_time(entry), voters)
+    voters = vote_counts.compute_agenda_item_headcount(meeting, item, get_meeting_action_time(entry)).counted
+    ticking = OptionPoll(payload["money"], tuple(options), payload["most"], get_meeting_action_time(entry), voters)
     return replace(room, tickings={**room.tickings, item: ticking})
 
 
 def apply_option_ballots_entered(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Append ballots to a poll on spending options; each gets the next number."""
-    ticking = get_option_poll(room, _require_open_agenda_item(meeting, entry))
+    ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
     slips = [_clean_option_ballot(ticking, plain) for plain in entry.payload["slips"]]
     require(slips, _("还没有写勾了哪几项。"))
     require(STRUCK not in slips, _("要删掉一张，请用“改一张”。"))
-    return _store_option_poll(room, meeting, entry, replace(ticking, slips=(*ticking.slips, *slips)))
+    return _store_spending_option_poll(room, meeting, entry, replace(ticking, slips=(*ticking.slips, *slips)))
 
 
 def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
-    ticking, number = get_option_poll(room, _require_open_agenda_item(meeting, entry)), entry.payload["slip"]
+    ticking, number = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry)), entry.payload["slip"]
     require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
     slips = (
         *ticking.slips[: number - 1],
         _clean_option_ballot(ticking, entry.payload["ticks"]),
         *ticking.slips[number:],
     )
-    return _store_option_poll(room, meeting, entry, replace(ticking, slips=slips))
+    return _store_spending_option_poll(room, meeting, entry, replace(ticking, slips=slips))
 
 
-def compute_poll_outcome(ticking: OptionPoll) -> budget.Outcome:
+def compute_spending_poll_outcome(ticking: OptionPoll) -> budget.Outcome:
     """Compute which options the budget pays for under the ballots so far, most ticks first."""
     prices = {str(number): cost for number, (_name, cost) in enumerate(ticking.options, 1)}
     ballots = [map(str, slip) for slip in ticking.slips if not isinstance(slip, str)]

@@ -6,12 +6,12 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.core.meetings.rules.presence import list_seats_present
+from mulin.core.meetings.rules.presence import list_attendees_present
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import require
 
 
-def get_action_time(entry: MeetingEntry) -> datetime:
+def get_meeting_action_time(entry: MeetingEntry) -> datetime:
     """Return when an action took place in the meeting, which may be before its entry was written."""
     return datetime.fromisoformat(entry.payload["at"])
 
@@ -24,10 +24,10 @@ def require_agenda_item(meeting: MeetingState, order: int) -> None:
 def require_attendee_present(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee was signed in and present at the given time."""
     require(seat in meeting.seats, _("请先签到。"))
-    require(seat in list_seats_present(meeting.seats, at), _("这位那时候不在会场。"))
+    require(seat in list_attendees_present(meeting.seats, at), _("这位那时候不在会场。"))
 
 
-def require_may_debate(meeting: MeetingState, seat: str, at: datetime) -> None:
+def require_attendee_may_debate(meeting: MeetingState, seat: str, at: datetime) -> None:
     """Refuse unless the attendee is present and is not a chair whom the procedure requires to be neutral."""
     require_attendee_present(meeting, seat, at)
     neutral = meeting.procedure is not None and meeting.procedure.neutral_chair

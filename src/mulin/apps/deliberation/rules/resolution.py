@@ -144,7 +144,7 @@ def _apply_objection_answered(state: Resolution, said: MeetingEntry) -> Resoluti
     return replace(state, objections={**state.objections, fact["order"]: one})
 
 
-def _apply_duty_detached(state: Resolution, said: MeetingEntry) -> Resolution:
+def _apply_duty_detached_from_matter(state: Resolution, said: MeetingEntry) -> Resolution:
     """Unlink a resolution's duty from a matter that can take no commitment, so the duty is tracked by itself."""
     name = said.payload["duty"]
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
@@ -163,7 +163,7 @@ def _apply_resolution_in_force(state: Resolution, said: MeetingEntry) -> Resolut
     return replace(state, state="in_force", in_force_at=said.at)
 
 
-def _advance_if_complete(state: Resolution) -> Resolution:
+def _advance_resolution_if_complete(state: Resolution) -> Resolution:
     """Advance a resolution to delivered once no duty is left, and to evaluated once its matters are closed."""
     if state.state == "in_force" and not state.left:
         state = replace(state, state="delivered")
@@ -179,17 +179,21 @@ def _apply_duty_done(state: Resolution, said: MeetingEntry) -> Resolution:
     assert duty is not None  # noqa: S101  asked just above
     require(not duty.number, _("这一项已经成了事项上的承诺，请在那件事里记“办完了”。"))
     require(fact["text"], _("请写办得怎么样。"))
-    return _advance_if_complete(replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)}))
+    return _advance_resolution_if_complete(
+        replace(state, duties={**state.duties, fact["duty"]: replace(duty, done=True)})
+    )
 
 
 def _apply_commitment_delivered(state: Resolution, said: MeetingEntry) -> Resolution:
     """Mark a duty as done because its commitment was delivered; a later evaluation does not change the date."""
     name = said.payload["duty"]
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
-    return _advance_if_complete(replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)}))
+    return _advance_resolution_if_complete(
+        replace(state, duties={**state.duties, name: replace(state.duties[name], done=True)})
+    )
 
 
-def _build_matter_transition(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
+def _build_matter_state_recorder(where: str) -> Callable[[Resolution, MeetingEntry], Resolution]:
     """Return the transition that records a matter's new state on a resolution."""
 
     def apply_matter_state(state: Resolution, said: MeetingEntry) -> Resolution:
@@ -202,7 +206,7 @@ def _build_matter_transition(where: str) -> Callable[[Resolution, MeetingEntry],
             for name, duty in state.duties.items()
         }
         after = replace(state, duties=duties, matters={**state.matters, number: stands})
-        return _advance_if_complete(replace(after, state="in_force") if where == "reopened" else after)
+        return _advance_resolution_if_complete(replace(after, state="in_force") if where == "reopened" else after)
 
     return apply_matter_state
 
@@ -225,13 +229,13 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "resolution_in_force": _apply_resolution_in_force,
     "duty_done": _apply_duty_done,
     "duty_kept": _apply_commitment_delivered,
-    "duty_detached": _apply_duty_detached,
+    "duty_detached": _apply_duty_detached_from_matter,
     "objection_raised": _apply_objection_raised,
     "objection_answered": _apply_objection_answered,
     "redacted": lambda state, _said: state,
-    "matter_delivered": _build_matter_transition("delivered"),
-    "matter_closed": _build_matter_transition("closed"),
-    "matter_reopened": _build_matter_transition("reopened"),
+    "matter_delivered": _build_matter_state_recorder("delivered"),
+    "matter_closed": _build_matter_state_recorder("closed"),
+    "matter_reopened": _build_matter_state_recorder("reopened"),
     "resolution_revoked": _apply_resolution_revoked,
 }
 

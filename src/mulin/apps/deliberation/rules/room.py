@@ -1,6 +1,6 @@
 """The state machine of a meeting room, over the entries that deliberation adds to the meeting's thread.
 
-Only `apply_room_entry` knows which entry may follow which. Actions call it before writing, and `mulin verify` calls
+Only `apply_meeting_room_entry` knows which entry may follow which. Actions call it before writing, and `mulin verify` calls
 it again for every stored entry; both must agree. Each entry carries its submission's uuid (a repeat is
 refused) and the time of the action, which may precede the time of writing if a recorder was offline.
 """
@@ -13,18 +13,28 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.rules import motions, opinions, option_ballots, speaking_queue
-from mulin.apps.deliberation.rules.preconditions import get_action_time, require_agenda_item, require_attendee_present
+from mulin.apps.deliberation.rules.preconditions import (
+    get_meeting_action_time,
+    require_agenda_item,
+    require_attendee_present,
+)
 from mulin.apps.deliberation.rules.state import Remark, Room
 from mulin.core.meetings import rules
-from mulin.core.meetings.rules.preconditions import is_in_session
+from mulin.core.meetings.rules.preconditions import is_meeting_in_session
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
 from mulin.core.refusals import Refusal, require
 
-__all__ = ["LATE_EVENT_TYPES", "ROOM_EVENT_TYPES", "Room", "apply_room_entry", "compute_meeting_and_room"]
+__all__ = [
+    "LATE_EVENT_TYPES",
+    "ROOM_EVENT_TYPES",
+    "Room",
+    "apply_meeting_room_entry",
+    "compute_meeting_and_room_states",
+]
 
 
-def _apply_remark_noted(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
-    payload, at = entry.payload, get_action_time(entry)
+def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    payload, at = entry.payload, get_meeting_action_time(entry)
     if payload["item"]:
         require_agenda_item(meeting, payload["item"])
     if payload["seat"]:
@@ -39,7 +49,7 @@ def _apply_remark_noted(room: Room, meeting: MeetingState, entry: MeetingEntry) 
     )
 
 
-def _apply_series_joined(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
+def _apply_meeting_joined_series(room: Room, _meeting: MeetingState, entry: MeetingEntry) -> Room:
     require(not room.series, _("这个会已经排在一组三会里了。"))
     return replace(room, series=entry.payload["series"])
 
@@ -54,17 +64,17 @@ _TRANSITIONS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "motion_withdrawn": motions.apply_motion_withdrawn,
     "debate_closed": motions.apply_debate_closed,
     "counted": motions.apply_vote_counted,
-    "count_corrected": motions.apply_count_corrected,
+    "count_corrected": motions.apply_vote_count_corrected,
     "motion_reopened": motions.apply_motion_reopened,
-    "options_listed": option_ballots.apply_options_listed,
+    "options_listed": option_ballots.apply_spending_options_listed,
     "slips_typed": option_ballots.apply_option_ballots_entered,
     "slip_corrected": option_ballots.apply_option_ballot_corrected,
-    "queue_cleared": speaking_queue.apply_queue_cleared,
+    "queue_cleared": speaking_queue.apply_speaking_queue_cleared,
     "opinion_given": opinions.apply_opinion_given,
     "opinion_answered": opinions.apply_opinion_answered,
     "appraised": opinions.apply_appraisal_given,
-    "remark_noted": _apply_remark_noted,
-    "series_joined": _apply_series_joined,
+    "remark_noted": _apply_attendee_remark_recorded,
+    "series_joined": _apply_meeting_joined_series,
 }
 ROOM_EVENT_TYPES = frozenset(_TRANSITIONS)
 # An offline device may still send these after the meeting has closed.
@@ -75,20 +85,20 @@ _ANY_TIME_EVENT_TYPES = frozenset(
 )
 
 
-def apply_room_entry(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+def apply_meeting_room_entry(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Return a meeting room's state after one more room entry, refusing an entry that the rules forbid."""
     action_id = entry.payload["act"]
     require(action_id not in room.acts, _("这一笔已经记过了。"))
     if entry.verb not in _ANY_TIME_EVENT_TYPES:
-        require(get_action_time(entry) <= entry.at, _("时间不能在将来。"))
+        require(get_meeting_action_time(entry) <= entry.at, _("时间不能在将来。"))
         require(
-            is_in_session(meeting, get_action_time(entry), late=entry.verb in LATE_EVENT_TYPES),
+            is_meeting_in_session(meeting, get_meeting_action_time(entry), late=entry.verb in LATE_EVENT_TYPES),
             _("会没有开着，不能记这一笔。"),
         )
     return replace(_TRANSITIONS[entry.verb](room, meeting, entry), acts=room.acts | {action_id})
 
 
-def compute_meeting_and_room(entries: Iterable[MeetingEntry]) -> tuple[MeetingState, Room]:
+def compute_meeting_and_room_states(entries: Iterable[MeetingEntry]) -> tuple[MeetingState, Room]:
     """Compute the states of a meeting and of its room from the meeting's entries."""
     meeting: MeetingState | None = None
     room = Room()
@@ -98,7 +108,7 @@ def compute_meeting_and_room(entries: Iterable[MeetingEntry]) -> tuple[MeetingSt
         elif meeting is None:
             break
         else:
-            room = apply_room_entry(room, meeting, entry)
+            room = apply_meeting_room_entry(room, meeting, entry)
     if meeting is None:
         raise Refusal(_("还没有这个会。"))
     return meeting, room

@@ -47,7 +47,7 @@ class ParsedSignInLine:
         return _ONE_NAME.fullmatch(self.who) is not None
 
 
-def _split_name_and_door(words: str) -> tuple[str, str]:
+def _split_name_and_door_number(words: str) -> tuple[str, str]:
     parts = [part for part in _APART.split(extract_name_and_door(words) or words) if part]
     joined = _JOINED.fullmatch(parts[0]) if len(parts) == 1 else None
     if joined and address.parse_address(joined[2]):
@@ -56,7 +56,7 @@ def _split_name_and_door(words: str) -> tuple[str, str]:
     return " ".join(names), " ".join(part for part in parts if part not in names)
 
 
-def _extract_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
+def _extract_arrival_departure_times(line: str) -> tuple[str, list[tuple[time, bool]]]:
     """Return a line without its times, and each time with whether it is marked as a departure."""
     times = []
 
@@ -86,8 +86,8 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
     """
     above: time | None = None
     for line in filter(None, map(str.strip, sheet.splitlines())):
-        words, times = _extract_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
-        who, door = _split_name_and_door(words)
+        words, times = _extract_arrival_departure_times(" ".join(line.translate(_WIDE).split())[:LONGEST_LINE])
+        who, door = _split_name_and_door_number(words)
         if not who:
             continue
         if len(line) > LONGEST_LINE or not _is_line_fully_parsed(door, times):
@@ -99,7 +99,7 @@ def parse_sign_in_sheet(sheet: str) -> Iterator[ParsedSignInLine]:
         yield ParsedSignInLine(line, who, door, above, went)
 
 
-def resolve_meeting_time(begins: datetime, at: time) -> datetime:
+def resolve_clock_time_near_meeting(begins: datetime, at: time) -> datetime:
     """Return the datetime nearest a meeting's start for a clock time: 7:05 may be evening, 0:30 the next day."""
     moment = datetime.combine(begins.date(), at, tzinfo=begins.tzinfo)
     meant = (moment + timedelta(hours=later) for later in ((0, 12, 24) if at.hour < 12 else (0,)))

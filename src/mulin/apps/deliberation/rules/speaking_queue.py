@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.rules.preconditions import get_action_time, require_may_debate
+from mulin.apps.deliberation.rules.preconditions import get_meeting_action_time, require_attendee_may_debate
 from mulin.apps.deliberation.rules.state import Room, Speech
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import MeetingEntry, MeetingState
@@ -18,7 +18,7 @@ OPPOSITE = {"for": "against", "against": "for"}
 MAX_SPEECH_SECONDS = 24 * 3600
 
 
-def count_speeches_by_seat(room: Room, item: int, motion: str) -> Counter[str]:
+def count_speeches_by_attendee(room: Room, item: int, motion: str) -> Counter[str]:
     """Count each attendee's speeches on an agenda item while the given motion was pending."""
     return Counter(
         speech.seat
@@ -33,7 +33,7 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
     Each position is chosen as if the speakers before it had already spoken.
     """
     motion = room.find_pending_motion(item)
-    spoken, waiting, found = count_speeches_by_seat(room, item, motion), room.list_floor_requests(item), []
+    spoken, waiting, found = count_speeches_by_attendee(room, item, motion), room.list_floor_requests(item), []
     last = _find_last_speaker_side(room, item, motion)
     alternate = procedure is None or procedure.alternate
     while waiting:
@@ -82,12 +82,12 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
     """Add an attendee's request for the floor to the speaking queue."""
     payload = entry.payload
     require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
-    require_may_debate(meeting, payload["seat"], get_action_time(entry))
+    require_attendee_may_debate(meeting, payload["seat"], get_meeting_action_time(entry))
     speech = Speech(
         payload["item"],
         payload["seat"],
         payload["side"],
-        get_action_time(entry),
+        get_meeting_action_time(entry),
         room.find_pending_motion(payload["item"]),
     )
     require(
@@ -103,10 +103,10 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
 
 def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
-    payload, at = entry.payload, get_action_time(entry)
+    payload, at = entry.payload, get_meeting_action_time(entry)
     require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
     require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
-    require_may_debate(meeting, payload["seat"], at)
+    require_attendee_may_debate(meeting, payload["seat"], at)
     name = payload["speech"] or payload["act"]
     waiting = room.speeches.get(name)
     if payload["speech"]:
@@ -140,7 +140,7 @@ def list_stale_floor_requests(room: Room, meeting: MeetingState) -> list[str]:
     ]
 
 
-def apply_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
+def apply_speaking_queue_cleared(room: Room, meeting: MeetingState, _said: MeetingEntry) -> Room:
     """Withdraw the floor requests left from a broken-off sitting, which would block every later vote."""
     down = {name: replace(room.speeches[name], state="waived") for name in list_stale_floor_requests(room, meeting)}
     return replace(room, speeches={**room.speeches, **down})

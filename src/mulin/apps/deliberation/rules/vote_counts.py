@@ -23,17 +23,19 @@ from mulin.core.refusals import Refusal
 RECORDED_VOTE_FIELDS = ("entitled", "present", "conflicted", "procedure", "passed", "needed", "of")
 
 
-def parse_counts(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
+def parse_vote_counts(rows: Iterable[Mapping[str, Any]]) -> tuple[ChannelCount, ...]:
     """Build a motion's vote counts, one per voting method, from the dicts stored in a register entry."""
     return tuple(ChannelCount(**row) for row in rows)
 
 
-def serialize_count(count: ChannelCount) -> dict[str, Any]:
+def serialize_vote_count(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the dict that an entry stores."""
-    return build_count_columns(count) | ({"area": count.area, "area_yes": count.area_yes} if count.area else {})
+    return build_vote_count_column_values(count) | (
+        {"area": count.area, "area_yes": count.area_yes} if count.area else {}
+    )
 
 
-def build_count_columns(count: ChannelCount) -> dict[str, Any]:
+def build_vote_count_column_values(count: ChannelCount) -> dict[str, Any]:
     """Return a vote count as the column values of its database row."""
     return {
         "channel": count.channel,
@@ -52,34 +54,36 @@ def get_meeting_procedure(meeting: MeetingState) -> Procedure:
     return meeting.procedure
 
 
-def has_vote_on_item(meeting: MeetingState, seat: str, item: int) -> bool:
+def may_vote_on_agenda_item(meeting: MeetingState, seat: str, item: int) -> bool:
     """Return whether an attendee may vote on an item: entitled under the procedure and not recused."""
     attendee = meeting.seats[seat]
     return has_voting_right(get_meeting_procedure(meeting), meeting, attendee) and item not in attendee.conflicts
 
 
-def compute_item_headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
+def compute_agenda_item_headcount(meeting: MeetingState, item: int, at: datetime) -> Headcount:
     """Return the numbers entitled, present and recused for an agenda item at a given time."""
     return compute_headcount_at(get_meeting_procedure(meeting), meeting, at, item)
 
 
-def count_method_participants(count: ChannelCount) -> int:
+def count_voters_using_voting_method(count: ChannelCount) -> int:
     """Count the people who used one voting method: ballots issued, or hands counted."""
     return count.returned if count.issued is None else max(count.issued, count.returned)
 
 
-def compute_vote(meeting: MeetingState, item: int, at: datetime, counts: tuple[ChannelCount, ...]) -> Vote:
+def compute_motion_vote_result(
+    meeting: MeetingState, item: int, at: datetime, counts: tuple[ChannelCount, ...]
+) -> Vote:
     """Compute a vote's verdict from its counts, refusing a missing quorum or more votes than voters."""
     procedure = get_meeting_procedure(meeting)
     quorum_problem = describe_missing_quorum(procedure, meeting, at, item)
     if quorum_problem:
         raise Refusal(quorum_problem)
-    headcount = compute_item_headcount(meeting, item, at)
+    headcount = compute_agenda_item_headcount(meeting, item, at)
     verdict = compute_motion_verdict(
         procedure, MotionTally(headcount.entitled, headcount.counted, counts, meeting.area)
     )
     # Issued ballots count, not only returned ones: whoever took a ballot may not also raise a hand.
-    participants = sum(count_method_participants(count) for count in counts)
+    participants = sum(count_voters_using_voting_method(count) for count in counts)
     if participants > headcount.counted:
         params = {"people": participants, "counted": headcount.counted}
         raise Refusal(
@@ -103,7 +107,7 @@ def serialize_vote_figures(vote: Vote) -> dict[str, Any]:
     return {name: getattr(vote, name) for name in RECORDED_VOTE_FIELDS}
 
 
-def describe_verdict(meeting: MeetingState, vote: Vote) -> str:
+def describe_vote_verdict(meeting: MeetingState, vote: Vote) -> str:
     """Describe a vote's verdict in one sentence with its figures."""
     return compute_motion_verdict(
         get_meeting_procedure(meeting), MotionTally(vote.entitled, vote.counted, vote.counts, meeting.area)
@@ -117,7 +121,7 @@ def count_non_voters(vote: Vote) -> int:
 
 def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     """Describe a motion's verdict, the number who did not vote, and every earlier count that was replaced."""
-    sentences = [describe_verdict(meeting, motion.vote)] if motion.vote else []
+    sentences = [describe_vote_verdict(meeting, motion.vote)] if motion.vote else []
     if motion.vote and (non_voters := count_non_voters(motion.vote)):
         sentences.append(_("另有 %(n)s 位在场，没有表决。") % {"n": non_voters})
     for vote, reason in motion.earlier:
@@ -132,7 +136,7 @@ def describe_motion_result(meeting: MeetingState, motion: Motion) -> str:
     return " ".join(sentences)
 
 
-def find_vote_invalidity(meeting: MeetingState, motion: Motion) -> str:
+def find_reason_vote_is_invalid(meeting: MeetingState, motion: Motion) -> str:
     """Return why a vote is invalid under the attendance as now recorded, or "" if it is still valid.
 
     A departure recorded late, on another device, may show that the quorum was missing, or that more votes
@@ -141,7 +145,7 @@ def find_vote_invalidity(meeting: MeetingState, motion: Motion) -> str:
     if motion.vote is None:
         return ""
     try:
-        recomputed = compute_vote(meeting, motion.item, motion.vote.at, motion.vote.counts)
+        recomputed = compute_motion_vote_result(meeting, motion.item, motion.vote.at, motion.vote.counts)
     except Refusal as refusal:
         return str(refusal)
     if recomputed.passed != motion.vote.passed:

@@ -16,4 +16,6 @@ def download_meeting_ics(request: Request, number: str) -> HttpResponse:
     row = get_meeting_or_404(request, number)
     if row.starts_at is None:
         raise Http404
-    return serve_calendar_feed(request, [queries.build_feed_event(row)], title=row.title, file=f"{number}.ics")
+    return serve_calendar_feed(
+        request, [queries.build_meeting_calendar_event(row)], title=row.title, file=f"{number}.ics"
+    )

@@ -37,7 +37,7 @@ def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
 
     def save_objection(form: OwnObjectionForm) -> None:
         data, sender = form.cleaned_data, by.ref or rate_limits.get_client_ip(request)
-        if not worker and not rate_limits.consume_attempt(
+        if not worker and not rate_limits.consume_rate_limit_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):
             raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))

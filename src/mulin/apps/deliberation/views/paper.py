@@ -28,10 +28,10 @@ from mulin.core.access import qr
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids, render_printout
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries import list_visible_roll
-from mulin.core.meetings.rules import count_entitled_voters, list_voting_seats
+from mulin.core.meetings.queries import list_visible_meeting_roll
+from mulin.core.meetings.rules import count_entitled_voters, list_attendees_who_may_vote
 from mulin.core.records.days import to_local_date
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
@@ -58,7 +58,7 @@ class PrintoutRequest:
         """Return the number of voters present or, if there are none, the number entitled to attend."""
         state = self.page.state
         there = (
-            len(list_voting_seats(state.procedure, state, state.closed_at or self.now))
+            len(list_attendees_who_may_vote(state.procedure, state, state.closed_at or self.now))
             if state.procedure
             else self.page.total
         )
@@ -95,7 +95,7 @@ class MeetingPrintoutType:
     )  # the others print what the public page shows
 
 
-def _build_requested_notice(asked: PrintoutRequest) -> PrintoutPieces:
+def _build_requested_meeting_notice(asked: PrintoutRequest) -> PrintoutPieces:
     paper = "A3" if asked.query.get("paper") == "A3" else "A4"
     return pre_meeting.build_meeting_notice(asked.page, asked.frame, paper=paper)  # type: ignore[arg-type]
 
@@ -120,12 +120,12 @@ def _build_requested_option_ballots(asked: PrintoutRequest) -> PrintoutPieces:
 
 
 def _build_sign_in_sheet_disclosure(asked: PrintoutRequest) -> Disclosure:
-    people = iter_column_uuids(list_visible_roll(asked.page.meeting, asked.viewer), "person__uuid")
+    people = iter_column_uuids(list_visible_meeting_roll(asked.page.meeting, asked.viewer), "person__uuid")
     return Disclosure(people, "name", gettext_noop("打印会议签到表"))
 
 
 PAPERS: dict[str, MeetingPrintoutType] = {
-    "notice": MeetingPrintoutType(_("通知"), "poster", _build_requested_notice),
+    "notice": MeetingPrintoutType(_("通知"), "poster", _build_requested_meeting_notice),
     "agenda": MeetingPrintoutType(
         _("议程和材料"), "record", lambda asked: pre_meeting.build_agenda_printout(asked.page, asked.frame)
     ),
@@ -133,7 +133,7 @@ PAPERS: dict[str, MeetingPrintoutType] = {
         _("签到表"),
         "list",
         lambda asked: pre_meeting.build_sign_in_sheet(
-            asked.page, asked.frame, list(list_visible_roll(asked.page.meeting, asked.viewer))
+            asked.page, asked.frame, list(list_visible_meeting_roll(asked.page.meeting, asked.viewer))
         ),
         kept=True,
         discloses=_build_sign_in_sheet_disclosure,
@@ -181,7 +181,7 @@ def _prepare_printout(
     viewer = request.viewer
     if paper.kept:
         gate.require_permission(viewer, "keep", row)
-    day = find_latest_sealed_day()
+    day = find_latest_day_with_checksum()
     link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
     around = build_meeting_letterhead(row, link=link, day=to_local_date(now), day_code=day.code if day else "")
     asked = PrintoutRequest(

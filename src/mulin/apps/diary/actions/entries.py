@@ -1,6 +1,6 @@
 """Writing diary entries, recording how their issues were resolved, and creating voices from them.
 
-Only `create_voice_from_entry` and `save_note_as_voice` write a register entry: the diary is private and
+Only `create_voice_from_diary_entry` and `save_note_as_voice` write a register entry: the diary is private and
 erasable, it has no thread, and a public line saying when a worker wrote about whom would expose both. A voice
 created from it is like any other, and is in the register.
 """
@@ -80,12 +80,12 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     typed = note.text.strip() or (RECORDING_PLACEHOLDER if note.recording else "")
     text = rules.clean_entry_text(typed) if typed or not note.photos else ""
     pictures = _clean_photos(note.photos)
-    rules.validate_heard_time(note.heard_at, now)
+    rules.validate_diary_entry_time(note.heard_at, now)
     if note.settled:
-        rules.validate_resolution(note.settled.way, note.settled.whom, note.settled.due_on)
+        rules.validate_diary_issue_resolution(note.settled.way, note.settled.whom, note.settled.due_on)
     if not by.can("voice.record", note.community.path):
         raise Http404
-    door, place = _resolve_address(note.community, note.door, text)
+    door, place = _resolve_diary_entry_address(note.community, note.door, text)
     with transaction.atomic():
         try:
             with transaction.atomic():
@@ -97,18 +97,18 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
                     place=place,
                     heard_at=note.heard_at,
                     written_at=min(note.written_at, now),
-                    versions=" ".join(_list_version_ids(note)),
+                    versions=" ".join(_list_diary_entry_version_ids(note)),
                     received_at=now,
                     follow_on=note.follow_on,
                 )
         # The uuid has arrived before; the inner savepoint keeps the outer transaction usable.
         except IntegrityError:
-            return _merge_resent_entry(note, text, by=by, now=now)
+            return _merge_resubmitted_diary_entry(note, text, by=by, now=now)
         DiaryPhoto.objects.bulk_create(DiaryPhoto(entry=entry, picture=picture) for picture in pictures)
         if note.recording:
             store_diary_recording(entry, note.recording, now)
         if note.settled:
-            _create_resolution(entry, note.settled, now)
+            _create_diary_issue_resolution(entry, note.settled, now)
         search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
@@ -120,7 +120,7 @@ def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
     return [picture for picture, *_rest in cleaned]
 
 
-def _resolve_address(community: Place, door: str, text: str) -> tuple[str, Place]:
+def _resolve_diary_entry_address(community: Place, door: str, text: str) -> tuple[str, Place]:
     """Return the address as typed, and its place if known; a private note never creates a place.
 
     Without an address, a known one at the start of the text counts (`3-201 王奶奶 水管漏`).
@@ -131,7 +131,7 @@ def _resolve_address(community: Place, door: str, text: str) -> tuple[str, Place
     return typed or (begins if place else ""), place or community
 
 
-def _create_resolution(entry: DiaryEntry, settled: Resolution, now: datetime) -> DiaryThing:
+def _create_diary_issue_resolution(entry: DiaryEntry, settled: Resolution, now: datetime) -> DiaryThing:
     return DiaryThing.objects.create(
         entry=entry,
         way=settled.way,
@@ -143,13 +143,16 @@ def _create_resolution(entry: DiaryEntry, settled: Resolution, now: datetime) ->
     )
 
 
-def _merge_resent_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
-    entry = lock_own_entry(note.uuid, by=by)
-    known, mine = entry.versions.split() or [rules.format_version_id(entry.written_at)], _list_version_ids(note)
+def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
+    entry = lock_own_diary_entry(note.uuid, by=by)
+    known, mine = (
+        entry.versions.split() or [rules.format_diary_version_id(entry.written_at)],
+        _list_diary_entry_version_ids(note),
+    )
     if mine[-1] in known:
         return entry
     if known[-1] in mine and rules.can_edit_entry_text(entry.received_at, now):
-        entry.text, (entry.door, entry.place) = text, _resolve_address(note.community, note.door, text)
+        entry.text, (entry.door, entry.place) = text, _resolve_diary_entry_address(note.community, note.door, text)
         entry.heard_at, entry.written_at = note.heard_at, min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*known, *mine]))
     else:
@@ -161,16 +164,16 @@ def _merge_resent_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetim
     if (way := note.settled) and not entry.things.filter(
         way=way.way, whom=way.whom.strip(), due_on=way.due_on
     ).exists():
-        _create_resolution(entry, way, now)
+        _create_diary_issue_resolution(entry, way, now)
     search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
 
-def _list_version_ids(note: DiaryInput) -> list[str]:
-    return [rules.format_version_id(at) for at in (*note.replaces, note.written_at)]
+def _list_diary_entry_version_ids(note: DiaryInput) -> list[str]:
+    return [rules.format_diary_version_id(at) for at in (*note.replaces, note.written_at)]
 
 
-def lock_own_entry(uuid: UUID, *, by: Viewer) -> DiaryEntry:
+def lock_own_diary_entry(uuid: UUID, *, by: Viewer) -> DiaryEntry:
     """Lock one of the actor's own diary entries."""
     entry = lock_row_or_404(DiaryEntry, "place", uuid=uuid)
     gate.require_permission(by, "own", entry)
@@ -185,9 +188,9 @@ def update_diary_entry(
     `seen` is the digest of the text that the form was opened with. Writes no register entry.
     """
     kept = rules.clean_entry_text(text)
-    rules.validate_heard_time(heard_at, now)
+    rules.validate_diary_entry_time(heard_at, now)
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         if not rules.can_edit_entry_text(entry.received_at, now):
             raise Refusal(_("过了一天，原来的字不能再改。想到什么，请写在补记里。"))
         if seen and seen != rules.compute_text_digest(entry.text):
@@ -197,9 +200,9 @@ def update_diary_entry(
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
         entry.text, entry.heard_at, entry.written_at = kept, heard_at, now
         entry.versions = " ".join(
-            [*(entry.versions.split() or [rules.format_version_id(before)]), rules.format_version_id(now)]
+            [*(entry.versions.split() or [rules.format_diary_version_id(before)]), rules.format_diary_version_id(now)]
         )
-        entry.door, entry.place = _resolve_address(community, door, kept)
+        entry.door, entry.place = _resolve_diary_entry_address(community, door, kept)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
         search.refresh_search_index(DIARY, [entry.pk])
 
@@ -208,7 +211,7 @@ def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, k
     """Append a later addition to a diary entry, at any time. Writes no register entry."""
     kept = rules.clean_entry_text(text)
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
             DiaryAddition.objects.create(entry=entry, text=kept, at=now)
             search.refresh_search_index(DIARY, [entry.pk])
@@ -217,7 +220,7 @@ def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, k
 def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Link a diary entry to the people and household it is about, if visible. Writes no register entry."""
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         wanted = set(people)
         found = list(gate.filter_visible(list_current_residents().filter(uuid__in=wanted), by, "read"))
         if len(found) != len(wanted):
@@ -229,13 +232,13 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
         entry.save(update_fields=["household"])
 
 
-def record_diary_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "") -> None:
+def record_diary_issue_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "") -> None:
     """Record how one issue of a diary entry was resolved. Writes no register entry."""
-    rules.validate_resolution(settled.way, settled.whom, settled.due_on)
+    rules.validate_diary_issue_resolution(settled.way, settled.whom, settled.due_on)
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         if idempotency.claim_form_token(key, now=now) is None:
-            _create_resolution(entry, settled, now)
+            _create_diary_issue_resolution(entry, settled, now)
             search.refresh_search_index(DIARY, [entry.pk])
 
 
@@ -245,7 +248,7 @@ def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: dat
     Writes no register entry.
     """
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         if thing is None:
             entry.followed_at = entry.followed_at or now
             entry.save(update_fields=["followed_at"])
@@ -258,12 +261,12 @@ def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: dat
 def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Set or clear the day on which to follow a diary entry up. Writes no register entry."""
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         entry.follow_on, entry.followed_at = on, None
         entry.save(update_fields=["follow_on", "followed_at"])
 
 
-def create_voice_from_entry(
+def create_voice_from_diary_entry(
     *,
     uuid: UUID,
     words: str,
@@ -282,7 +285,7 @@ def create_voice_from_entry(
     The diary links to the voice, but the voice not to the diary. The same key creates it only once.
     """
     with transaction.atomic():
-        entry = lock_own_entry(uuid, by=by)
+        entry = lock_own_diary_entry(uuid, by=by)
         recorded = DiaryRecording.objects.filter(entry=entry)
         aloud = recorded.first() if with_recording else None
         slip = intake.record_voice(
@@ -310,11 +313,11 @@ def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
     """Store a diary note and file it as a report (voice) with place, photos and recording; once per uuid."""
     words = "" if note.recording and not note.text.strip() else rules.clean_entry_text(note.text)
     with transaction.atomic():
-        entry = lock_own_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)
+        entry = lock_own_diary_entry(save_diary_entry(note=note, by=by, now=now).uuid, by=by)
         if earlier := entry.drawn.select_related("voice__thread").order_by("pk").first():
             return earlier.voice
         where = parse_problem_location(entry.door, home=entry.place)
-        return create_voice_from_entry(
+        return create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=words,
             place=entry.place,

@@ -22,7 +22,7 @@ def store_diary_recording(entry: DiaryEntry, recording: ValidatedRecording, now:
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(row.uuid)})
 
 
-def _run_conversion_job(work: JobRun) -> None:
+def _run_audio_conversion_job(work: JobRun) -> None:
     rows = DiaryRecording.objects.filter(uuid=work.facts["recording"])
     row = rows.first()
     if row is None or work.cursor.get("converted"):
@@ -34,5 +34,5 @@ def _run_conversion_job(work: JobRun) -> None:
             rows.update(sound=converted.data, content_type=converted.content_type)
 
 
-def register_conversion_job() -> None:
-    jobs.register(CONVERT, _run_conversion_job, title=gettext_lazy("转换录音"))
+def register_audio_conversion_job() -> None:
+    jobs.register(CONVERT, _run_audio_conversion_job, title=gettext_lazy("转换录音"))

@@ -23,7 +23,7 @@ from mulin.apps.diary.forms import DiaryForm
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records.days import to_local_date
@@ -67,12 +67,12 @@ def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
     )
 
 
-def _build_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
+def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
     words = truncatechars(text or entry.text, EXCERPT_LENGTH) or _("（只有照片）")
     return Cell(words, href=reverse("diary:entry", args=[entry.uuid]))
 
 
-def _build_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
+def _build_issue_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
     tags = []
     for thing in entry.things.all():
         late = not thing.done_at and thing.due_on and thing.due_on < today
@@ -84,21 +84,21 @@ def _build_resolution_cell(today: date, entry: DiaryEntry) -> Cell:
     return Cell(tags=tuple(tags), note=_("已转诉求 %(number)s") % {"number": numbers} if numbers else "")
 
 
-def build_entry_columns(today: date) -> list[Column]:
+def build_diary_list_columns(today: date) -> list[Column]:
     """Build the list columns of a diary, the viewer's own or a colleague's."""
 
     def build_place_cell(entry: DiaryEntry) -> Cell:
         return Cell(entry.door or entry.place.title, note=_("、").join(one.name for one in entry.people.all()))
 
     return [
-        Column(_("情况记录"), _build_entry_link_cell),
+        Column(_("情况记录"), _build_diary_entry_link_cell),
         Column(_("地点 / 居民"), build_place_cell),
         Column(_("时间"), "heard_at", sort="heard_at"),
-        Column(_("处理情况"), partial(_build_resolution_cell, today)),
+        Column(_("处理情况"), partial(_build_issue_resolution_cell, today)),
     ]
 
 
-def _filter_by_resolution(rows: QuerySet[DiaryEntry], ways: list[str]) -> QuerySet[DiaryEntry]:
+def _filter_diary_by_resolution_type(rows: QuerySet[DiaryEntry], ways: list[str]) -> QuerySet[DiaryEntry]:
     return rows.filter(pk__in=DiaryThing.objects.filter(way__in=ways).values("entry"))
 
 
@@ -119,7 +119,7 @@ def list_diary_entries(request: Request) -> HttpResponse:
         "heard_at": timezone.localtime(now),
         "uuid": uuid.uuid4(),
     }
-    form = DiaryForm(request.POST or None, communities=list_recordable_communities(viewer), initial=first)
+    form = DiaryForm(request.POST or None, communities=list_communities_allowed_for_intake(viewer), initial=first)
     if form.is_valid():
         with refusal_as_form_error(form):
             actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
@@ -136,11 +136,11 @@ def list_diary_entries(request: Request) -> HttpResponse:
         filters=[
             # First, because the search index gives the rows that the other filters narrow.
             SearchFilter(_("搜索日记"), apply=lambda _rows, words: queries.search_diary_entries(viewer, words)),
-            ChoiceFilter("way", _("处理方式"), Way.choices, apply=_filter_by_resolution),
+            ChoiceFilter("way", _("处理方式"), Way.choices, apply=_filter_diary_by_resolution_type),
             DateFilter(_("日期"), "heard_at__date"),
             ChoiceFilter("year", _("年份"), [(year, str(year)) for year in years], "heard_at__year"),
         ],
-        columns=build_entry_columns(today),
+        columns=build_diary_list_columns(today),
         export=None,
         empty=_("还没有日记"),
         per_page=queries.ROWS,
@@ -169,7 +169,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
         columns=[
             Column(
                 pgettext("kind", "事项"),
-                lambda row: _build_entry_link_cell(row.entry, row.thing.what if row.thing else ""),
+                lambda row: _build_diary_entry_link_cell(row.entry, row.thing.what if row.thing else ""),
             ),
             Column(_("地点"), lambda row: row.entry.door or row.entry.place.title),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),

@@ -30,7 +30,7 @@ from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.rules import can_edit_entry_text, compute_text_digest
 from mulin.apps.voice.actions import location
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core import gate
 from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.people.models import Person
@@ -44,14 +44,14 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 
 
-def _submit_voice_from_entry(
+def _submit_voice_from_diary_entry(
     request: Request, entry: DiaryEntry, people: list[Person], now: datetime, form: VoiceFromEntryForm
 ) -> None:
     data, by, place = form.cleaned_data, request.viewer, entry.place
     if data["door"].strip():
         community = Place.objects.get(path=get_community_path(entry.place.path))
         place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
-    slip = actions.create_voice_from_entry(
+    slip = actions.create_voice_from_diary_entry(
         uuid=entry.uuid,
         words=data["words"],
         kind=data["kind"],
@@ -74,10 +74,10 @@ def _parse_uuid_or_404(typed: str) -> str:
         raise Http404 from bad
 
 
-def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
+def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> dict[str, Action]:
     viewer = request.viewer
     own: dict[str, Any] = {"uuid": entry.uuid, "by": viewer, "now": now}
-    households, people = queries.list_residents_at_entry(entry, viewer)
+    households, people = queries.list_residents_at_diary_address(entry, viewer)
     likely = [str(one.uuid) for one in list(entry.people.all()) or queries.guess_mentioned_person(people, entry.text)]
     to_draw = {"words": entry.text, "person": likely[0] if len(likely) == 1 else ""}
     to_draw["door" if extract_leading_address(entry.door) else "where"] = entry.door  # 北门车棚 is a place, but no door
@@ -89,7 +89,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
 
     def record_issue_resolution(form: ResolutionForm) -> None:
         data = form.cleaned_data
-        actions.record_diary_resolution(
+        actions.record_diary_issue_resolution(
             settled=Resolution(data["way"], data["what"], data["whom"], data["due_on"]), key=data["key"], **own
         )
 
@@ -102,7 +102,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
     return {
         "draw": Action(
             _("登记为诉求"),
-            partial(_submit_voice_from_entry, request, entry, people, now),
+            partial(_submit_voice_from_diary_entry, request, entry, people, now),
             partial(
                 VoiceFromEntryForm,
                 people=people,
@@ -147,7 +147,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
         "change": Action(
             _("修改"),
             lambda form: actions.update_diary_entry(**form.cleaned_data, **own),
-            partial(EditEntryForm, communities=list_recordable_communities(viewer), initial=written),
+            partial(EditEntryForm, communities=list_communities_allowed_for_intake(viewer), initial=written),
             offered=can_edit_entry_text(entry.received_at, now),
             note=_("保存后一天之内可以修改，以后只能补记。"),
             button=_("保存修改"),
@@ -156,7 +156,7 @@ def _build_entry_actions(request: Request, entry: DiaryEntry, now: datetime) -> 
     }
 
 
-def _list_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
+def _list_diary_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
     for thing in parts["things"]:
         yield TimelineItem(thing.at, thing.get_way_display(), thing.whom, thing.what)
         if thing.due_on and thing.done_at:
@@ -176,7 +176,9 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
 
     def build_context() -> dict[str, Any]:
         parts, today = (
-            queries.select_entry_parts(entry, None if own else queries.get_handover_time(viewer, entry.author)),
+            queries.select_diary_entry_related_rows(
+                entry, None if own else queries.get_diary_handover_time(viewer, entry.author)
+            ),
             to_local_date(now),
         )
         return {
@@ -188,7 +190,7 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
             "tagged": entry.people.all(),
             "open_things": [(one, build_due_cell(one.due_on, today)) for one in parts["things"] if not one.done_at],
             "follow_due": build_due_cell(entry.follow_on, today),
-            "history": sorted(_list_entry_history(parts), key=lambda item: item.at or now, reverse=True),
+            "history": sorted(_list_diary_entry_history(parts), key=lambda item: item.at or now, reverse=True),
         }
 
     heard_on = format_short_date(to_local_date(entry.heard_at), to_local_date(now))
@@ -201,7 +203,7 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
         dated=entry,
         context=build_context,
     )
-    offered = _build_entry_actions(request, entry, now) if own else {}
+    offered = _build_diary_entry_actions(request, entry, now) if own else {}
     if not what:
         next_step = "draw" if entry.text and not entry.drawn.exists() else "add"
         return serve_record(request, record, offered, next_step=next_step)
@@ -225,7 +227,7 @@ def play_diary_recording(request: Request, uuid: UUID) -> HttpResponse:
     """Return a diary recording to anybody who may read its entry."""
     readable = gate.filter_visible(DiaryEntry.objects.all(), request.viewer, "read")
     row = get_object_or_404(DiaryRecording, uuid=uuid, entry__in=readable)
-    return audio.serve_recording(request, bytes(row.sound), row.content_type)
+    return audio.serve_audio_recording(request, bytes(row.sound), row.content_type)
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_handover
-from mulin.apps.diary.desk.entries import build_entry_columns
+from mulin.apps.diary.desk.entries import build_diary_list_columns
 from mulin.apps.diary.forms import DiaryHandoverForm
 from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
@@ -92,14 +92,14 @@ def withdraw_diary_handover(request: Request, uuid: UUID) -> HttpResponse:
 def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
     """Show, read-only, a colleague's diary that was handed over to the viewer."""
     viewer, author = request.viewer, f"login:{uuid}"
-    until = queries.get_handover_time(viewer, author)
+    until = queries.get_diary_handover_time(viewer, author)
     listing = Listing(
         title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},
         subtitle=_("交接给您的，只能查看"),
         parent=Link(_("日记交接"), reverse("diary:handover")),
         rows=queries.select_diary_entries(viewer, author=author, until=until),
         filters=[DateFilter(_("日期"), "heard_at__date")],
-        columns=build_entry_columns(to_local_date(timezone.now())),
+        columns=build_diary_list_columns(to_local_date(timezone.now())),
         export=None,
         empty=_("还没有日记"),
         per_page=queries.ROWS,

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.diary.actions import entries as actions
 from mulin.apps.diary.desk.entries import build_diary_input, get_default_community_path
 from mulin.apps.diary.forms import DiaryForm
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
@@ -33,7 +33,7 @@ SHELL = OfflineShell(
 )
 
 
-def get_draft_owner_id(viewer: Viewer) -> str:
+def get_offline_draft_owner_id(viewer: Viewer) -> str:
     """Return the uuid of the viewer's login, which marks the drafts on a phone that the viewer may see and send."""
     return viewer.ref.removeprefix("login:")
 
@@ -57,10 +57,10 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
     else:
         answer = JsonResponse(
             {
-                "owner": get_draft_owner_id(viewer),
+                "owner": get_offline_draft_owner_id(viewer),
                 "name": viewer.name,
                 "token": get_token(request),
-                "communities": [[place.path, place.title] for place in list_recordable_communities(viewer)],
+                "communities": [[place.path, place.title] for place in list_communities_allowed_for_intake(viewer)],
                 "community": get_default_community_path(viewer),
             }
         )
@@ -72,9 +72,9 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
 def receive_diary_entry(request: Request) -> HttpResponse:
     """Accept an entry from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer, now = request.viewer, timezone.now()
-    if request.POST.get("owner") != get_draft_owner_id(viewer):
+    if request.POST.get("owner") != get_offline_draft_owner_id(viewer):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
-    form = DiaryForm(request.POST, communities=list_recordable_communities(viewer))
+    form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)
     try:
@@ -87,7 +87,7 @@ def receive_diary_entry(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_offline_diary_page(request: Request) -> HttpResponse:
     """Return the diary form that a phone caches for offline use; it holds no personal data."""
-    form = DiaryForm(communities=list_recordable_communities(Viewer()))
+    form = DiaryForm(communities=list_communities_allowed_for_intake(Viewer()))
     return render(request, "diary/shell.html", {"form": form})
 
 

@@ -15,9 +15,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.diary.paper import render_diary_volume, render_excerpts_for_person
+from mulin.apps.diary.paper import render_diary_excerpts_for_person, render_diary_volume
 from mulin.apps.diary.queries import volumes as queries
-from mulin.apps.diary.queries.entries import ROWS, get_handover_time
+from mulin.apps.diary.queries.entries import ROWS, get_diary_handover_time
 from mulin.core.access.actions.access_log import log_access
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.records.days import to_local_date
@@ -31,27 +31,31 @@ def download_diary_volume(request: Request, year: int, part: int = 0, uuid: UUID
     """Return the PDF of a year's diary: the viewer's own or, with `uuid`, one that a colleague handed over."""
     viewer = request.viewer
     author = f"login:{uuid}" if uuid else viewer.ref
-    until = get_handover_time(viewer, author) if author != viewer.ref else None
+    until = get_diary_handover_time(viewer, author) if author != viewer.ref else None
     if year not in YEARS:
         raise Http404
-    rows = queries.list_volume_entries(viewer, year, part, author=author, until=until)
+    rows = queries.list_diary_volume_entries(viewer, year, part, author=author, until=until)
     writer = get_public_actor_names([author]).get(author, "") or _("已经离开的社工")
     return render_diary_volume(rows, writer=writer, year=year, part=part, until=until)
 
 
 @declare_page_access(verb="voice.record", post=True)
-def list_entries_about_person(request: Request, uuid: UUID) -> HttpResponse:
+def list_diary_entries_about_person(request: Request, uuid: UUID) -> HttpResponse:
     """List the viewer's entries about one person, to select and print for that person; each access is logged."""
     viewer, now = request.viewer, timezone.now()
-    person, rows = queries.get_person_and_mentions(viewer, uuid)
+    person, rows = queries.get_person_and_diary_mentions(viewer, uuid)
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     if not shown.paginator.count:
         raise Http404
-    wanted = queries.filter_ticked_entries(rows, set(request.POST.getlist("entry"))) if request.method == "POST" else []
+    wanted = (
+        queries.filter_selected_diary_entries(rows, set(request.POST.getlist("entry")))
+        if request.method == "POST"
+        else []
+    )
     if request.method == "POST" and not wanted:
         messages.error(request, _("请先勾选要打印的日记。"))
         return redirect("diary:about", uuid=uuid)
     if wanted:
-        return render_excerpts_for_person(person, wanted, writer=viewer.name, today=to_local_date(now))
+        return render_diary_excerpts_for_person(person, wanted, writer=viewer.name, today=to_local_date(now))
     with log_access(subjects=[person.uuid], field="diary", purpose=gettext_noop("把日记抄给本人"), by=viewer, now=now):
         return render(request, "diary/about.html", {"person": person, "page": shown, "today": to_local_date(now)})

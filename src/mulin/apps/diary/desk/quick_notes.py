@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.diary.actions import entries as actions
 from mulin.apps.diary.actions.entries import DiaryInput
 from mulin.apps.diary.desk.entries import get_default_community_path
-from mulin.apps.diary.desk.offline_sync import build_form_error_response, get_draft_owner_id
+from mulin.apps.diary.desk.offline_sync import build_form_error_response, get_offline_draft_owner_id
 from mulin.apps.diary.forms import QuickNoteForm
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
@@ -68,7 +68,10 @@ def take_quick_note(request: Request) -> HttpResponse:
     asked = {name: request.GET[name] for name in ("door", "community") if name in request.GET}
     initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **asked}
     form = QuickNoteForm(
-        request.POST or None, request.FILES or None, communities=list_recordable_communities(viewer), initial=initial
+        request.POST or None,
+        request.FILES or None,
+        communities=list_communities_allowed_for_intake(viewer),
+        initial=initial,
     )
     if form.is_valid():
         with refusal_as_form_error(form, files="photos"):
@@ -82,9 +85,9 @@ def take_quick_note(request: Request) -> HttpResponse:
 def receive_quick_note(request: Request) -> HttpResponse:
     """Accept a note from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
     viewer = request.viewer
-    if request.POST.get("owner") != get_draft_owner_id(viewer):
+    if request.POST.get("owner") != get_offline_draft_owner_id(viewer):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
-    form = QuickNoteForm(request.POST, request.FILES, communities=list_recordable_communities(viewer))
+    form = QuickNoteForm(request.POST, request.FILES, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         return build_form_error_response(form)
     try:
@@ -98,7 +101,9 @@ def receive_quick_note(request: Request) -> HttpResponse:
 def show_offline_note_page(request: Request) -> HttpResponse:
     """Return the quick-note page that a phone caches for offline use; it holds no personal data."""
     return render(
-        request, "diary/note_shell.html", {"form": QuickNoteForm(communities=list_recordable_communities(Viewer()))}
+        request,
+        "diary/note_shell.html",
+        {"form": QuickNoteForm(communities=list_communities_allowed_for_intake(Viewer()))},
     )
 
 

@@ -26,10 +26,10 @@ ROWS = 20
 def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Return the entries of the viewer's own or a handed-over diary, latest first, as written up to `until`."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "list")
-    return prefetch_entry_parts(rows, until).order_by("-heard_at", "-written_at", "-pk")
+    return prefetch_diary_entry_relations(rows, until).order_by("-heard_at", "-written_at", "-pk")
 
 
-def prefetch_entry_parts(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def prefetch_diary_entry_relations(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
     drawn, things = DiaryVoice.objects.select_related("voice__thread"), DiaryThing.objects.all()
     if until:
@@ -38,7 +38,7 @@ def prefetch_entry_parts(rows: QuerySet[DiaryEntry], until: datetime | None = No
     return rows.select_related("place").prefetch_related("people", *parts)
 
 
-def get_handover_time(viewer: Viewer, author: str) -> datetime:
+def get_diary_handover_time(viewer: Viewer, author: str) -> datetime:
     """Return when a diary was handed to the viewer, who may read nothing later; raise 404 if it was not."""
     row = DiaryHandOver.objects.filter(author=author, successor=viewer.ref, ended_at=None).first()
     if row is None or not viewer.ref:
@@ -49,14 +49,16 @@ def get_handover_time(viewer: Viewer, author: str) -> datetime:
 def search_diary_entries(viewer: Viewer, words: str) -> QuerySet[DiaryEntry]:
     """Return the viewer's own diary entries that contain every word, most recently written first."""
     rows = gate.filter_visible(DiaryEntry.objects.all(), viewer, "search")
-    return prefetch_entry_parts(search.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref)))
+    return prefetch_diary_entry_relations(
+        search.filter_by_search(rows, DIARY, words, marks=get_author_search_tags(viewer.ref))
+    )
 
 
 def filter_entries_by_year(rows: QuerySet[DiaryEntry], year: int) -> QuerySet[DiaryEntry]:
     return rows.filter(heard_at__gte=start_of_day(date(year, 1, 1)), heard_at__lt=start_of_day(date(year + 1, 1, 1)))
 
 
-def select_entry_parts(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
+def select_diary_entry_related_rows(entry: DiaryEntry, until: datetime | None) -> dict[str, QuerySet[Any]]:
     """Return a diary entry's issues, additions and voices, as written up to `until`."""
     drawn = entry.drawn.select_related("voice__thread", "voice__words")
     found: dict[str, QuerySet[Any]] = {"things": entry.things.all(), "additions": entry.additions.all(), "drawn": drawn}
@@ -97,7 +99,7 @@ def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
     return len(days), sum(on < today for on in days)
 
 
-def list_residents_at_entry(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
+def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
     """Return the households and people at a diary entry's address that the viewer may see."""
     households = list(
         gate.filter_visible(Household.objects.filter(door=entry.place_id), viewer, "read").order_by("label", "pk")

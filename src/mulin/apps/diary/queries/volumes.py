@@ -12,8 +12,8 @@ from django.db.models.functions import ExtractYear
 from django.http import Http404
 
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing
-from mulin.apps.diary.personal_data import select_entries_mentioning
-from mulin.apps.diary.queries.entries import filter_entries_by_year, prefetch_entry_parts
+from mulin.apps.diary.personal_data import select_entries_mentioning_person
+from mulin.apps.diary.queries.entries import filter_entries_by_year, prefetch_diary_entry_relations
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -45,12 +45,14 @@ def list_diary_volumes(viewer: Viewer, *, author: str = "") -> list[DiaryVolume]
     return found
 
 
-def list_volume_entries(
+def list_diary_volume_entries(
     viewer: Viewer, year: int, part: int, *, author: str = "", until: datetime | None = None
 ) -> list[DiaryEntry]:
     """Return a diary volume's entries in the order of the conversations noted; raise 404 if there are none."""
     rows = gate.filter_visible(DiaryEntry.objects.filter(author=author or viewer.ref), viewer, "print")
-    rows = _prefetch_with_additions(filter_entries_by_year(rows, year), until).order_by("heard_at", "written_at", "pk")
+    rows = _prefetch_diary_entries_with_additions(filter_entries_by_year(rows, year), until).order_by(
+        "heard_at", "written_at", "pk"
+    )
     start = max(0, part - 1) * ENTRIES_PER_VOLUME
     found = list(rows[start : start + ENTRIES_PER_VOLUME])
     if not found:
@@ -58,23 +60,25 @@ def list_volume_entries(
     return found
 
 
-def get_person_and_mentions(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
+def get_person_and_diary_mentions(viewer: Viewer, person: UUID) -> tuple[Person, QuerySet[DiaryEntry]]:
     """Return a person and the viewer's own entries that tag or name that person, oldest first."""
     whom = Person.objects.filter(uuid=person).first()
     if whom is None:
         raise Http404
     rows = gate.filter_visible(
-        select_entries_mentioning(whom).filter(author=viewer.ref), viewer, "print"
+        select_entries_mentioning_person(whom).filter(author=viewer.ref), viewer, "print"
     ).select_related("place")
     parts = [Prefetch("things", DiaryThing.objects.order_by("pk")), Prefetch("additions", _ADDED)]
     return whom, rows.prefetch_related("people", *parts)
 
 
-def filter_ticked_entries(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
+def filter_selected_diary_entries(rows: QuerySet[DiaryEntry], wanted: Collection[str]) -> list[DiaryEntry]:
     """Return the diary entries whose uuids were selected for copying."""
     return [row for row in rows if str(row.uuid) in wanted]
 
 
-def _prefetch_with_additions(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
+def _prefetch_diary_entries_with_additions(
+    rows: QuerySet[DiaryEntry], until: datetime | None = None
+) -> QuerySet[DiaryEntry]:
     added = _ADDED.filter(at__lte=until) if until else _ADDED
-    return prefetch_entry_parts(rows, until).prefetch_related(Prefetch("additions", added))
+    return prefetch_diary_entry_relations(rows, until).prefetch_related(Prefetch("additions", added))

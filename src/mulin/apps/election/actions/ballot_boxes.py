@@ -12,8 +12,8 @@ from mulin.apps.election.actions.election_transaction import ElectionTransaction
 from mulin.apps.election.actions.voters import MOBILE_BOX_CANCELLED_NOTICE
 from mulin.apps.election.models import Box, Custody
 from mulin.apps.election.policies import may_oversee_election
-from mulin.apps.election.queries.election_file import compute_custody_digest
-from mulin.apps.election.queries.schedule import list_ballot_name_obstacles
+from mulin.apps.election.queries.election_file import compute_ballot_box_custody_digest
+from mulin.apps.election.queries.schedule import list_ballot_candidate_name_problems
 from mulin.apps.election.rules import ballot_marks, ballots, voting
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_required_line
@@ -63,7 +63,7 @@ def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: dateti
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        against = list_ballot_name_obstacles(held)
+        against = list_ballot_candidate_name_problems(held)
         require(not against, "".join(against))
         listed, present = held.headcount
         least = held.state.rules.turnout.least(listed) if present else listed
@@ -78,7 +78,7 @@ def _normalize_seal_number(typed: str) -> str:
     return normalize_input(typed).upper().replace(" ", "")
 
 
-def record_box_custody(
+def record_ballot_box_custody(
     *,
     number: str,
     box: int,
@@ -113,16 +113,17 @@ def record_box_custody(
         require(len(row.keepers) <= 400 and len(row.seal) <= 40, _("写得太长了。"))
         # The public entry holds only the number of custodians and a digest, not their names.
         held.apply_entry(
-            "box_handed", {"box": box, "seal": row.seal, "keepers": len(names), "digest": compute_custody_digest(row)}
+            "box_handed",
+            {"box": box, "seal": row.seal, "keepers": len(names), "digest": compute_ballot_box_custody_digest(row)},
         )
         row.save()
 
 
-def _build_headcount_payload(held: ElectionTransaction) -> dict[str, int | None]:
+def _build_voter_attendance_payload(held: ElectionTransaction) -> dict[str, int | None]:
     return dict(zip(("due", "present"), held.headcount, strict=True))
 
 
-def record_box_opened(
+def record_ballot_box_opened(
     *,
     number: str,
     issued: int,
@@ -145,13 +146,13 @@ def record_box_opened(
                 "box": box,
                 "seal": _normalize_seal_number(seal),
                 "papers": [issued, spoiled, left, returned],
-                **_build_headcount_payload(held),
+                **_build_voter_attendance_payload(held),
             },
         )
         vote = held.state.running
         waits = vote and vote.phase == "voting" and held.state.rules.in_hall
         if vote and waits and not voting.compute_turnout_and_faults(held.state, vote, *held.headcount).faults:
-            held.apply_entry("count_begun", {**_build_headcount_payload(held)})
+            held.apply_entry("count_begun", {**_build_voter_attendance_payload(held)})
 
 
 def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
@@ -160,13 +161,13 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
         if held.is_replay:
             return
         voting.get_running_vote(held.state, "voting")
-        held.apply_entry("count_begun", {**_build_headcount_payload(held)})
+        held.apply_entry("count_begun", {**_build_voter_attendance_payload(held)})
         # Ballots of several boxes are mixed first: counting a small box alone would show who voted for whom.
         needless = len(held.state.boxes) == 1 or not held.state.running
         require(mixed or needless, _("请先把各箱的票倒在一起混匀，再分到各桌：小票箱单独计，就看得出谁选了谁。"))
 
 
-def void_running_vote(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
+def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:

@@ -13,12 +13,12 @@ from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
-    split_person_and_name,
+    get_person_record_and_name,
 )
 from mulin.apps.election.actions.voters import describe_voter_ineligibility
-from mulin.apps.election.life_events import format_vacancy_key
+from mulin.apps.election.life_events import format_replacement_task_key
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import list_household_candidacies, list_recusing_candidacies
+from mulin.apps.election.policies import list_candidacies_forcing_recusal, list_household_candidacies
 from mulin.apps.election.queries.election_file import compute_candidate_digest
 from mulin.apps.election.rules import ballot_marks, preparation, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
@@ -36,7 +36,7 @@ _BY = Candidate.Proposer
 PROPOSERS = {"committee": (_BY.PARTY, _BY.VOTERS), "branch": (_BY.SELF, _BY.MEMBERS, _BY.RESIDENTS, _BY.PARTY)}
 
 
-def list_proposers(rules: ElectionRules) -> tuple[Candidate.Proposer, ...]:
+def list_allowed_nominator_types(rules: ElectionRules) -> tuple[Candidate.Proposer, ...]:
     """Return the kinds of proposer who may nominate a candidate under these rules."""
     return (_BY.SELF,) if rules.nomination == "self" else PROPOSERS[rules.body]
 
@@ -47,7 +47,7 @@ def _get_candidate_or_404(held: ElectionTransaction, order: int) -> Candidate:
     return held.candidates[str(order)]
 
 
-def list_related_candidates(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
+def list_candidates_in_same_family(held: ElectionTransaction, row: Candidate, said: Sequence[int]) -> list[str]:
     """Return the keys of the candidates named as a candidate's close relatives or living at the same door."""
     rows = held.row.candidates.exclude(pk=row.pk)
     found = rows.filter(order__in=said)
@@ -61,7 +61,7 @@ def _record_eligibility_check(held: ElectionTransaction, row: Candidate, checker
     row.save(update_fields=["checker"])  # first: with it a name that was written in stands, and cannot check itself
     for name in ballot_marks.split_typed_names(row.checker):
         held.require_no_conflict(name)
-    named_kin = {"kin": list_related_candidates(held, row, kin)} if kin else {}
+    named_kin = {"kin": list_candidates_in_same_family(held, row, kin)} if kin else {}
     held.apply_entry("candidate_checked", {"key": str(row.order), **named_kin})
 
 
@@ -85,7 +85,7 @@ def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candid
             held.notify_people([one.person], said)
 
 
-def _enforce_candidate_separation(held: ElectionTransaction, row: Candidate) -> None:
+def _enforce_candidate_conflict_rules(held: ElectionTransaction, row: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
     by, election = held.writer.by, held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
@@ -96,7 +96,7 @@ def _enforce_candidate_separation(held: ElectionTransaction, row: Candidate) -> 
     numbers = [held.number, *([election.meeting.thread.number] if election.meeting else [])]
     release_tasks_of_barred_staff(
         keys=numbers,
-        barred=lambda one: list_recusing_candidacies(one).filter(election=election).exists(),
+        barred=lambda one: list_candidacies_forcing_recusal(one).filter(election=election).exists(),
         now=held.writer.now,
     )
 
@@ -121,8 +121,8 @@ def nominate_candidate(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        (person, name), rules = split_person_and_name(who), held.state.rules
-        require(proposer in list_proposers(rules), _("请选是谁提名的。"))
+        (person, name), rules = get_person_record_and_name(who), held.state.rules
+        require(proposer in list_allowed_nominator_types(rules), _("请选是谁提名的。"))
         if person:
             why = describe_voter_ineligibility(person, held.state.day, of_age=of_age)
             require(not why, why)
@@ -144,14 +144,14 @@ def nominate_candidate(
             proposer=proposer,
             proposers=proposers or 0,
         )
-        _enforce_candidate_separation(held, row)
+        _enforce_candidate_conflict_rules(held, row)
         held.apply_entry(
             "candidate_nominated",
             {
                 "key": str(row.order),
                 "posts": [post for post in rules_text.POSTS if post in posts],
                 "woman": woman,
-                "kin": list_related_candidates(held, row, kin),
+                "kin": list_candidates_in_same_family(held, row, kin),
                 "proposer": proposer,
                 "proposers": row.proposers,
                 "digest": compute_candidate_digest(row, []),
@@ -233,7 +233,7 @@ def update_candidate_profile(
         row.save(update_fields=["note", "speech"])
         row.pledges.all().delete()
         rows = Pledge.objects.bulk_create(Pledge(candidate=row, text=text, due_on=day) for text, day in said)
-        relatives = list_related_candidates(held, row, kin)
+        relatives = list_candidates_in_same_family(held, row, kin)
         known = {one for pair in state.relatives if str(order) in pair for one in pair} - {str(order)}
         same = before == (row.speech, said) and woman == state.runners[str(order)].woman and known == set(relatives)
         fact = {"woman": woman, "kin": relatives, "digest": compute_candidate_digest(row, rows), "note_only": same}
@@ -253,7 +253,7 @@ def confirm_candidate_eligible(
         _record_eligibility_check(held, row, checker, kin)
         # A write-in was never nominated, so the checks made at nomination are made now.
         if row.proposer == _BY.BALLOT:
-            _enforce_candidate_separation(held, row)
+            _enforce_candidate_conflict_rules(held, row)
             _cancel_conflicted_eligibility_checks(held, row)
         held.notify_people([row.person], f"经{row.checker}审查，您是正式候选人了。")
 
@@ -264,7 +264,9 @@ def confirm_several_candidates(
     """Confirm several candidates as eligible at once, the most recommended first."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            for order in sorted(orders, key=lambda one: -preparation.count_recommendations(held.state, str(one))[0]):
+            for order in sorted(
+                orders, key=lambda one: -preparation.count_best_recommendation_votes(held.state, str(one))[0]
+            ):
                 confirm_candidate_eligible(number=number, order=order, checker=checker, by=by, now=now)
 
 
@@ -279,5 +281,5 @@ def withdraw_candidate(*, number: str, order: int, reason: str, by: Viewer, now:
         )
         row.withdrawn = True
         row.save(update_fields=["withdrawn"])
-        fill_vacancy(format_vacancy_key(row))
+        fill_vacancy(format_replacement_task_key(row))
         held.notify_people([row.person], f"记下了您不再是候选人：{collapse_whitespace(reason)}")

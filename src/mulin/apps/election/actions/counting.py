@@ -19,11 +19,11 @@ from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
-    split_person_and_name,
+    get_person_record_and_name,
 )
-from mulin.apps.election.life_events import format_vacancy_key
+from mulin.apps.election.life_events import format_replacement_task_key
 from mulin.apps.election.models import Seat, Sheet, Table
-from mulin.apps.election.queries.election_file import compute_table_digest
+from mulin.apps.election.queries.election_file import compute_counting_table_digest
 from mulin.apps.election.rules import ballot_marks, paper_tallies, voting
 from mulin.core.access import tokens
 from mulin.core.gate import Viewer
@@ -38,13 +38,13 @@ SCRUTINEER = Viewer(ref="scrutineer")
 CODE_LENGTH = 8
 
 
-def compute_seat_code(seat: Seat) -> str:
+def compute_counting_seat_access_code(seat: Seat) -> str:
     """Return the access code printed for a seat at a counting table."""
     return canon.compute_check_code(tokens.compute_mac("seat", str(seat.uuid)), CODE_LENGTH)
 
 
-def _create_table_seat(held: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
-    person, name = split_person_and_name(who)
+def _create_counting_table_seat(held: ElectionTransaction, table: Table, role: str, who: PersonOrName) -> None:
+    person, name = get_person_record_and_name(who)
     held.require_no_conflict(who)
     if person:
         require(not person.left_on, _("按登记，%(name)s 已经迁出或者去世。") % {"name": name})
@@ -59,7 +59,7 @@ def _create_table_seat(held: ElectionTransaction, table: Table, role: str, who: 
             said = _("%(name)s 已经是第 %(table)s 桌的%(role)s，一个人只能坐一个位子。")
             raise Refusal(said % {"name": name, "table": other.table.order, "role": other.get_role_display()})
     seat = Seat(uuid=uuid.uuid4(), table=table, role=role, person=person, name=name)
-    seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_seat_code(seat)))
+    seat.code_mac = tokens.compute_mac("seat-code", canon.normalize_typed_code(compute_counting_seat_access_code(seat)))
     seat.save()
 
 
@@ -83,12 +83,12 @@ def create_counting_table(
         vote = voting.get_running_vote(held.state, "voting", "counting")
         table = held.row.tables.create(vote=vote.number, order=len(vote.tables) + 1)
         for role, who in zip(Seat.Role.values, (caller, first, second, scrutineer), strict=True):
-            _create_table_seat(held, table, role, who)
+            _create_counting_table_seat(held, table, role, who)
         require(declared, _("请问过每一位有没有近亲属当候选人。"))
         held.apply_entry("table_seated", {"table": table.order, **({"on_paper": True} if on_paper else {})})
 
 
-def replace_table_member(
+def replace_counting_table_member(
     *, number: str, seat: uuid.UUID, who: PersonOrName, declared: bool, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Give a counting table seat to another person, with a new access code that invalidates the old one."""
@@ -102,13 +102,13 @@ def replace_table_member(
             raise Refusal(_("这个位子已经换过人了。"))
         require(declared, _("请问过每一位有没有近亲属当候选人。"))
         rows.update(relieved=True)
-        fill_vacancy(format_vacancy_key(old))
-        _create_table_seat(held, old.table, old.role, who)
+        fill_vacancy(format_replacement_task_key(old))
+        _create_counting_table_seat(held, old.table, old.role, who)
         held.apply_entry("seat_relieved", {"table": old.table.order, "role": old.role})
 
 
 @contextmanager
-def _lock_election_for_seat(
+def _lock_election_for_counting_seat(
     seat: Seat, roles: tuple[str, ...], now: datetime, key: str = ""
 ) -> Iterator[ElectionTransaction]:
     """Lock the election for an active counting table member in one of these roles; the caller checks the code."""
@@ -121,12 +121,12 @@ def _lock_election_for_seat(
         yield held
 
 
-def _require_per_ballot_entry(held: ElectionTransaction, seat: Seat) -> None:
+def _require_table_types_each_ballot(held: ElectionTransaction, seat: Seat) -> None:
     on_paper = held.state.votes[-1].on_paper
     require(seat.table.order not in on_paper, _("这一桌在纸上计票，只录合计。"))
 
 
-def bind_seat_to_device(*, seat: Seat, device: str) -> None:
+def bind_counting_seat_to_device(*, seat: Seat, device: str) -> None:
     """Bind a counting seat to the device that showed its code, refusing any other device from then on."""
     # One conditional update, so that two devices cannot both claim the seat.
     if not Seat.objects.filter(pk=seat.pk, device__in=("", device)).update(device=device):
@@ -138,14 +138,14 @@ def bind_seat_to_device(*, seat: Seat, device: str) -> None:
         raise Refusal(_("这个口令已经在另一台设备上入座了。") + how)
 
 
-def unbind_seat_from_device(*, seat: Seat) -> None:
+def unbind_counting_seat_from_device(*, seat: Seat) -> None:
     """Release a counting seat from its device, so that its code works on another."""
     Seat.objects.filter(pk=seat.pk).update(device="")
 
 
 def release_typist_device(*, seat: Seat, role: str, now: datetime) -> None:
     """Let a typist continue on another device; only the scrutineer may allow this, not the election's staff."""
-    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now):
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now):
         seat.table.seats.filter(role=role, role__in=TYPISTS).update(device="")
 
 
@@ -155,7 +155,7 @@ def get_last_typed_ballot_number(seat: Seat) -> int:
     return rows.values_list("number", flat=True).first() or 0
 
 
-def _serialize_checked_reading(ballot: tally.Ballot, reading: tally.Reading) -> str:
+def _validate_and_serialize_ballot_marks(ballot: tally.Ballot, reading: tally.Reading) -> str:
     try:
         ballot.check(reading)
     except ValueError as error:
@@ -168,20 +168,20 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
 
     A typist may correct a ballot until the other typist has entered it too; then only the scrutineer can.
     """
-    with _lock_election_for_seat(seat, TYPISTS, now) as held:
-        _require_per_ballot_entry(held, seat)
+    with _lock_election_for_counting_seat(seat, TYPISTS, now) as held:
+        _require_table_types_each_ballot(held, seat)
         vote, last = voting.get_running_vote(held.state, "counting"), get_last_typed_ballot_number(seat)
         there = {one.number: one for one in seat.table.sheets.filter(number__in=readings)}
         typed = []
         for number, reading in sorted(readings.items()):
             text, facts = (
-                _serialize_checked_reading(vote.ballot, reading),
+                _validate_and_serialize_ballot_marks(vote.ballot, reading),
                 {"n": number, "next": last + 1, "all": vote.papers.returned},
             )
             sheet = there.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue
-            voting.require_open_table(held.state, seat.table.order)
+            voting.require_open_counting_table(held.state, seat.table.order)
             require(number <= vote.papers.returned, _("一共只收回 %(all)s 张票，没有第 %(n)s 张。") % facts)
             require(0 < number <= last + 1, _("第 %(next)s 张还没有录，不能先录第 %(n)s 张。") % facts)
             require(not (sheet.first and sheet.second), _("第 %(n)s 张两个人都录过了。要改，请找监票人。") % facts)
@@ -201,11 +201,11 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
 
 def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: datetime, key: str = "") -> None:
     """Store the scrutineer's reading of a paper ballot, which overrides the typists even where they agree."""
-    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _require_per_ballot_entry(held, seat)
-        text = _serialize_checked_reading(voting.get_running_vote(held.state, "counting").ballot, reading)
+        _require_table_types_each_ballot(held, seat)
+        text = _validate_and_serialize_ballot_marks(voting.get_running_vote(held.state, "counting").ballot, reading)
         rows = seat.table.sheets.filter(number=number).exclude(first="").exclude(second="")
         require(rows.update(agreed=text, decided=True), _("第 %(n)s 张要等两个人都录了才能定。") % {"n": number})
         held.apply_entry("ballot_decided", {"table": seat.table.order, "number": number, "struck": False})
@@ -213,10 +213,10 @@ def rule_on_ballot(*, seat: Seat, number: int, reading: tally.Reading, now: date
 
 def delete_last_typed_ballot(*, seat: Seat, number: int, now: datetime, key: str = "") -> None:
     """Let the scrutineer delete a table's last ballot, which was typed although no such paper exists."""
-    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _require_per_ballot_entry(held, seat)
+        _require_table_types_each_ballot(held, seat)
         last = seat.table.sheets.order_by("-number").first()
         if last is None or last.number != number:
             raise Refusal(_("第 %(n)s 张不是最后一张。") % {"n": number})
@@ -226,10 +226,10 @@ def delete_last_typed_ballot(*, seat: Seat, number: int, now: datetime, key: str
 
 def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Close a counting table once every ballot has an agreed reading."""
-    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if held.is_replay:
             return
-        _require_per_ballot_entry(held, seat)
+        _require_table_types_each_ballot(held, seat)
         if one := seat.table.sheets.filter(agreed="").order_by("number").first():
             said = (
                 _("第 %(n)s 张两人录得不一样，还没有定。")
@@ -242,39 +242,39 @@ def close_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
             {
                 "table": seat.table.order,
                 "papers": seat.table.sheets.count(),
-                "digest": compute_table_digest(seat.table),
+                "digest": compute_counting_table_digest(seat.table),
             },
         )
 
 
 def reopen_counting_table(*, seat: Seat, now: datetime, key: str = "") -> None:
     """Reopen a closed counting table, because a ballot was found or a sum does not add up."""
-    with _lock_election_for_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
+    with _lock_election_for_counting_seat(seat, (Seat.Role.SCRUTINEER,), now, key) as held:
         if not held.is_replay:
             held.apply_entry("table_reopened", {"table": seat.table.order})
             seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).delete()  # both enter the sums anew
 
 
-def enter_paper_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
+def enter_tally_sheet_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: datetime) -> None:
     """Store one typist's copy of a signed tally sheet; once both typists agree, the counting table closes.
 
     Until then the copy can be corrected.
     """
-    with _lock_election_for_seat(seat, TYPISTS, now) as held:
+    with _lock_election_for_counting_seat(seat, TYPISTS, now) as held:
         sheet, _new = Sheet.objects.get_or_create(table=seat.table, number=paper_tallies.TOTALS_SHEET_NUMBER)
         if getattr(sheet, seat.role) == sums.text:
             return
-        vote = voting.require_open_table(held.state, seat.table.order)
+        vote = voting.require_open_counting_table(held.state, seat.table.order)
         require(seat.table.order in vote.on_paper, _("这一桌逐张录入，不录合计。"))
         left = vote.papers.returned - sum(one.papers for one in vote.tables.values() if one)
         said = _("收回的票里，别的桌没有计的只有 %(left)s 张，这里写了 %(papers)s 张。请核对。")
         require(sums.papers <= left, said % {"left": left, "papers": sums.papers})
-        paper_tallies.convert_paper_totals(
+        paper_tallies.convert_tally_sheet_to_sums(
             vote.ballot, sums, held.build_write_in_resolver(vote), held.get_candidate_name
         )
         setattr(sheet, seat.role, sums.text)
         entries = [
-            paper_tallies.flatten_paper_totals(vote.ballot, paper_tallies.parse_paper_totals(one))
+            paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(one))
             for one in (sheet.first, sheet.second)
             if one
         ]
@@ -284,5 +284,5 @@ def enter_paper_totals(*, seat: Seat, sums: paper_tallies.PaperSums, now: dateti
         if sheet.agreed:
             held.apply_entry(
                 "table_closed",
-                {"table": seat.table.order, "papers": sums.papers, "digest": compute_table_digest(seat.table)},
+                {"table": seat.table.order, "papers": sums.papers, "digest": compute_counting_table_digest(seat.table)},
             )

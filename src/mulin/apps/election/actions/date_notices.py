@@ -30,7 +30,7 @@ DATE_WORDING = DateWordingStyle(
 )
 
 
-def get_election_slot(held: ElectionTransaction) -> Slot:
+def get_election_time_and_room(held: ElectionTransaction) -> Slot:
     """Return the time and room of the vote."""
     return Slot(held.state.starts_at, place=held.state.room)
 
@@ -40,7 +40,7 @@ def _list_voters_with_arrangements(row: Election) -> QuerySet[Voter]:
     return row.voters.filter(Q(holder__isnull=False) | Q(held__isnull=False) | Q(box__mobile=True)).order_by("pk")
 
 
-def list_affected_people(row: Election) -> list[Person]:
+def list_people_affected_by_rescheduling(row: Election) -> list[Person]:
     """Return the people whom a change affects: candidates, and voters with a proxy or a mobile ballot box."""
     standing = row.candidates.filter(withdrawn=False).select_related("person")
     people = [one.person for one in standing] + [
@@ -49,13 +49,13 @@ def list_affected_people(row: Election) -> list[Person]:
     return [person for person in people if person]
 
 
-def list_affected_name_only_addressees(row: Election) -> list[tuple[str, Addressee]]:
+def list_addressees_without_person_record(row: Election) -> list[tuple[str, Addressee]]:
     """Return the notification addressees (with app label) of affected candidates and voters known only by name."""
     lists = row.candidates.filter(withdrawn=False), _list_voters_with_arrangements(row)
     lines = [line for rows in lists for line in rows.filter(person=None).exclude(name=ERASED_NAME).values_list("uuid")]
     # The join to the proxies held repeats a voter who holds several, so duplicates are dropped.
     return [
-        (direct_recipients.APP, bare_names.build_bare_name_addressee(line, row.place.path))
+        (direct_recipients.APP, bare_names.build_name_only_addressee(line, row.place.path))
         for (line,) in dict.fromkeys(lines)
     ]
 
@@ -73,8 +73,8 @@ def notify_election_date_change(held: ElectionTransaction, before: Slot, after: 
             held.number, DATE_WORDING, str(held.row), reverse("election:election", args=[held.number])
         )
     change = DateChange("vote", before, after, why)
-    notices = appointments.build_notices_for_people(list_affected_people(held.row), subject, change)
+    notices = appointments.build_notices_for_people(list_people_affected_by_rescheduling(held.row), subject, change)
     notices += [
-        DateChangeNotice(draft, subject, change, app) for app, draft in list_affected_name_only_addressees(held.row)
+        DateChangeNotice(draft, subject, change, app) for app, draft in list_addressees_without_person_record(held.row)
     ]
     appointments.announce_date_changes(notices, now=held.writer.now, bystanders=[(subject, change)])

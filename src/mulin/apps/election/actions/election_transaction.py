@@ -33,7 +33,7 @@ from mulin.core.refusals import Refusal, require
 PersonOrName = Person | str  # a resident, or somebody known by name only
 
 
-def build_election_columns(state: ElectionState) -> dict[str, Any]:
+def build_election_column_values(state: ElectionState) -> dict[str, Any]:
     """Return the column values of an election's row that derive from its state."""
     return {name: getattr(state, name) for name in ("starts_at", "room", "phase", "due_on")} | {
         "listed_on": state.find_first_posting_date("list")
@@ -57,7 +57,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         """Update the election's row and thread, and tell the candidates if the entry voided a vote."""
         changed = {
             name: value
-            for name, value in build_election_columns(self.state).items()
+            for name, value in build_election_column_values(self.state).items()
             if getattr(self.row, name) != value
         }
         for name, value in changed.items():
@@ -73,7 +73,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
 
     def require_no_conflict(self, who: PersonOrName) -> None:
         """Refuse a person who is a candidate or lives at the same door as one."""
-        person, name = split_person_and_name(who)
+        person, name = get_person_record_and_name(who)
         one = list_household_candidacies(name, str(person.uuid) if person else "").filter(election=self.row).first()
         if one is None:
             return
@@ -102,7 +102,7 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
         )
 
 
-def split_person_and_name(who: PersonOrName) -> tuple[Person | None, str]:
+def get_person_record_and_name(who: PersonOrName) -> tuple[Person | None, str]:
     """Return the person record, if there is one, and the name of a resident or of somebody known by name only."""
     return (who, who.name) if isinstance(who, Person) else (None, clean_place_name(who, 60))
 

@@ -52,7 +52,7 @@ def object_to_result(
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
 
-def _get_acting_body(held: ElectionTransaction) -> str:
+def _get_viewer_election_authority(held: ElectionTransaction) -> str:
     """Return the authority for which the viewer acts: the supervising higher body or the election committee."""
     by = held.writer.by
     return HIGHER if by.ref == SYSTEM.ref or may_oversee_election(by, held.row) else COMMITTEE
@@ -74,13 +74,19 @@ def rule_on_result_objection(
         objection.ruling, sealed = store_sealed_text(said)
         held.apply_entry(
             "result_ruled",
-            {"order": order, "upheld": upheld, "reason": said, "text": sealed, "body": _get_acting_body(held)},
+            {
+                "order": order,
+                "upheld": upheld,
+                "reason": said,
+                "text": sealed,
+                "body": _get_viewer_election_authority(held),
+            },
         )
         objection.save(update_fields=["ruling"])
         held.notify_people([objection.person], f"您对结果的异议{'成立' if upheld else '不成立'}：{said}")
 
 
-def _end_new_offices(held: ElectionTransaction, today: date) -> list[int]:
+def _end_newly_elected_terms(held: ElectionTransaction, today: date) -> list[int]:
     """End the newly elected's terms as of yesterday; one too recent is deleted unless a record refers to it."""
     offices = [one.office for one in held.candidates.values() if one.office]
     keys = [one.pk for one in offices]
@@ -97,7 +103,9 @@ def _end_new_offices(held: ElectionTransaction, today: date) -> list[int]:
     return keys
 
 
-def _list_replaced_offices(held: ElectionTransaction, begun_on: date, new: list[int]) -> list[tuple[Office, str]]:
+def _list_replaced_terms_of_office(
+    held: ElectionTransaction, begun_on: date, new: list[int]
+) -> list[tuple[Office, str]]:
     """Return the offices that were ended for the newly elected, each with its previous last day.
 
     Older entries do not list these offices, so they are then found by their end date.
@@ -111,13 +119,13 @@ def _list_replaced_offices(held: ElectionTransaction, begun_on: date, new: list[
     return [(one, ended[str(one.uuid)]) for one in rows.filter(uuid__in=list(ended))]
 
 
-def _restore_previous_offices(held: ElectionTransaction, begun_on: date) -> None:
+def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
     group, today = held.row.group, to_local_date(held.writer.now)
     lock_row(Group, pk=group.pk)
     later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
     require(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
-    for office, before in _list_replaced_offices(held, begun_on, _end_new_offices(held, today)):
+    for office, before in _list_replaced_terms_of_office(held, begun_on, _end_newly_elected_terms(held, today)):
         try:
             require_eligible_for_office(group, office.person, today)
             require_supervisor_independence(group, office.person, office.holder_name, today)
@@ -134,28 +142,30 @@ def _restore_previous_offices(held: ElectionTransaction, begun_on: date) -> None
                 group.memberships.filter(pk=member.pk).update(ends_on=None)
 
 
-def _set_result_aside(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
+def _invalidate_election_result(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
     said, begun_on = clean_required_line(reason, 200, _("请写为什么。")), held.state.begun_on
-    held.apply_entry(verb, {"reason": said, "body": _get_acting_body(held), **fact})
+    held.apply_entry(verb, {"reason": said, "body": _get_viewer_election_authority(held), **fact})
     elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
     told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]
     told += [one.person for one in held.row.objections.filter(order__in=held.state.result_objections)]
     held.notify_people(list(dict.fromkeys(told)), f"{news}：{said}")
     if begun_on:
-        _restore_previous_offices(held, begun_on)
+        _reinstate_previous_office_holders(held, begun_on)
 
 
 def order_recount(*, number: str, vote: int, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Order a recount of one vote; once the elected have taken office, only the higher body may."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            _set_result_aside(held, "recount_ordered", reason, "要重新计票，原来公布的票数不再算数", vote=vote)
+            _invalidate_election_result(
+                held, "recount_ordered", reason, "要重新计票，原来公布的票数不再算数", vote=vote
+            )
 
 
 def annul_election(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Annul an election, which only the higher body may do."""
     with election_transaction(number, by=by, now=now, key=key) as held:
-        if _get_acting_body(held) != HIGHER:
+        if _get_viewer_election_authority(held) != HIGHER:
             raise Http404
         if not held.is_replay:
-            _set_result_aside(held, "election_annulled", reason, "认定选举无效，要重新投票")
+            _invalidate_election_result(held, "election_annulled", reason, "认定选举无效，要重新投票")

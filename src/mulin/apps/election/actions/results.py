@@ -12,20 +12,24 @@ from django.db.models import Q
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.candidates import list_related_candidates
+from mulin.apps.election.actions.candidates import list_candidates_in_same_family
 from mulin.apps.election.actions.election_transaction import ElectionTransaction, election_transaction
 from mulin.apps.election.actions.scheduling import record_posted_notice
 from mulin.apps.election.models import Candidate, Pledge
 from mulin.apps.election.queries import count, schedule
-from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, compute_candidate_digest, compute_spelling_digest
-from mulin.apps.election.queries.eligibility import list_office_obstacles
-from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_spelling_merges
+from mulin.apps.election.queries.election_file import (
+    WRITE_IN_PREFIX,
+    compute_candidate_digest,
+    compute_write_in_spelling_digest,
+)
+from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
+from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_write_in_spelling_merges
 from mulin.apps.election.rules import ballots, rules_text, voting
 from mulin.apps.election.rules.state import TableGroupTotals, Vote
 from mulin.core.events import PledgeMade, PledgeTaken, publish_event
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office
-from mulin.core.groups.eligibility import describe_ineligibility
+from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office_term
+from mulin.core.groups.eligibility import describe_ineligibility_for_office
 from mulin.core.groups.models import Office
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import clean_required_line
@@ -51,7 +55,7 @@ def _create_write_in_candidate(held: ElectionTransaction, name: str, *, woman: b
         "分不清是哪一位"
         if shared
         else "没有被选举权"
-        if barred or describe_ineligibility(person, held.state.day)
+        if barred or describe_ineligibility_for_office(person, held.state.day)
         else ""
     )
     row = held.row.candidates.create(
@@ -64,22 +68,26 @@ def _create_write_in_candidate(held: ElectionTransaction, name: str, *, woman: b
     )
     held.candidates[str(row.order)] = row
     fact = {"key": str(row.order), "woman": woman, "barred": why, "digest": compute_candidate_digest(row, [])}
-    return fact | ({"kin": kin} if (kin := list_related_candidates(held, row, ())) else {})
+    return fact | ({"kin": kin} if (kin := list_candidates_in_same_family(held, row, ())) else {})
 
 
-def _clean_spelling_merges(held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]) -> dict[str, str]:
+def _clean_write_in_spelling_merges(
+    held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
+) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
     joined, key_of = dict(joins), held.build_write_in_resolver(vote)
-    alike = {(one.name, one.target) for one in suggest_spelling_merges(held, count.compute_vote_totals(held, vote))}
+    alike = {
+        (one.name, one.target) for one in suggest_write_in_spelling_merges(held, count.compute_vote_totals(held, vote))
+    }
     require(alike.issuperset(joins), _("只有读音相近的另选名字才能并在一起。"))
     apart = len(joined) == len(joins) and not {*map(key_of, joined)} & {*joined.values()}
     require(apart, _("一个写法只能算给一个人，算给别人的写法不能再接收别的票。"))
-    return {compute_spelling_digest(name): target for name, target in joined.items()}
+    return {compute_write_in_spelling_digest(name): target for name, target in joined.items()}
 
 
 def _store_tally_sheet_photos(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
     """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
-    kept, alone = {}, {tables[0] for tables in voting.pool_small_tables(vote) if len(tables) == 1}
+    kept, alone = {}, {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in alone else Attachment.STAFF
         kept[str(table)] = create_attachment(
@@ -108,8 +116,10 @@ def announce_vote_result(
         if held.is_replay:
             return
         vote = voting.get_running_vote(held.state, "counting")
-        require(not voting.describe_result_obstacle(vote), voting.describe_result_obstacle(vote))
-        vote = replace(vote, joined=_clean_spelling_merges(held, vote, joins) if joins else {})
+        require(
+            not voting.describe_obstacle_to_announcing_result(vote), voting.describe_obstacle_to_announcing_result(vote)
+        )
+        vote = replace(vote, joined=_clean_write_in_spelling_merges(held, vote, joins) if joins else {})
         names = sorted(
             {
                 held.get_candidate_name(one.name)
@@ -125,7 +135,7 @@ def announce_vote_result(
         vote = replace(vote, joined={digest: keys.get(target, target) for digest, target in vote.joined.items()})
         piles = [
             voting.serialize_table_group_totals(TableGroupTotals(tables, count.compute_vote_totals(held, vote, tables)))
-            for tables in voting.pool_small_tables(vote)
+            for tables in voting.pool_small_counting_tables(vote)
         ]
         more = {"joined": vote.joined, "photos": _store_tally_sheet_photos(held, vote, photos or {})}
         held.apply_entry(
@@ -147,18 +157,18 @@ def compute_last_day_in_office(day: date, years: int) -> date:
     return day.replace(year=day.year + years, day=1) + timedelta(days=day.day - 2)
 
 
-def _list_current_offices(held: ElectionTransaction, today: date) -> list[Office]:
+def _list_current_terms_of_office(held: ElectionTransaction, today: date) -> list[Office]:
     rows = held.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=today), starts_on__lte=today)
     return list(rows.select_related("group", "person").order_by("pk"))
 
 
-def _end_previous_offices(held: ElectionTransaction, today: date, now: datetime) -> None:
+def _end_previous_terms_of_office(held: ElectionTransaction, today: date, now: datetime) -> None:
     """End the previous term's offices as of yesterday, since an office is still held on its last day."""
     group = held.row.group
-    for office in _list_current_offices(held, today):
+    for office in _list_current_terms_of_office(held, today):
         last = max(today - ONE_DAY, office.starts_on + ONE_DAY)
         if office.ends_on is None or office.ends_on > last:
-            end_office(office=office, on=last, by=SYSTEM, now=now)
+            end_office_term(office=office, on=last, by=SYSTEM, now=now)
             held.notify_people([office.person], f"新一届上任了，您上一届的{office.title}任期到 {last} 为止。")
     if held.state.rules.body == "committee":  # a branch keeps its members
         for one in group.memberships.filter(ends_on=None).select_related("person"):
@@ -167,14 +177,14 @@ def _end_previous_offices(held: ElectionTransaction, today: date, now: datetime)
             )
 
 
-def _record_result_at_meeting(held: ElectionTransaction, now: datetime) -> None:
+def _record_winners_in_meeting_agenda(held: ElectionTransaction, now: datetime) -> None:
     meeting = held.row.meeting
     if meeting is None or meeting.state != Meeting.State.OPEN:
         return
     with translation.override("zh-hans"):
-        text = "当选：" + "；".join(f"{post}{names}" for post, names in schedule.list_elected_by_post(held)) + "。"
+        text = "当选：" + "；".join(f"{post}{names}" for post, names in schedule.list_winners_by_office(held)) + "。"
     for item in meeting.agenda.filter(about=held.number, disposition=""):
-        meetings.record_item_result(
+        meetings.record_agenda_item_result(
             number=meeting.thread.number, order=item.order, text=text, by=held.convenor, now=now
         )
 
@@ -198,17 +208,17 @@ def install_elected_officers(
         record_posted_notice(held, "result", today, where, photo)
         # The terms that end now are written down, so that they can go on if the result is set aside.
         fact: dict[str, Any] = {
-            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_offices(held, today)}
+            "ended": {str(one.uuid): str(one.ends_on or "") for one in _list_current_terms_of_office(held, today)}
         }
         if rules.party:
             fact["approved_by"] = clean_required_line(
                 approved_by, 80, _("党组织的选举结果要经上级党委批准，请写批准单位和文号。")
             )
         held.apply_entry("offices_begun", {"vacant": vacant, **fact})
-        against = list(list_office_obstacles(held, today))
+        against = list(list_obstacles_to_taking_office(held, today))
         require(not against, "".join(against))
-        _record_result_at_meeting(held, now)
-        _end_previous_offices(held, today, now)
+        _record_winners_in_meeting_agenda(held, now)
+        _end_previous_terms_of_office(held, today, now)
         term: dict[str, Any] = {"starts_on": today, "ends_on": compute_last_day_in_office(today, rules.term_years)}
         names = Counter(
             build_name_key(held.candidates[one].name) for keys in held.state.seated.values() for one in keys
@@ -242,12 +252,12 @@ def install_elected_officers(
         )
 
 
-def on_pledge_taken(event: PledgeTaken) -> None:
+def on_pledge_became_matter(event: PledgeTaken) -> None:
     """Store the number of the matter that an election pledge became."""
     Pledge.objects.filter(uuid=event.pledge).update(number=event.number)
 
 
-def record_handover(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
+def record_committee_handover(*, number: str, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that the outgoing body handed its seals, files and accounts to the new one."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:

@@ -10,15 +10,15 @@ from django.db.models import Q
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.date_notices import get_election_slot, notify_election_date_change
+from mulin.apps.election.actions.date_notices import get_election_time_and_room, notify_election_date_change
 from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
-    build_election_columns,
+    build_election_column_values,
     election_transaction,
 )
-from mulin.apps.election.actions.voters import describe_voter_ineligibility, find_already_registered
+from mulin.apps.election.actions.voters import describe_voter_ineligibility, find_already_registered_voters
 from mulin.apps.election.models import Election, Voter
-from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_recusing_candidacies
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_candidacies_forcing_recusal
 from mulin.apps.election.rules import preparation
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core.events import MeetingCalled
@@ -44,7 +44,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 
 
-def _clean_date_and_room(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
+def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: str, now: datetime) -> dict[str, str]:
     require(abs((starts_at - now).days) <= 366, _("选举日要在前后一年以内，请核对年份。"))
     name = clean_required_line(room, 80, _("请写在哪里选。"))
     if starts_at > now:
@@ -75,17 +75,17 @@ def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
         if not person or not (person.left_on or person.pk in seated)
     ]
     if lines:
-        meetings.add_to_roll(lines=lines, **how)
+        meetings.add_to_meeting_roll(lines=lines, **how)
     row.meeting = meeting
     row.save(update_fields=["meeting"])
 
 
-def _register_branch_members(held: ElectionTransaction) -> None:
+def _register_party_members_as_voters(held: ElectionTransaction) -> None:
     """Start a party election's voter register with the adults who belong to the branch on election day."""
     day = held.state.day
     rows = held.row.group.memberships.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
     people = dict.fromkeys(one.person for one in rows.select_related("person").order_by("pk"))
-    taken = find_already_registered(held, list(people))
+    taken = find_already_registered_voters(held, list(people))
     Voter.objects.bulk_create(
         Voter(election=held.row, person=one, name=one.name, ground=Voter.Ground.MEMBER)
         for one in people
@@ -112,7 +112,7 @@ def open_election(
     if place is None or rules.body != group.kind or rules.held_in not in {"", place.kind} or group.ended_on:
         raise Refusal(_("%(group)s不能按“%(rules)s”来选。") % {"group": group.title, "rules": rules.name})
     fact: dict[str, Any] = {"rules": rules.facts(), "seats": {"head": 1, "deputy": deputies, "member": members}}
-    fact |= _clean_date_and_room(starts_at, room, place.path, now)
+    fact |= _clean_election_date_and_venue(starts_at, room, place.path, now)
     if rules.recommends:
         fact["blank_lines"] = True
     state = preparation.build_initial_election_state(fact)
@@ -123,7 +123,7 @@ def open_election(
         lock_row(Group, pk=group.pk)
         if other := Election.objects.filter(group=group).exclude(phase__in=ENDED_PHASES).first():
             raise Refusal(_("%(title)s已经在办了：%(number)s。") % {"title": other, "number": other.thread.number})
-        row = Election(place=place, group=group, **build_election_columns(state))
+        row = Election(place=place, group=group, **build_election_column_values(state))
         with translation.override("zh-hans"):
             title = str(row)
         row.thread = writer.open_thread(
@@ -144,15 +144,15 @@ def open_election(
         if rules.by_meeting:
             _convene_representatives(held, now)
         if rules.party:
-            _register_branch_members(held)
+            _register_party_members_as_voters(held)
         idempotency.store_form_token_result(key, held.number)
     return row
 
 
-def _apply_reschedule(held: ElectionTransaction, when: dict[str, str]) -> None:
-    before = get_election_slot(held)
+def _record_and_announce_election_move(held: ElectionTransaction, when: dict[str, str]) -> None:
+    before = get_election_time_and_room(held)
     held.apply_entry("election_moved", when)
-    notify_election_date_change(held, before, get_election_slot(held))
+    notify_election_date_change(held, before, get_election_time_and_room(held))
 
 
 def reschedule_election(
@@ -162,7 +162,9 @@ def reschedule_election(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        _apply_reschedule(held, _clean_date_and_room(starts_at, room, held.row.place.path, now))
+        _record_and_announce_election_move(
+            held, _clean_election_date_and_venue(starts_at, room, held.row.place.path, now)
+        )
         if (meeting := held.row.meeting) is None:
             return
         if meeting.state in (*HELD_STATES, Meeting.State.CANCELLED):
@@ -184,17 +186,17 @@ def on_meeting_called(event: MeetingCalled) -> None:
     if row is None or row.meeting is None:
         return
     with election_transaction(row.thread.number, by=SYSTEM, now=event.at) as held:
-        called = meeting_rules.fold_meeting_entries(
+        called = meeting_rules.replay_meeting_entries(
             held.writer.list_thread_entries(row.meeting.thread)
         )  # its columns are not written yet
         if called and (held.state.starts_at, held.state.room) != (event.starts_at, called.room):
-            _apply_reschedule(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
+            _record_and_announce_election_move(held, {"starts_at": event.starts_at.isoformat(), "room": called.room})
 
 
 def require_organiser_not_candidate(meeting: Meeting, by: Viewer) -> None:
     """Keep a candidate's household from running the election's meeting, whose list and sign-in decide who votes."""
     for election in Election.objects.filter(meeting=meeting).values_list("pk", flat=True):
-        stands = list_recusing_candidacies(by).filter(election=election).exists()
+        stands = list_candidacies_forcing_recusal(by).filter(election=election).exists()
         require(not stands, _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。"))
 
 
@@ -204,11 +206,11 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
         if held.is_replay:
             return
         held.apply_entry("election_cancelled", {"reason": clean_required_line(reason, 200, _("请写为什么取消。"))})
-        private_notices.withdraw_pending_notes(
+        private_notices.cancel_pending_private_notices(
             [number], now=now
         )  # nominations, proxies and the mobile box have ended with it
         if held.state.starts_at > now:
-            notify_election_date_change(held, get_election_slot(held), None, held.state.cancelled)
+            notify_election_date_change(held, get_election_time_and_room(held), None, held.state.cancelled)
         else:
             appointments.cancel_pending_date_messages([number], now=now)
             held.notify_people(held.standing, f"取消了：{held.state.cancelled}")

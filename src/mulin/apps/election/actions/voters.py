@@ -17,8 +17,8 @@ from mulin.apps.election.actions.election_transaction import (
     ElectionTransaction,
     PersonOrName,
     election_transaction,
+    get_person_record_and_name,
     require_election_ongoing,
-    split_person_and_name,
 )
 from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.rules import preparation, rules_text
@@ -64,7 +64,7 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
     return ""
 
 
-def find_already_registered(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
+def find_already_registered_voters(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
     """Return a refusal text, by person id, for voters already in this election or one for a like body."""
     row, keys = held.row, [one.pk for one in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
@@ -83,9 +83,9 @@ def find_already_registered(held: ElectionTransaction, people: Sequence[Person])
     }
 
 
-def _record_register_change(held: ElectionTransaction, by: int) -> None:
+def _record_voter_register_change(held: ElectionTransaction, by: int) -> None:
     require_election_ongoing(held)
-    preparation.require_open_register(held.state, held.writer.now)
+    preparation.require_open_voter_register(held.state, held.writer.now)
     if held.state.find_first_posting_date("list"):
         held.apply_entry("voters_changed", {"by": by})
 
@@ -106,12 +106,12 @@ def register_voters(
             return []
         code, voters = held.state.rules.code, held.row.voters
         require(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
-        taken = find_already_registered(held, [one for one in people if isinstance(one, Person)])
+        taken = find_already_registered_voters(held, [one for one in people if isinstance(one, Person)])
         doors: dict[int | None, str] = {}
         if code == "households":
             doors = dict(voters.filter(person__place__kind=Kind.DOOR).values_list("person__place", "name"))
         rows, left_out = [], []
-        for person, name in map(split_person_and_name, dict.fromkeys(people)):
+        for person, name in map(get_person_record_and_name, dict.fromkeys(people)):
             if person is None:
                 there = voters.filter(name=name, person=None).exists()
                 why = _("名单上已经有一位不在册的%(name)s。") % {"name": name} if there else ""
@@ -126,7 +126,7 @@ def register_voters(
             if person and code == "households" and person.place.kind == Kind.DOOR:
                 doors[person.place_id] = name
         require(rows, "".join(left_out[:5]) or _("请选要登记的人。"))
-        _record_register_change(held, len(rows))
+        _record_voter_register_change(held, len(rows))
         Voter.objects.bulk_create(rows)
     return left_out
 
@@ -144,7 +144,7 @@ def remove_voter(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
         if held.is_replay:
             return
         row = _get_registered_voter(held, voter)
-        _record_register_change(held, -1)
+        _record_voter_register_change(held, -1)
         givers = list(row.held.select_related("person"))
         if ended := len(givers) + (row.holder_id is not None):
             held.apply_entry("proxy_changed", {"by": -ended})
@@ -196,14 +196,16 @@ def revoke_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: st
             held.row.voters.filter(pk=row.pk).update(holder=None)
 
 
-def assign_mobile_box(*, number: str, voter: UUID, box: int | None, by: Viewer, now: datetime, key: str = "") -> None:
+def assign_mobile_ballot_box(
+    *, number: str, voter: UUID, box: int | None, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Assign a voter to a mobile ballot box, or with None back to the polling station; writes no entry."""
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
         row = _get_registered_voter(held, voter)
         require_election_ongoing(held)
-        preparation.require_open_register(held.state, now)
+        preparation.require_open_voter_register(held.state, now)
         require(box is None or held.state.boxes.get(box), _("请选一个流动票箱。"))
         require(box is None or row.holder_id is None, _("这一位已经委托别人投票了。"))
         held.row.voters.filter(pk=row.pk).update(box=held.boxes[box] if box else None)
@@ -229,7 +231,7 @@ def object_to_voter_list(
         held.row.objections.create(order=len(held.state.objections), person=person, text=row, on=day)
 
 
-def rule_on_list_objection(
+def rule_on_voter_list_objection(
     *, number: str, order: int, upheld: bool, text: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record the ruling on an objection to the voter list.

@@ -14,7 +14,7 @@ from mulin.apps.election.forms import people as forms
 from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import schedule
 from mulin.apps.election.queries.election_file import get_election_file_or_404
-from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.rules import ballots, rules_text
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
@@ -46,7 +46,7 @@ def _get_candidate_state(one: schedule.CandidateRow) -> str:
     return next((name for name, holds in states.items() if holds), "unchecked")
 
 
-def _build_state_cell(one: schedule.CandidateRow) -> Cell:
+def _build_candidate_state_cell(one: schedule.CandidateRow) -> Cell:
     word, style = STATES[_get_candidate_state(one)]
     return Cell(word, note=one.withdrawn or one.won, style=style)
 
@@ -98,7 +98,7 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
             Column(
                 gettext_lazy("姓名"), lambda one: Cell(str(one.row), desk.build_page_url("candidate", one.row.order))
             ),
-            Column(gettext_lazy("状态"), _build_state_cell),
+            Column(gettext_lazy("状态"), _build_candidate_state_cell),
             Column(gettext_lazy("参选职务"), "posts"),
             Column(gettext_lazy("性别"), lambda one: _("女") if one.woman else _("男"), sort="woman"),
             Column(gettext_lazy("提名方式"), "proposed", sort="proposed"),
@@ -120,11 +120,14 @@ def list_election_candidates(request: Request, number: str) -> HttpResponse:
         empty=_("还没有人被提名。"),
     )
     context = desk.build_context("candidates") | {
-        "against": [*ballots.list_candidate_obstacles(state), *schedule.list_ballot_name_obstacles(file)]
+        "against": [
+            *ballots.list_candidate_problems_blocking_vote(state),
+            *schedule.list_ballot_candidate_name_problems(file),
+        ]
         if wanted
         else []
         if state.over
-        else list(list_office_obstacles(file, timezone.localdate())),
+        else list(list_obstacles_to_taking_office(file, timezone.localdate())),
         "papers": [desk.build_printout_link(_("候选人公告"), "candidates")],
     }
     return serve_list(request, listing, "election/section_list.html", context)
@@ -182,7 +185,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
             desk.build_context("candidates")
             | {
                 "one": one,
-                "status": _build_state_cell(one),
+                "status": _build_candidate_state_cell(one),
                 "to_check": actions["check"].offered,
                 "history": list_election_history(file, order),
             }

@@ -8,7 +8,7 @@ from typing import Any
 from django.http import HttpResponse
 
 from mulin.apps.election.actions import counting
-from mulin.apps.election.desk.record import serve_election_section
+from mulin.apps.election.desk.record import serve_election_staff_page_section
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.models import Custody, Seat
 from mulin.apps.election.paper.voting import BALLOTS_PER_FILE
@@ -19,7 +19,7 @@ from mulin.apps.election.rules import result_text
 from mulin.core.web.pages import Request, declare_page_access
 
 
-def _build_boxes_context(file: ElectionFile) -> dict[str, Any]:
+def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
     state, vote = file.state, file.state.running
     custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number)) if vote and vote.custody else []
     sizes = (
@@ -51,21 +51,21 @@ def _build_boxes_context(file: ElectionFile) -> dict[str, Any]:
 def manage_ballot_boxes(request: Request, number: str) -> HttpResponse:
     """Show the election day page, with ballots, boxes, seals and ballot figures."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    return serve_election_section(
-        ElectionDesk(request, file), "day", "election/day.html", lambda _seats: _build_boxes_context(file)
+    return serve_election_staff_page_section(
+        ElectionDesk(request, file), "day", "election/day.html", lambda _seats: _build_ballot_boxes_context(file)
     )
 
 
-def _build_tables_context(file: ElectionFile, seats: list[Seat]) -> dict[str, Any]:
+def _build_counting_tables_context(file: ElectionFile, seats: list[Seat]) -> dict[str, Any]:
     vote = file.state.running
     # The caller types nothing and needs no code; a code already bound to a device is not shown again.
     coded = [
-        (seat, "" if seat.role == Seat.Role.CALLER or seat.device else counting.compute_seat_code(seat))
+        (seat, "" if seat.role == Seat.Role.CALLER or seat.device else counting.compute_counting_seat_access_code(seat))
         for seat in seats
     ]
     shown = [
         (one, [pair for pair in coded if pair[0].table.order == one.order])
-        for one in (count.list_table_progress(file, vote) if vote else [])
+        for one in (count.list_counting_table_progress(file, vote) if vote else [])
     ]
     return {"vote": vote, "tables": shown}
 
@@ -74,6 +74,6 @@ def _build_tables_context(file: ElectionFile, seats: list[Seat]) -> dict[str, An
 def manage_counting_tables(request: Request, number: str) -> HttpResponse:
     """Show the counting tables with their members, access codes and progress."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    return serve_election_section(
-        ElectionDesk(request, file), "tables", "election/tables.html", partial(_build_tables_context, file)
+    return serve_election_staff_page_section(
+        ElectionDesk(request, file), "tables", "election/tables.html", partial(_build_counting_tables_context, file)
     )

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.policies import may_oversee_election
-from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.workbench import Link
 
@@ -22,7 +22,7 @@ class NextStep:
     target: str | Link = ""
 
 
-def _find_voter_list_step(desk: ElectionDesk) -> NextStep:
+def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
     file, state = desk.file, desk.file.state
     if any(one.upheld is None for one in state.list_objections.values()):
         return NextStep(
@@ -35,7 +35,7 @@ def _find_voter_list_step(desk: ElectionDesk) -> NextStep:
     return NextStep(_("登记选民，公布选民名单。"), Link(_("办理选民名单"), desk.build_page_url(page), "clipboard-list"))
 
 
-def _find_candidates_step(desk: ElectionDesk) -> NextStep:
+def _find_next_candidate_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
     waiting = any(not (one.checked or one.withdrawn) for one in state.runners.values())
     if waiting and state.rules.recommends and state.counted and not state.decided:
@@ -47,7 +47,7 @@ def _find_candidates_step(desk: ElectionDesk) -> NextStep:
     )
 
 
-def _find_ballots_step(state: ElectionState) -> NextStep:
+def _find_next_ballot_printing_step(state: ElectionState) -> NextStep:
     if all(state.boxes.values()):
         return NextStep(_("设置投票站，办完委托，再确定选票。"), "box")
     if state.recommending:
@@ -55,7 +55,7 @@ def _find_ballots_step(state: ElectionState) -> NextStep:
     return NextStep(_("缺额另行选举，确定并打印选票。") if state.decided else _("确定并打印选票。"), "print")
 
 
-def _find_boxes_step(state: ElectionState, vote: Vote) -> NextStep:
+def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
     if vote.boxes.keys() == state.boxes.keys():
         return NextStep(_("各票箱已开箱，核对票数后开始计票。"), "begin")
     if not state.rules.in_hall and len(vote.seals) < len(state.boxes):
@@ -64,7 +64,7 @@ def _find_boxes_step(state: ElectionState, vote: Vote) -> NextStep:
     return NextStep(said, "papers")
 
 
-def _find_count_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
+def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     if vote.tables and all(vote.tables.values()):
         return NextStep(_("还有票没有计：再设一桌，或者请监票人重新打开计错的那一桌。"), "table")
     said, at_tables = _("唱票、计票，每桌计完由监票人确认。"), Link(_("投屏"), desk.build_page_url("wall"), "monitor")
@@ -75,9 +75,9 @@ def _find_count_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     return NextStep(said, watch if vote.tables else "table")
 
 
-def _find_offices_step(desk: ElectionDesk) -> NextStep:
+def _find_next_inauguration_step(desk: ElectionDesk) -> NextStep:
     state = desk.file.state
-    if any(list_office_obstacles(desk.file, timezone.localdate())):
+    if any(list_obstacles_to_taking_office(desk.file, timezone.localdate())):
         said = _("当选的人里有人还不能上任：审查资格，或者登记退出。")
         return NextStep(said, Link(_("确定候选人"), desk.build_page_url("candidates"), "users-round"))
     if state.open_seats:
@@ -86,7 +86,7 @@ def _find_offices_step(desk: ElectionDesk) -> NextStep:
     return NextStep(party if state.rules.party else _("打印并张贴选举结果公告。"), "offices")
 
 
-def _find_objection_step(desk: ElectionDesk) -> NextStep:
+def _find_next_objection_step(desk: ElectionDesk) -> NextStep:
     if desk.file.state.begun_on and not may_oversee_election(desk.request.viewer, desk.file.row):
         return NextStep(_("对结果的异议等街道（乡镇）答复。"))
     return NextStep(_("答复对结果的异议。需要重新计票的，在“更多操作”里。"), "answer")
@@ -98,12 +98,16 @@ def find_election_next_step(desk: ElectionDesk, step: str, section: str = "keep"
     if vote := state.running:
         if step == "result":
             return NextStep(_("各桌已计完，张数相符，可以公布票数。"), "announce")
-        return _find_boxes_step(state, vote) if step == "boxes" else _find_count_step(desk, vote, section)
+        return (
+            _find_next_ballot_box_step(state, vote)
+            if step == "boxes"
+            else _find_next_vote_counting_step(desk, vote, section)
+        )
     if state.contested:
-        return _find_objection_step(desk)
+        return _find_next_objection_step(desk)
     if state.over:
         return NextStep(_("上一届向新一届移交工作。"), "handed") if state.awaits_handover else NextStep("")
     if step == "offices" or (state.may_leave_vacant and any(state.seated.values())):
-        return _find_offices_step(desk)
-    preparing = {"list": _find_voter_list_step, "candidates": _find_candidates_step}
-    return preparing[step](desk) if step in preparing else _find_ballots_step(state)
+        return _find_next_inauguration_step(desk)
+    preparing = {"list": _find_next_voter_list_step, "candidates": _find_next_candidate_step}
+    return preparing[step](desk) if step in preparing else _find_next_ballot_printing_step(state)

@@ -14,11 +14,11 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.election.actions import scheduling
 from mulin.apps.election.desk.history import list_election_history
-from mulin.apps.election.desk.record import serve_election_section
+from mulin.apps.election.desk.record import serve_election_staff_page_section
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms.scheduling import ElectionForm
 from mulin.apps.election.models import Election
-from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_runnable_elections
+from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_elections_viewer_may_run
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import get_election_file_or_404, list_visible_elections
 from mulin.core.exports.disclosure import NOBODY
@@ -47,7 +47,7 @@ STATES = {"preparing": "state state--waiting", "done": "state state--done", "can
 RECUSED = _("您或者同住的人是候选人，这次选举由街道办或者别的同事来办。")
 
 
-def _build_phase_cell(row: Election | None) -> Cell:
+def _build_election_phase_cell(row: Election | None) -> Cell:
     return Cell(row.get_phase_display(), style=STATES.get(row.phase, "state state--doing")) if row else Cell()
 
 
@@ -56,7 +56,7 @@ def _build_election_cell(row: Election, hers: set[int]) -> Cell:
     return Cell(str(row), href, row.thread.number if row.pk in hers else RECUSED)
 
 
-def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
+def _build_committee_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
     by, today = request.viewer, timezone.localdate()
     held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
     groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
@@ -79,7 +79,7 @@ def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Lis
             Column(_("组织名称"), "title", sort="place_path"),
             Column(_("任期到"), lambda group: group.until or _("未登记"), sort="until"),
             Column(_("最近的选举"), build_latest_election_cell),
-            Column(_("状态"), lambda group: _build_phase_cell(latest.get(group.pk))),
+            Column(_("状态"), lambda group: _build_election_phase_cell(latest.get(group.pk))),
         ],
         filters=[SearchFilter(_("组织名称"), ["name"], storable=True)],
         **common,
@@ -90,7 +90,7 @@ def _build_terms_listing(request: Request, hers: set[int], **common: Any) -> Lis
 def list_managed_elections(request: Request) -> HttpResponse:
     """List the elections in the viewer's places or, with `?view=terms`, each committee's end of term."""
     by = request.viewer
-    hers = set(list_runnable_elections(by).values_list("pk", flat=True))
+    hers = set(list_elections_viewer_may_run(by).values_list("pk", flat=True))
     running = "&".join(f"phase={phase}" for phase in Election.Phase.values if phase not in ENDED_PHASES)
     common: dict[str, Any] = {
         "title": _("换届选举"),
@@ -105,14 +105,14 @@ def list_managed_elections(request: Request) -> HttpResponse:
         "primary": Link(_("发起换届选举"), reverse("election:new"), "plus"),
     }
     if request.GET.get("view") == "terms":
-        return serve_list(request, _build_terms_listing(request, hers, **common))
+        return serve_list(request, _build_committee_terms_listing(request, hers, **common))
     places = [(one.code, one.title) for one in list_permitted_communities(by, RUN_PERMISSION)]
     listing = Listing(
         rows=list_visible_elections(by).filter(by.build_scope_filter(RUN_PERMISSION, "place__path")),
         columns=[
             Column(_("选举"), partial(_build_election_cell, hers=hers)),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), _build_phase_cell, sort="phase"),
+            Column(_("状态"), _build_election_phase_cell, sort="phase"),
             Column(_("投票时间"), "starts_at", sort="starts_at"),
             Column(_("地点"), "room"),
             Column(_("下一步时限"), lambda row: build_due_cell(row.due_on, timezone.localdate()), sort="due_on"),
@@ -160,12 +160,12 @@ def manage_election(request: Request, number: str) -> HttpResponse:
             "dates": schedule.list_election_dates(file.state),
             "unhung": schedule.list_overdue_notices(file.state, timezone.localdate()),
             "reports": count.list_vote_reports(file)[-1:],
-            "elected": schedule.list_elected_by_post(file),
-            "rulings": count.describe_result_rulings(file),
+            "elected": schedule.list_winners_by_office(file),
+            "rulings": count.describe_result_objection_rulings(file),
             "history": list_election_history(file),
         }
 
-    return serve_election_section(ElectionDesk(request, file), "keep", "election/keep.html", build_context)
+    return serve_election_staff_page_section(ElectionDesk(request, file), "keep", "election/keep.html", build_context)
 
 
 @declare_page_access(verb=calendar.VERB)

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import ballot_boxes, counting, results, scheduling
 from mulin.apps.election.desk.next_step import find_election_next_step
-from mulin.apps.election.desk.result_objections import build_contest_actions
+from mulin.apps.election.desk.result_objections import build_result_challenge_actions
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import election_day as election_day_forms
 from mulin.apps.election.forms import scheduling as forms
@@ -22,7 +22,7 @@ from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.queries import schedule
 from mulin.apps.election.queries.count import list_result_objections
 from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
-from mulin.apps.election.queries.eligibility import list_office_obstacles
+from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
@@ -36,14 +36,14 @@ def list_counting_seats(file: ElectionFile) -> list[Seat]:
     return sorted(rows.select_related("table"), key=lambda one: Seat.Role.values.index(one.role))
 
 
-def list_ballot_lines(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
+def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
     """Return each post on the next ballot with its number of seats and its candidates' names."""
     state = file.state
     if state.over or state.running or not state.open_seats:
         return []
     return [
         (
-            rules_text.get_post_title(state.rules, post.key),
+            rules_text.get_elected_office_title(state.rules, post.key),
             post.seats,
             [file.get_candidate_name(key) for key in file.sort_by_stroke_order(post.names)],
         )
@@ -52,7 +52,7 @@ def list_ballot_lines(file: ElectionFile) -> list[tuple[str, int, list[str]]]:
     ]
 
 
-def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
+def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
     state, group, keep = desk.file.state, _("选举安排"), desk.build_page_url("keep")
     live, seated = not state.over, any(state.seated.values())
     return {
@@ -91,7 +91,7 @@ def _build_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
         "handed": desk.build_action(
             _("登记工作移交"),
             forms.OfficeHandoverForm,
-            results.record_handover,
+            results.record_committee_handover,
             offered=state.awaits_handover,
             note=_("移交日期公开。登记后，本次选举不再出现在待办里。"),
             icon="handshake",
@@ -155,7 +155,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "custody": build_voting_action(
             _("登记封箱或交接"),
             election_day_forms.CustodyForm,
-            ballot_boxes.record_box_custody,
+            ballot_boxes.record_ballot_box_custody,
             offered=stations and collecting and not all_open,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
@@ -163,7 +163,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "papers": build_voting_action(
             _("登记推荐票张数") if state.recommending else _("登记开箱票数"),
             election_day_forms.BallotFiguresForm,
-            ballot_boxes.record_box_opened,
+            ballot_boxes.record_ballot_box_opened,
             then=choose_url_after_box_opened,
             offered=vote is not None,
             note=_("发出、写坏和剩余的张数之和须等于印数。登记有误可以重新登记。"),
@@ -191,7 +191,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "relief": build_voting_action(
             _("更换计票人员"),
             election_day_forms.ReplaceTableMemberForm,
-            counting.replace_table_member,
+            counting.replace_counting_table_member,
             about=seats,
             then=tables,
             offered=bool(seats),
@@ -201,7 +201,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         "void": build_voting_action(
             _("宣布这次推荐作废") if state.recommending else _("宣布这次投票作废"),
             ReasonForm,
-            ballot_boxes.void_running_vote,
+            ballot_boxes.declare_running_vote_void,
             offered=vote is not None
             and (not vote.recounts or may_oversee_election(desk.request.viewer, desk.file.row)),
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
@@ -210,11 +210,11 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     }
 
 
-def _list_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[str]:
+def _list_election_step_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[str]:
     state, vote, found = file.state, file.state.running, list(ahead.against)
     if vote is None:
         due = not state.over and (not state.open_seats or state.may_leave_vacant)
-        return [*found, *(list_office_obstacles(file, timezone.localdate()) if due else ())]
+        return [*found, *(list_obstacles_to_taking_office(file, timezone.localdate()) if due else ())]
     all_open = vote.phase == "voting" and vote.boxes.keys() == state.boxes.keys()
     if all_open and (judged := voting.compute_turnout_and_faults(state, vote, *file.headcount)).faults:
         found.append(
@@ -225,23 +225,23 @@ def _list_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[st
     return found
 
 
-def serve_election_section(
+def serve_election_staff_page_section(
     desk: ElectionDesk, section: str, template: str, context: Callable[[list[Seat]], dict[str, Any]]
 ) -> HttpResponse:
     """Serve one section of an election's staff page, or any of the election's actions."""
     file, ahead, seats = desk.file, schedule.build_election_plan(desk.file), list_counting_seats(desk.file)
     next_step, group = find_election_next_step(desk, ahead.step, section), _("查看")
 
-    contest_actions = build_contest_actions(desk)
+    contest_actions = build_result_challenge_actions(desk)
 
     def build_context() -> dict[str, Any]:
         return {
             **desk.build_context(section),
             "plan": ahead,
             "next_step": next_step,
-            "against": _list_obstacles(file, ahead),
+            "against": _list_election_step_obstacles(file, ahead),
             "seats_to_fill": schedule.describe_election_seats(file.state),
-            "lines": list_ballot_lines(file),
+            "lines": list_ballot_posts_with_candidates(file),
             "due": build_due_cell(file.state.due_on, timezone.localdate()),
             "remedies": [(name, one.label) for name, one in contest_actions.items() if one.offered],
             "waiting": list_result_objections(file).filter(ruling=None),
@@ -264,5 +264,5 @@ def serve_election_section(
         Link(_("打印申诉、提名、委托空表"), desk.build_page_url("paper", "forms"), "printer", group),
         Link(_("预览公开页面"), desk.build_page_url("election"), "eye", group),
     ]
-    actions = _build_result_actions(desk, ahead.step) | _build_voting_actions(desk, ahead.step, seats)
+    actions = _build_election_result_actions(desk, ahead.step) | _build_voting_actions(desk, ahead.step, seats)
     return serve_record(desk.request, record, actions | contest_actions, next_step=next_step.target, links=links)

@@ -12,7 +12,7 @@ from mulin.apps.election.policies import may_oversee_election
 from mulin.core.workbench import Action
 
 
-def build_contest_actions(desk: ElectionDesk) -> dict[str, Action]:
+def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     """Return the staff actions on an election result: object, rule, recount and, for the higher body, annul."""
     state, group, higher = desk.file.state, _("异议和纠正"), may_oversee_election(desk.request.viewer, desk.file.row)
     hers = higher or not state.begun_on

@@ -54,12 +54,12 @@ VOTER_LIST_COLUMNS = (
 )
 
 
-def _is_register_open(file: ElectionFile) -> bool:
+def _is_voter_register_open(file: ElectionFile) -> bool:
     state = file.state
     return not state.over and not (state.running and timezone.localdate() >= state.day)
 
 
-def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
+def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     state, objections = desk.file.state, desk.build_page_url("register", view="objections")
     return {
         "objection": desk.build_action(
@@ -67,7 +67,7 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ObjectionForm,
             voters.object_to_voter_list,
             then=objections,
-            offered=_is_register_open(desk.file) and bool(state.objections_until),
+            offered=_is_voter_register_open(desk.file) and bool(state.objections_until),
             note=_("申诉内容不公开。须在规定天数内处理，处理完才能确定选票。"),
         ),
         "notice": desk.build_notice_action(),
@@ -76,14 +76,14 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RegisterVoterForm,
             voters.register_voters,
             then=desk.build_page_url("register", do="voter"),
-            offered=_is_register_open(desk.file) and not state.rules.by_meeting,
+            offered=_is_voter_register_open(desk.file) and not state.rules.by_meeting,
             note=_("保存后可以接着登记下一位。名单公布后再有改动，须重新张贴。"),
             icon="plus",
         ),
         "ruling": desk.build_action(
             _("处理申诉"),
             forms.ListRulingForm,
-            voters.rule_on_list_objection,
+            voters.rule_on_voter_list_objection,
             then=objections,
             offered=any(one.upheld is None for one in state.list_objections.values()),
             note=_("处理结果须张贴。申诉成立的，请另在名单里登记或删除该选民。"),
@@ -93,7 +93,7 @@ def _build_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     }
 
 
-def _describe_voting_method(row: Voter) -> str:
+def _describe_how_voter_votes(row: Voter) -> str:
     if row.holder:
         return _("由%(name)s代") % {"name": row.holder.name}
     return row.box.name if row.box else _("本人到站")
@@ -138,7 +138,7 @@ def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
             Column(gettext_lazy("姓名"), build_name_cell, sort="name"),
             Column(gettext_lazy("门牌"), "person__place__title", sort="person__place_path"),
             Column(gettext_lazy("登记依据"), lambda row: Voter.Ground(row.ground).label, sort="ground"),
-            Column(gettext_lazy("投票方式"), _describe_voting_method),
+            Column(gettext_lazy("投票方式"), _describe_how_voter_votes),
         ],
         filters=[] if by_meeting else filters,
         export=None if by_meeting else Export(build_export_disclosure),
@@ -178,14 +178,14 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     """List the voters or, with `?view=objections`, objections to the list; representatives are listed elsewhere."""
     file = get_election_file_or_404(number, request.viewer, "run")
     desk, state = ElectionDesk(request, file), file.state
-    actions = _build_register_actions(desk)
+    actions = _build_voter_register_actions(desk)
     links: list[Link] = []
     against = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
     primary: str | Link = next((name for name in ("ruling", "voter") if actions[name].offered), "")
     if file.row.meeting:
         roll = Link(_("维护代表名单"), reverse("meetings:roll", args=[file.row.meeting.thread.number]), "users-round")
         links, primary = ([roll], primary or "notice") if file.headcount[0] else ([], roll)
-    elif _is_register_open(file):
+    elif _is_voter_register_open(file):
         links = [Link(_("按楼栋批量登记"), desk.build_page_url("many"), "building-2")]
     papers = [desk.build_printout_link(_("选民名单"), "list")]
     papers += [desk.build_printout_link(_("委托投票名单"), "proxies")] if state.proxies else []
@@ -207,7 +207,7 @@ def list_election_voters(request: Request, number: str) -> HttpResponse:
     context = desk.build_context("register") | {
         "against": against,
         "papers": papers,
-        "left": file.row.voters.filter(person__left_on__isnull=False).count() if _is_register_open(file) else 0,
+        "left": file.row.voters.filter(person__left_on__isnull=False).count() if _is_voter_register_open(file) else 0,
         "waiting": file.row.objections.filter(ruling=None, order__in=list(state.list_objections)).select_related(
             "text", "person"
         ),
@@ -277,7 +277,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(
         file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid
     )
-    desk, state, live = ElectionDesk(request, file), file.state, _is_register_open(file)
+    desk, state, live = ElectionDesk(request, file), file.state, _is_voter_register_open(file)
     actions = {
         "proxy": desk.build_action(
             _("登记委托"),
@@ -300,7 +300,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
         "mobile": desk.build_action(
             _("安排流动票箱"),
             forms.MobileBoxForm,
-            voters.assign_mobile_box,
+            voters.assign_mobile_ballot_box,
             about=row,
             offered=not state.over and any(state.boxes.values()),
             note=_("本人会收到通知。"),
@@ -327,7 +327,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             desk.build_context("register")
             | {
                 "voter": row,
-                "way": _describe_voting_method(row),
+                "way": _describe_how_voter_votes(row),
                 "station": voter_register.StationAssigner(file).find_voter_box(row.holder or row),
                 "held": row.held.all(),
             }

@@ -27,11 +27,11 @@ def _build_ballot_count_field(label: Any, **more: Any) -> WholeNumberField:
     return WholeNumberField(label=label, min_value=0, max_value=MAX_BALLOTS, **more)
 
 
-def _build_box_field() -> forms.Field:
+def _build_ballot_box_choice_field() -> forms.Field:
     return forms.TypedChoiceField(label=_("票箱"), coerce=int, widget=forms.RadioSelect)
 
 
-def _build_no_kin_declaration_field() -> forms.Field:
+def _build_not_candidate_relative_field() -> forms.Field:
     return forms.BooleanField(label=_("问过了：没有近亲属是候选人，会在口令纸上签字"))
 
 
@@ -60,7 +60,7 @@ class BoxForm(StepForm):
 class BoxChoiceForm(StepForm):
     """A form for a step that concerns one ballot box."""
 
-    box = _build_box_field()
+    box = _build_ballot_box_choice_field()
 
     def adapt_fields(self) -> None:
         """Offer the ballot boxes in use."""
@@ -136,7 +136,7 @@ class CountingTableForm(StepForm):
         initial="yes",
         widget=forms.RadioSelect,
     )
-    declared = _build_no_kin_declaration_field()
+    declared = _build_not_candidate_relative_field()
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments; a form from an earlier release names no method and means per-ballot entry."""
@@ -149,7 +149,7 @@ class ReplaceTableMemberForm(StepForm):
     people = ("who",)
     seat = forms.ChoiceField(label=_("岗位"))
     who = forms.CharField(label=_("接替人"), max_length=120, help_text=_("口令纸丢了，写原来的人，就换一个新口令"))
-    declared = _build_no_kin_declaration_field()
+    declared = _build_not_candidate_relative_field()
 
     def adapt_fields(self) -> None:
         """Offer the counting tables' current members as the ones to replace."""
@@ -196,7 +196,9 @@ class BallotEntryForm(BallotNumberForm):
                 initial=tally.BLANK,
             )
         for post in vote.posts:
-            label = gettext("另选他人当%(post)s") % {"post": rules_text.get_post_title(file.state.rules, post.key)}
+            label = gettext("另选他人当%(post)s") % {
+                "post": rules_text.get_elected_office_title(file.state.rules, post.key)
+            }
             self.fields[post.key] = forms.CharField(label=label, max_length=60, required=False)
 
     def posts(self) -> Iterator[tuple[str, int, list[tuple[int, forms.BoundField, bool]]]]:
@@ -204,7 +206,7 @@ class BallotEntryForm(BallotNumberForm):
         lines = list(enumerate(self.vote.ballot.lines))
         for post in self.vote.posts:
             rows = [(n + 1, self[f"m{n}"], key in self.vote.ballot.struck) for n, (of, key) in lines if of == post.key]
-            yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, rows
+            yield rules_text.get_elected_office_title(self.file.state.rules, post.key), post.seats, rows
 
     def signs(self) -> list[tuple[str, str, str]]:
         """Return each kind of mark that a voter can make on a ballot, with its button symbol and its name."""

@@ -23,7 +23,7 @@ _BETWEEN = re.compile(r"[、，,;；。\n]+")
 _NAME_AND_VOTES = re.compile(r"([^0-9:]{1,60})[: ]*([0-9]{1,5}) *[票张]?")
 
 
-def _build_count_field(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
+def _build_vote_count_field(label: Any, *, required: bool = False, least: int = 0) -> WholeNumberField:
     return WholeNumberField(label=label, min_value=least, max_value=MAX_BALLOTS, required=required)
 
 
@@ -48,8 +48,8 @@ class WriteInsField(forms.CharField):
 class PaperTotalsForm(forms.Form):
     """The form for the figures of a signed tally sheet, in the order of its lines."""
 
-    papers = _build_count_field(_("这一桌一共多少张"), required=True, least=1)
-    void = _build_count_field(_("整张无效"))
+    papers = _build_vote_count_field(_("这一桌一共多少张"), required=True, least=1)
+    void = _build_vote_count_field(_("整张无效"))
 
     def __init__(
         self, *args: Any, file: ElectionFile, vote: Vote, entered: PaperSums | None = None, **kwargs: Any
@@ -58,14 +58,14 @@ class PaperTotalsForm(forms.Form):
         self.file, self.vote = file, vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             if key not in vote.ballot.struck:
-                self.fields[f"yes{n}"] = _build_count_field(
+                self.fields[f"yes{n}"] = _build_vote_count_field(
                     gettext("%(name)s 赞成") % {"name": file.get_candidate_name(key)}, required=True
                 )
-                self.fields[f"no{n}"] = _build_count_field(
+                self.fields[f"no{n}"] = _build_vote_count_field(
                     gettext("%(name)s 反对") % {"name": file.get_candidate_name(key)}
                 )
         for post in vote.posts:
-            facts = {"post": rules_text.get_post_title(file.state.rules, post.key)}
+            facts = {"post": rules_text.get_elected_office_title(file.state.rules, post.key)}
             self.fields[post.key] = WriteInsField(
                 label=gettext("另选他人当%(post)s") % facts,
                 max_length=2000,
@@ -73,7 +73,9 @@ class PaperTotalsForm(forms.Form):
                 help_text=_("比如：张三 12、李四 3"),
             )
             if len(vote.posts) > 1:
-                self.fields[f"spoiled_{post.key}"] = _build_count_field(gettext("只有%(post)s这一栏无效的张数") % facts)
+                self.fields[f"spoiled_{post.key}"] = _build_vote_count_field(
+                    gettext("只有%(post)s这一栏无效的张数") % facts
+                )
         if entered:
             self._prefill_from_totals(entered)
 
@@ -91,7 +93,7 @@ class PaperTotalsForm(forms.Form):
             lines = [n for n, (of, _key) in enumerate(self.vote.ballot.lines) if of == post.key]
             pairs = [[self[f"yes{n}"], self[f"no{n}"]] for n in lines if f"yes{n}" in self.fields]
             others = [self[name] for name in (post.key, f"spoiled_{post.key}") if name in self.fields]
-            yield rules_text.get_post_title(self.file.state.rules, post.key), post.seats, pairs, others
+            yield rules_text.get_elected_office_title(self.file.state.rules, post.key), post.seats, pairs, others
 
     def build_paper_sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_proposers
+from mulin.apps.election.actions.candidates import MAX_PLEDGES, Nominee, list_allowed_nominator_types
 from mulin.apps.election.actions.voters import GROUNDS
 from mulin.apps.election.forms.step_form import PERSON_HELP_TEXT, StepForm, build_multiline_field, build_yes_no_field
 from mulin.apps.election.queries import schedule, voter_register
@@ -190,8 +190,10 @@ class NominationForm(_CandidateForm):
         """Offer this election's posts and kinds of proposer."""
         super().adapt_fields()
         rules = self.file.state.rules
-        self.set_choices("posts", [(post, rules_text.get_post_title(rules, post)) for post in self.file.state.seats])
-        self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(rules)])
+        self.set_choices(
+            "posts", [(post, rules_text.get_elected_office_title(rules, post)) for post in self.file.state.seats]
+        )
+        self.set_choices("proposer", [(one.value, one.label) for one in list_allowed_nominator_types(rules)])
         if rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
 
@@ -208,14 +210,14 @@ class NominationsForm(StepForm):
     def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
         state, sexes = self.file.state, [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
-        self.set_choices("proposer", [(one.value, one.label) for one in list_proposers(state.rules)])
+        self.set_choices("proposer", [(one.value, one.label) for one in list_allowed_nominator_types(state.rules)])
         if state.rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
         self.common = list(self.fields)
         unfilled = {post: seats - len(state.seated[post]) for post, seats in state.seats.items()}
         self.lines = {f"{post}{n}": post for post, seats in unfilled.items() if seats for n in range(1, seats + 3)}
         for name, post in self.lines.items():
-            label = f"{rules_text.get_post_title(state.rules, post)} {name.removeprefix(post)}"
+            label = f"{rules_text.get_elected_office_title(state.rules, post)} {name.removeprefix(post)}"
             self.fields[name] = forms.CharField(label=label, max_length=120, required=False)
             self.fields[f"{name}_woman"] = forms.ChoiceField(
                 label=f"{label} {gettext('性别')}", choices=sexes, required=False
@@ -256,7 +258,9 @@ class ConfirmCandidatesForm(StepForm):
         """Offer the unchecked nominees, the most recommended first."""
         state = self.file.state
         rows = [one for one in schedule.list_candidate_rows(self.file) if not (one.checked or one.withdrawn)]
-        votes = {one.row.order: preparation.count_recommendations(state, str(one.row.order))[0] for one in rows}
+        votes = {
+            one.row.order: preparation.count_best_recommendation_votes(state, str(one.row.order))[0] for one in rows
+        }
         said = gettext("%(name)s · %(posts)s · %(n)s 票") if state.rules.recommends else "%(name)s · %(posts)s"
         self.set_choices(
             "orders",

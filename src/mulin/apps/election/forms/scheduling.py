@@ -12,18 +12,18 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.forms.step_form import StepForm
 from mulin.apps.election.queries import count, schedule
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX
-from mulin.apps.election.queries.write_ins import suggest_spelling_merges
+from mulin.apps.election.queries.write_ins import suggest_write_in_spelling_merges
 from mulin.apps.election.rules.defaults import TITLES
 from mulin.core.forms.fields import DayField, MomentField, TokenForm, WholeNumberField
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
 
 
-def _build_room_field() -> forms.Field:
+def _build_election_venue_field() -> forms.Field:
     return forms.CharField(label=_("投票和计票地点"), max_length=80)
 
 
-def _build_posting_place_field() -> forms.Field:
+def _build_notice_location_field() -> forms.Field:
     return forms.CharField(label=_("张贴地点"), max_length=200)
 
 
@@ -35,7 +35,7 @@ class ElectionForm(TokenForm):
     )
     code = forms.ChoiceField(label=_("选举方式"), choices=list(TITLES.items()), widget=forms.RadioSelect)
     starts_at = MomentField(label=_("投票时间"), planned=True, help_text=_("名单要提前 20 天公布，请留够日子"))
-    room = _build_room_field()
+    room = _build_election_venue_field()
     deputies = WholeNumberField(label=_("副主任（副书记）名额"), min_value=0, max_value=3, initial=1)
     members = WholeNumberField(
         label=_("委员名额"), min_value=1, max_value=8, initial=3, help_text=_("另有主任（书记）1 名")
@@ -52,7 +52,7 @@ class RescheduleElectionForm(StepForm):
     """The form for changing an election's time or room."""
 
     starts_at = MomentField(label=_("投票时间"), planned=True)
-    room = _build_room_field()
+    room = _build_election_venue_field()
 
     def adapt_fields(self) -> None:
         """Prefill the current time and room."""
@@ -65,7 +65,7 @@ class NoticeForm(StepForm):
     kind = forms.ChoiceField(label=_("公告"), widget=forms.RadioSelect)
     also = forms.MultipleChoiceField(label=_("同时张贴的"), required=False, widget=forms.CheckboxSelectMultiple)
     on = DayField(label=_("张贴日期"), initial=timezone.localdate, help_text=_("以前贴的，照实写那一天"))
-    where = _build_posting_place_field()
+    where = _build_notice_location_field()
     photo = forms.FileField(label=_("张贴照片"), required=False, help_text=_("有选民名字的，照片不上网"))
 
     def adapt_fields(self) -> None:
@@ -108,7 +108,7 @@ class AnnounceResultForm(StepForm):
             often = (
                 one.name for one in sums.lines if one.name.startswith(WRITE_IN_PREFIX) and one.yes * 10 >= sums.papers
             )
-            joins = suggest_spelling_merges(self.file, sums)
+            joins = suggest_write_in_spelling_merges(self.file, sums)
             names = set(
                 map(
                     self.file.get_candidate_name,
@@ -142,7 +142,7 @@ class AnnounceResultForm(StepForm):
 class InstallOfficersForm(StepForm):
     """The form for recording that the result is posted, so that the elected take office."""
 
-    where = _build_posting_place_field()
+    where = _build_notice_location_field()
     photo = forms.FileField(label=_("张贴照片"), required=False)
     approved_by = forms.CharField(
         label=_("批准单位和文号（公开）"), max_length=80, help_text=_("比如：街道党工委〔2027〕3 号")

@@ -40,9 +40,9 @@ from mulin.engines.typeset import (
 NAMES_PER_LINE = 6  # names in a line of the voters' list
 
 
-def _build_election_facts_block(frame: ElectionLetterhead) -> Facts:
+def _build_election_summary_block(frame: ElectionLetterhead) -> Facts:
     state = frame.file.state
-    who = rules_text.get_rule_figure(state.rules, "code").words
+    who = rules_text.get_election_rule_description(state.rules, "code").words
     return Facts(
         [
             (_("时间"), frame.when),
@@ -53,8 +53,8 @@ def _build_election_facts_block(frame: ElectionLetterhead) -> Facts:
     )
 
 
-def _build_rules_block(frame: ElectionLetterhead, *names: str) -> Points:
-    found = [one for one in rules_text.list_rule_figures(frame.file.state.rules) if one.name in names]
+def _build_election_rules_block(frame: ElectionLetterhead, *names: str) -> Points:
+    found = [one for one in rules_text.list_election_rule_descriptions(frame.file.state.rules) if one.name in names]
     return Points([Point(_("%(title)s：%(words)s") % vars(one), one.ground) for one in found])
 
 
@@ -67,7 +67,7 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     return [
         frame.build_poster(
             NOTICES["day"],
-            [_build_election_facts_block(frame), dates, _build_rules_block(frame, "proposers", "proxies")],
+            [_build_election_summary_block(frame), dates, _build_election_rules_block(frame, "proposers", "proxies")],
         )
     ]
 
@@ -90,7 +90,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
         names[one.posts].append(str(one.row))
         checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("还没有审查")
         rows.append([str(one.row), _("，").join([one.proposed, checked]), _summarize_candidate_platform(one)])
-    blocks: list[Block] = [_build_election_facts_block(frame)]
+    blocks: list[Block] = [_build_election_summary_block(frame)]
     if rows:
         lines = (
             _("%(title)s：%(words)s") % {"title": posts, "words": _("、").join(who)} for posts, who in names.items()
@@ -102,7 +102,7 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
 
 def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice on where and how to vote, and on what the count does and does not prove."""
-    file, blocks = frame.file, list[Block]([_build_election_facts_block(frame)])
+    file, blocks = frame.file, list[Block]([_build_election_summary_block(frame)])
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
@@ -111,9 +111,9 @@ def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
         blocks.append(Table([Column(_("在哪里投票"), 2), Column(_("谁"), 3)], rows))
     blocks += [
         Paragraph(describe_ballot_marking() + _("会场有秘密写票处。看不清、写不了的，可以请信得过的人帮忙。")),
-        _build_rules_block(frame, "turnout", "majority", "void"),
+        _build_election_rules_block(frame, "turnout", "majority", "void"),
         Heading(_("这样计票，能证明什么")),
-        Points([Point(one) for one in result_text.describe_count_guarantees()]),
+        Points([Point(one) for one in result_text.describe_what_ballot_count_proves()]),
     ]
     return [frame.build_poster(NOTICES["voting"], blocks, paper="A3")]
 
@@ -181,7 +181,7 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the result notice: the winners, and every vote with its figures and rules."""
     file, state = frame.file, frame.file.state
     blocks: list[Block] = []
-    if won := schedule.list_elected_by_post(file):
+    if won := schedule.list_winners_by_office(file):
         heading = _("当选的人")
         term = _("任期 %(n)s 年。") % {"n": state.rules.term_years}
         vacant = _("还有 %(n)s 个名额没有选出。") % {"n": state.open_seats} if state.open_seats else ""
@@ -190,7 +190,7 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     blocks.append(
         Paragraph(f"{frame.when} · {state.room} · {state.rules.name} · {schedule.describe_election_seats(state)}")
     )
-    reports = count.list_reports_valid_first(file)
+    reports = count.list_vote_reports_valid_first(file)
     blocks += (
         [block for one in reports for block in _build_vote_report_blocks(one, state.rules)]
         if reports
@@ -201,7 +201,11 @@ def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     closing = [_("批准：%(body)s。") % {"body": state.approved_by}] if state.approved_by else []
     blocks += [
         Paragraph(one)
-        for one in (*closing, *count.describe_result_rulings(file), rules_text.describe_how_to_object(state.rules))
+        for one in (
+            *closing,
+            *count.describe_result_objection_rulings(file),
+            rules_text.describe_how_to_object(state.rules),
+        )
     ]
     blocks.append(Signing([_("监票人"), _("主持人")]))
     dated = replace(frame, day=state.begun_on or frame.day)  # a later copy bears the day on which it hung
@@ -250,7 +254,7 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     return [frame.build_list_sheet(NOTICES["list"], columns, rows, intro, row_mm=6, number_head=_("行"))]
 
 
-def build_proxy_list(frame: ElectionLetterhead) -> list[ListSheet]:
+def build_proxy_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the posted list of proxies and their holders."""
     rows = [[one.name, one.holder.name] for one in voter_register.list_voters_by_door(frame.file) if one.holder]
     intro = [
@@ -263,7 +267,7 @@ def build_proxy_list(frame: ElectionLetterhead) -> list[ListSheet]:
     ]
 
 
-def build_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
+def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
     """Build the notice of rulings on objections to the voter list, without the objectors' names or texts."""
     pairs = zip(frame.file.row.objections.select_related("ruling"), frame.file.state.objections, strict=True)
     rows = [

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.actions.counting import compute_seat_code
+from mulin.apps.election.actions.counting import compute_counting_seat_access_code
 from mulin.apps.election.models import Box, Seat, Voter
 from mulin.apps.election.paper.notices import describe_ballot_marking
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
@@ -42,7 +42,7 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
     heading = _("%(post)s（推荐 %(n)s 名）") if vote.recommending else _("%(post)s（选 %(n)s 名）")
     contests = [
         Contest(
-            heading % {"post": rules_text.get_post_title(file.state.rules, post.key), "n": post.seats},
+            heading % {"post": rules_text.get_elected_office_title(file.state.rules, post.key), "n": post.seats},
             [(file.candidates[key].name, file.candidates[key].note) for key in post.names],
             post.seats,
         )
@@ -93,7 +93,7 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     ]
 
 
-def build_box_custody_sheets(frame: ElectionLetterhead) -> list[Record]:
+def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the sheet that travels with each ballot box, recording its custodians and ballot figures."""
     file, made = frame.file, []
     vote = get_running_vote(file.state, "voting", "counting")
@@ -116,18 +116,18 @@ def build_box_custody_sheets(frame: ElectionLetterhead) -> list[Record]:
     return made
 
 
-def build_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
+def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
     """Build a tally sheet per counting table, for counting by hand alongside the devices or in a power cut."""
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
     rows, numbers = [], {line: n for n, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
-        title = rules_text.get_post_title(file.state.rules, post.key)
+        title = rules_text.get_elected_office_title(file.state.rules, post.key)
         for key in post.names:
             struck = _("已退出") if key in vote.ballot.struck else ""
             rows.append([title, f"{numbers[post.key, key]}　{file.get_candidate_name(key)}", struck, "", ""])
         rows += [[title, "", "", "", ""]] * (post.seats + 2 if vote.recommending else 1)
-    offices = [rules_text.get_post_title(file.state.rules, post.key) for post in vote.posts]
+    offices = [rules_text.get_elected_office_title(file.state.rules, post.key) for post in vote.posts]
     spoiled = [
         (_("只有%(post)s这一栏无效的张数") % {"post": one}, "") for one in offices if len(offices) > 1 and vote.on_paper
     ]
@@ -148,17 +148,17 @@ def build_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]:
     return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 
-def list_active_seats(file: ElectionFile) -> QuerySet[Seat]:
+def list_active_counting_seats(file: ElectionFile) -> QuerySet[Seat]:
     """Return the occupied seats at the counting tables of the running vote."""
     vote = get_running_vote(file.state, "voting", "counting")
     return Seat.objects.filter(table__election=file.row, table__vote=vote.number, relieved=False)
 
 
-def build_seat_code_sheets(frame: ElectionLetterhead) -> list[Record]:
+def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Record]:
     """Build a sheet per counting seat with its access code, instructions and a declaration to sign."""
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
-    rows = list_active_seats(file).select_related("table")
+    rows = list_active_counting_seats(file).select_related("table")
     require(rows, _("还没有计票桌。"))
     typist = _("听唱票，在自己的设备上录。不看另一位的，也不商量。没有网照样录。")
     tasks = {
@@ -181,9 +181,9 @@ def build_seat_code_sheets(frame: ElectionLetterhead) -> list[Record]:
             said = _("扫右上角的码，或者打开 %(link)s 输入这个口令。不要给别人看；计票结束就作废。") % {
                 "link": frame.door
             }
-            blocks.append(Framed(compute_seat_code(seat), said))
+            blocks.append(Framed(compute_counting_seat_access_code(seat), said))
             # The code is in the URL fragment, which browsers do not send to the server.
-            more = {"link": f"{frame.door}#{compute_seat_code(seat)}", "scan": _("扫码入座")}
+            more = {"link": f"{frame.door}#{compute_counting_seat_access_code(seat)}", "scan": _("扫码入座")}
         blocks += [
             Paragraph(_("候选人是：%(names)s。我不是候选人，也不是他们的近亲属。") % {"names": standing}),
             Signing([_("签名"), _("日期")]),

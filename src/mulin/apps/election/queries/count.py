@@ -11,7 +11,7 @@ from django.db.models import Count, Max, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Objection, Sheet, Table
-from mulin.apps.election.queries.election_file import ElectionFile, compute_spelling_digest
+from mulin.apps.election.queries.election_file import ElectionFile, compute_write_in_spelling_digest
 from mulin.apps.election.rules import ballot_marks, paper_tallies, result_text, rules_text
 from mulin.apps.election.rules.state import BallotFigures, TableGroupTotals, Vote
 from mulin.core.places.normalization import build_name_key
@@ -38,8 +38,8 @@ def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | 
     )
     total = tally.count(vote.ballot, file.state.rules.counting, chain.from_iterable(typed))
     handed_in = [
-        paper_tallies.convert_paper_totals(
-            vote.ballot, paper_tallies.parse_paper_totals(text), key_of, file.get_candidate_name
+        paper_tallies.convert_tally_sheet_to_sums(
+            vote.ballot, paper_tallies.parse_tally_sheet_totals(text), key_of, file.get_candidate_name
         )
         for text, table, _times in alike
         if table in vote.on_paper
@@ -55,18 +55,18 @@ def list_write_in_spellings(file: ElectionFile, vote: Vote) -> dict[str, str]:
     names: list[str] = []
     for number, text in rows.order_by("pk").values_list("number", "agreed"):
         if number == paper_tallies.TOTALS_SHEET_NUMBER:
-            names += chain.from_iterable(paper_tallies.parse_paper_totals(text).written.values())
+            names += chain.from_iterable(paper_tallies.parse_tally_sheet_totals(text).written.values())
         else:
             names += [name for _post, name in ballot_marks.parse_ballot_reading(text).written]
     return {build_name_key(name): name for name in names}
 
 
-def _describe_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
+def _describe_write_in_spelling_merges(file: ElectionFile, vote: Vote) -> list[str]:
     said = _("另选的“%(written)s”算作%(name)s。")
     return [
-        said % {"written": name, "name": file.get_candidate_name(vote.joined[compute_spelling_digest(name)])}
+        said % {"written": name, "name": file.get_candidate_name(vote.joined[compute_write_in_spelling_digest(name)])}
         for name in (sorted(list_write_in_spellings(file, vote).values()) if vote.joined else ())
-        if compute_spelling_digest(name) in vote.joined
+        if compute_write_in_spelling_digest(name) in vote.joined
     ]
 
 
@@ -89,7 +89,7 @@ class TableProgress:
     on_paper: bool = False
 
 
-def list_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
+def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
     """Return the progress of every counting table of a vote, or of one."""
     rows = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
     first, second = Q(sheets__first__gt=""), Q(sheets__second__gt="")
@@ -108,7 +108,7 @@ def _adjust_progress_for_paper_tally(vote: Vote, one: TableProgress) -> TablePro
     return replace(one, settled=closed.papers if closed else 0, on_paper=True)
 
 
-def list_reading_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
+def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, str, str]]:
     """Return the lines on which a ballot's two readings differ, each with what both typists entered."""
     found = tally.differences(
         vote.ballot, ballot_marks.parse_ballot_reading(sheet.first), ballot_marks.parse_ballot_reading(sheet.second)
@@ -118,7 +118,7 @@ def list_reading_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> li
         if one.post:
             name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
             words = (str(ballot_marks.MARKS[one.first]), str(ballot_marks.MARKS[one.second]))
-            rows.append((f"{rules_text.get_post_title(rules, one.post)} {name}", *words))
+            rows.append((f"{rules_text.get_elected_office_title(rules, one.post)} {name}", *words))
         else:
             said = [
                 str(ballot_marks.WHOLE[ballot_marks.VOID if mark == tally.FOR else ""])
@@ -200,14 +200,14 @@ class VoteReport:
         return [(pile, [(name, row.piles[at]) for name, row in rows]) for at, pile in enumerate(self.vote.piles)]
 
 
-def _get_candidate_totals_in_group(sums: tally.Sums, line: tally.Line) -> tally.Line:
+def _get_candidate_table_group_totals(sums: tally.Sums, line: tally.Line) -> tally.Line:
     """Return a name's totals in one group of counting tables, with no votes if it was written in only elsewhere."""
     void = sums.void_posts[line.post]
     absent = tally.Line(line.post, line.name, 0, 0, sums.papers - void, void, written=True)
     return next((one for one in sums.lines if (one.post, one.name) == (line.post, line.name)), absent)
 
 
-def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
+def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.Sums) -> list[PostResult]:
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(one.post, one.name): one for one in vote.result.outcomes} if vote.result else {}
     most = max((line.yes for line in total.lines), default=0)
@@ -216,7 +216,7 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
         rows = []
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
-            piles = [_get_candidate_totals_in_group(pile.sums, line) for pile in vote.piles]
+            piles = [_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles]
             said = result_text.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
             elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
             if said and vote.set_aside:
@@ -228,7 +228,10 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
             rows.sort(key=lambda row: (not row.elected, -row.line.yes))
         found.append(
             PostResult(
-                rules_text.get_post_title(file.state.rules, post.key), post.seats, total.void_posts[post.key], rows
+                rules_text.get_elected_office_title(file.state.rules, post.key),
+                post.seats,
+                total.void_posts[post.key],
+                rows,
             )
         )
     return found
@@ -236,7 +239,7 @@ def build_post_results(file: ElectionFile, vote: Vote, total: tally.Sums) -> lis
 
 def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     """Return a report on each of an election's finished votes, in order."""
-    found, state, photos = [], file.state, list_sheet_photos(file)
+    found, state, photos = [], file.state, list_tally_sheet_photos(file)
     for vote in state.votes:
         boxes = (
             [(file.boxes[order].name, one) for order, one in sorted(vote.boxes.items())] if len(vote.boxes) > 1 else []
@@ -255,16 +258,16 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
         elif vote.ended_at:
             notes = [
                 *(() if vote.set_aside else result_text.describe_valid_vote(state, vote)),
-                *_describe_spelling_merges(file, vote),
+                *_describe_write_in_spelling_merges(file, vote),
             ]
-            aside = result_text.describe_result_set_aside(state, vote.set_aside) if vote.set_aside else ""
+            aside = result_text.describe_result_invalidation(state, vote.set_aside) if vote.set_aside else ""
             found.append(
                 VoteReport(
                     vote,
                     result_text.format_vote_title(state, vote),
                     vote.sums,
                     notes,
-                    build_post_results(file, vote, vote.sums),
+                    build_vote_results_per_office(file, vote, vote.sums),
                     boxes,
                     aside,
                     photos.get(vote.number, ()),
@@ -273,7 +276,7 @@ def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     return found
 
 
-def list_reports_valid_first(file: ElectionFile) -> list[VoteReport]:
+def list_vote_reports_valid_first(file: ElectionFile) -> list[VoteReport]:
     """Return an election's vote reports with the results that were set aside last, so nobody reads them first."""
     return sorted(list_vote_reports(file), key=lambda one: bool(one.set_aside))
 
@@ -283,12 +286,12 @@ def list_result_objections(file: ElectionFile) -> QuerySet[Objection]:
     return file.row.objections.filter(order__in=list(file.state.result_objections)).select_related("text", "person")
 
 
-def describe_result_rulings(file: ElectionFile) -> list[str]:
+def describe_result_objection_rulings(file: ElectionFile) -> list[str]:
     """Return the public sentence on each objection to an election's result."""
     return [result_text.describe_objection_ruling(file.state, one) for one in file.state.result_objections.values()]
 
 
-def list_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Attachment]]]:
+def list_tally_sheet_photos(file: ElectionFile) -> dict[int, list[tuple[int, Attachment]]]:
     """Return the public photos of the signed counting sheets with their tables, by vote."""
     votes = [vote for vote in file.state.votes if vote.photos]
     rows = file.row.thread.attachments.filter(role="sheet", audience=Attachment.PUBLIC) if votes else ()

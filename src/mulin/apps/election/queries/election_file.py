@@ -75,7 +75,7 @@ class ElectionFile:
         }
 
         def find_candidate_key_for_write_in(name: str) -> str:
-            joined = vote.joined.get(compute_spelling_digest(name)) if vote.joined else None
+            joined = vote.joined.get(compute_write_in_spelling_digest(name)) if vote.joined else None
             return joined or keys.get(build_name_key(name), WRITE_IN_PREFIX + build_name_key(name))
 
         return find_candidate_key_for_write_in
@@ -113,14 +113,14 @@ def list_visible_elections(viewer: Viewer, purpose: str = "list") -> QuerySet[El
     )
 
 
-def load_election_file(row: Election) -> ElectionFile:
+def load_election_with_state(row: Election) -> ElectionFile:
     """Return an election's row together with the state computed from its entries."""
     return ElectionFile(row, compute_election_state(load_thread_entries(row.thread)))
 
 
 def get_election_file_or_404(number: str, viewer: Viewer, purpose: str = "read") -> ElectionFile:
     """Load the election with this number and its state, or raise 404 if the viewer has no access."""
-    return load_election_file(
+    return load_election_with_state(
         gate.get_visible_or_404(
             Election.objects.select_related(*ELECTION_RELATIONS), viewer, purpose, thread__number=number
         )
@@ -131,7 +131,7 @@ def _hash_canonical_json(*parts: Any) -> str:
     return hashlib.sha256(canon.to_canonical_json(parts).encode()).hexdigest()
 
 
-def compute_spelling_digest(name: str) -> str:
+def compute_write_in_spelling_digest(name: str) -> str:
     """Return the hash that the register stores instead of a write-in spelling counted for another name."""
     return _hash_canonical_json(build_name_key(name))
 
@@ -143,12 +143,12 @@ def compute_candidate_digest(one: Candidate, pledges: Iterable[Pledge]) -> str:
     )
 
 
-def compute_custody_digest(one: Custody) -> str:
+def compute_ballot_box_custody_digest(one: Custody) -> str:
     """Return the digest of a ballot box handover, leaving out the custodians' names so they can be erased."""
     return _hash_canonical_json(one.box.order, one.seal, int(one.at.timestamp()))
 
 
-def compute_table_digest(table: Table) -> str:
+def compute_counting_table_digest(table: Table) -> str:
     """Return the salted digest that an entry stores instead of a counting table's ballots."""
     rows = table.sheets.order_by("number").values_list("number", "first", "second", "agreed", "decided")
     return _hash_canonical_json(str(table.salt), list(rows))

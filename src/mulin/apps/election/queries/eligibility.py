@@ -11,25 +11,25 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.models import Candidate
 from mulin.apps.election.queries.election_file import ElectionFile
-from mulin.core.groups.eligibility import are_living_together, describe_ineligibility
+from mulin.core.groups.eligibility import are_living_together, describe_ineligibility_for_office
 
 
-def is_branch_member(file: ElectionFile, row: Candidate) -> bool:
+def is_party_branch_member(file: ElectionFile, row: Candidate) -> bool:
     """Return whether a candidate is on a party election's register, which lists the members with a vote."""
     hers = Q(person=None, name=row.name) | Q(person=row.person) if row.person else Q(name=row.name)
     return file.row.voters.filter(hers).exists()
 
 
-def list_office_obstacles(file: ElectionFile, today: date) -> Iterator[str]:
+def list_obstacles_to_taking_office(file: ElectionFile, today: date) -> Iterator[str]:
     """Yield each reason why an elected person cannot take office yet, naming the person."""
     state = file.state
     seated = [key for keys in state.seated.values() for key in keys]
     rows = list(file.row.candidates.filter(order__in=seated).select_related("person__place"))
     for row in rows:
         facts = {"name": str(row)}
-        if why := describe_ineligibility(row.person, today):
+        if why := describe_ineligibility_for_office(row.person, today):
             yield why
-        elif state.rules.party and not is_branch_member(file, row):
+        elif state.rules.party and not is_party_branch_member(file, row):
             yield _("%(name)s 不在本支部的党员名单上，不能任职。") % facts
         elif not row.stands:
             yield _("%(name)s 是选票上另选的，上任以前要审查资格：请在“候选人”里点名字。") % facts

@@ -49,7 +49,7 @@ def describe_ambiguous_names(file: ElectionFile) -> list[str]:
     )
 
 
-def list_ballot_name_obstacles(file: ElectionFile) -> list[str]:
+def list_ballot_candidate_name_problems(file: ElectionFile) -> list[str]:
     """Return the reasons why the names on the next ballot cannot be printed yet.
 
     A write-in who stands again must first pass the eligibility check, because only a checked write-in is
@@ -63,24 +63,24 @@ def list_ballot_name_obstacles(file: ElectionFile) -> list[str]:
     ]
 
 
-def _compute_next_step(file: ElectionFile) -> tuple[str, list[str]]:
+def _compute_next_election_step(file: ElectionFile) -> tuple[str, list[str]]:
     state = file.state
     if vote := state.running:
         if vote.phase == "voting":
             return "boxes", list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
-        wrong = voting.describe_result_obstacle(vote)
+        wrong = voting.describe_obstacle_to_announcing_result(vote)
         return ("count", [wrong] if vote.tables else []) if wrong else ("result", [])
     if state.over or not state.open_seats:
         return "" if state.over else "offices", []
     if against := list(ballots.list_voter_list_obstacles(state, file.headcount[0])):
         return "list", against
-    against = [*ballots.list_candidate_obstacles(state), *list_ballot_name_obstacles(file)]
+    against = [*ballots.list_candidate_problems_blocking_vote(state), *list_ballot_candidate_name_problems(file)]
     return "candidates" if against else "ballots", against
 
 
 def build_election_plan(file: ElectionFile) -> ElectionPlan:
     """Return an election's next step with its obstacles and the progress bar."""
-    step, against = _compute_next_step(file)
+    step, against = _compute_next_election_step(file)
     at = [*STEPS, ""].index(step)
     marks = ["done" if place < at else "now" if place == at else "todo" for place in range(len(STEPS))]
     titles: dict[str, object] = dict(STEPS)
@@ -189,7 +189,11 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     A write-in is included only if elected or standing again, or if the election has a recommendation round.
     """
     state, found = file.state, []
-    won = {key: rules_text.get_post_title(state.rules, post) for post, keys in state.seated.items() for key in keys}
+    won = {
+        key: rules_text.get_elected_office_title(state.rules, post)
+        for post, keys in state.seated.items()
+        for key in keys
+    }
     ballot_lines = [line for vote in state.votes for line in vote.ballot.lines]
     later = {key for _post, key in (*ballot_lines, *ballots.build_next_ballot(state).lines)}
     for key in sorted(
@@ -198,7 +202,7 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     ):
         one, row = state.runners[key], file.candidates[key]
         if not one.written or key in won or key in later or state.rules.recommends:
-            posts = _("、").join(rules_text.get_post_title(state.rules, post) for post in one.posts)
+            posts = _("、").join(rules_text.get_elected_office_title(state.rules, post) for post in one.posts)
             pledges = file.pledges.get(row.pk, [])
             found.append(
                 CandidateRow(row, posts, one.woman, one.checked, one.withdrawn, won.get(key, ""), pledges, one.lapsed)
@@ -206,11 +210,11 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
     return found
 
 
-def list_elected_by_post(file: ElectionFile) -> list[tuple[str, str]]:
+def list_winners_by_office(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each filled post with the names of those elected to it."""
     seated, rules = file.state.seated, file.state.rules
     return [
-        (rules_text.get_post_title(rules, post), _("、").join(map(file.get_candidate_name, keys)))
+        (rules_text.get_elected_office_title(rules, post), _("、").join(map(file.get_candidate_name, keys)))
         for post, keys in seated.items()
         if keys
     ]
@@ -220,5 +224,6 @@ def describe_election_seats(state: ElectionState) -> str:
     """Describe the posts and their numbers of seats in one line."""
     said = _("%(post)s %(n)s 名")
     return _("、").join(
-        said % {"post": rules_text.get_post_title(state.rules, post), "n": n} for post, n in state.seats.items()
+        said % {"post": rules_text.get_elected_office_title(state.rules, post), "n": n}
+        for post, n in state.seats.items()
     )

@@ -33,7 +33,7 @@ def find_write_in_person(file: ElectionFile, name: str) -> Person | None:
     return found[0] if len(found) == 1 else None
 
 
-def suggest_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[SpellingMerge]:
+def suggest_write_in_spelling_merges(file: ElectionFile, sums: tally.Sums) -> list[SpellingMerge]:
     """Return the write-in names that sound like another name in the vote, each paired with that name."""
     votes: Counter[str] = Counter()
     for line in sums.lines:

@@ -13,7 +13,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.engines import tally
 
 
-def _list_standing_candidates(state: ElectionState, post: str, since: int = 0) -> list[str]:
+def _list_active_candidates_for_post(state: ElectionState, post: str, since: int = 0) -> list[str]:
     return [
         key
         for key, one in state.runners.items()
@@ -45,7 +45,10 @@ def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats
     for rank in sorted(set(ranks.values()), reverse=True):
         if len(names) <= seats:
             names += [key for key in rest if ranks[key] == rank]
-    return [*names, *(key for key in _list_standing_candidates(state, post, len(state.decided)) if key not in names)]
+    return [
+        *names,
+        *(key for key in _list_active_candidates_for_post(state, post, len(state.decided)) if key not in names),
+    ]
 
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
@@ -54,7 +57,7 @@ def build_next_ballot(state: ElectionState) -> tally.Ballot:
     for post, held in state.seated.items():
         seats = state.seats[post] - len(held)
         names = (
-            _list_standing_candidates(state, post)
+            _list_active_candidates_for_post(state, post)
             if not decided
             else _select_runoff_candidates(state, decided[-1], post, seats)
             if seats
@@ -78,12 +81,12 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
         least, have = post.seats + (rules.margin == "each"), len(standing.intersection(post.names))
         if post.seats and have < least:
             said = _("%(post)s的候选人至少要 %(least)s 位，现在有 %(have)s 位。")
-            yield said % {"post": rules_text.get_post_title(rules, post.key), "least": least, "have": have}
+            yield said % {"post": rules_text.get_elected_office_title(rules, post.key), "least": least, "have": have}
     if ballot.vote == 1 and rules.woman == "reserved" and not standing & state.women:
         yield _("成员里应当有妇女，候选人里还没有。")
 
 
-def list_candidate_obstacles(state: ElectionState) -> Iterator[str]:
+def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]:
     """Yield the problems with the candidates that prevent printing the ballots."""
     if lapsed := sum(one.lapsed and not one.withdrawn for one in state.runners.values()):
         said = _("有 %(n)s 位候选人要换人重新审查：原来审查的人，本人或者家里人也成了候选人。请点名字记下。")

@@ -124,7 +124,7 @@ def parse_election_rules(facts: Mapping[str, Any], sources: Mapping[str, str] | 
     return ElectionRules(**made)
 
 
-def _build_source_citations(law: str, articles: Mapping[int, str]) -> dict[str, str]:
+def _build_legal_citations_by_rule(law: str, articles: Mapping[int, str]) -> dict[str, str]:
     return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
@@ -132,7 +132,9 @@ _BOTH = {8: "seats", 14: "code term_years", 17: "list_days objection_days ruling
 _COUNT = "turnout majority second proxies"
 RESIDENTS = ElectionRules(
     "residents",
-    sources=_build_source_citations("residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}),
+    sources=_build_legal_citations_by_rule(
+        "residents", {**_BOTH, 18: "proposers surplus", 19: _COUNT, 25: "handover_days"}
+    ),
 )
 SHIPPED = {
     one.code: one
@@ -146,7 +148,7 @@ SHIPPED = {
             least_seats=3,
             most_seats=7,
             proposers=1,
-            sources=_build_source_citations(
+            sources=_build_legal_citations_by_rule(
                 "villagers", {**_BOTH, 18: f"proposers surplus {_COUNT}", 24: "handover_days"}
             ),
         ),

@@ -40,12 +40,12 @@ class PaperSums:
         return json.dumps(asdict(self), ensure_ascii=False, sort_keys=True)
 
 
-def parse_paper_totals(text: str) -> PaperSums:
+def parse_tally_sheet_totals(text: str) -> PaperSums:
     """Parse a counting table's stored paper totals."""
     return PaperSums(**json.loads(text))
 
 
-def flatten_paper_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, str], int]:
+def flatten_tally_sheet_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[str, str, str], int]:
     """Return every non-zero figure keyed by kind, post and name, so that two typists' copies can be compared."""
     found = {("papers", "", ""): sums.papers, ("void", "", ""): sums.void}
     found |= {("spoiled", post, ""): n for post, n in sums.spoiled.items()}
@@ -57,7 +57,7 @@ def flatten_paper_totals(ballot: tally.Ballot, sums: PaperSums) -> dict[tuple[st
     return {what: n for what, n in found.items() if n}
 
 
-def convert_paper_totals(
+def convert_tally_sheet_to_sums(
     ballot: tally.Ballot, sums: PaperSums, key_of: Callable[[str], str], name_of: Callable[[str], str]
 ) -> tally.Sums:
     """Convert paper totals to `tally.Sums`, refusing figures that no set of ballots could produce."""

@@ -86,20 +86,20 @@ def apply_election_notice_posted(state: ElectionState, fact: Fact, at: datetime)
     )
 
 
-def require_open_register(state: ElectionState, at: datetime) -> None:
+def require_open_voter_register(state: ElectionState, at: datetime) -> None:
     """Refuse changes to the voter register from the start of election day until the running vote ends."""
     require(not (state.running and to_local_date(at) >= state.day), REGISTER_CLOSED_MESSAGE)
 
 
 def apply_voters_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the length of the posted voter list and mark that notice as outdated."""
-    require_open_register(state, at)
+    require_open_voter_register(state, at)
     return replace(state, listed=state.listed + fact["by"], stale=state.stale | {"list"})
 
 
 def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Adjust the number of proxies, refusing one that was given after the deadline."""
-    require_open_register(state, at)
+    require_open_voter_register(state, at)
     if fact["by"] > 0 and _parse_past_date(fact, at) > state.day - timedelta(days=state.rules.proxy_days):
         raise Refusal(_("委托办得太晚了。") + rules_text.format_rule_citation(state.rules, "proxy_days"))
     proxies = state.proxies + fact["by"]
@@ -109,7 +109,7 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
     return replace(state, proxies=proxies, stale=stale)
 
 
-def apply_list_objected(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to the voter list, refusing one made outside the objection period."""
     day, hung_on, last = _parse_past_date(fact, at), state.find_first_posting_date("list"), state.objections_until
     if hung_on is None or last is None or day < hung_on:
@@ -117,11 +117,11 @@ def apply_list_objected(state: ElectionState, fact: Fact, at: datetime) -> Elect
     if day > last:
         said = _("申诉到 %(day)s 为止。") % {"day": format_short_date(last)}
         raise Refusal(said + rules_text.format_rule_citation(state.rules, "objection_days"))
-    require_open_register(state, at)
+    require_open_voter_register(state, at)
     return replace(state, objections=(*state.objections, Objection(day)))
 
 
-def apply_list_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_voter_list_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the election committee's ruling on an objection to the voter list."""
     objections = list(state.objections)
     one = objections[fact["order"] - 1]
@@ -165,22 +165,22 @@ def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datet
     return _replace_candidate(replace(state, runners=runners), fact["key"], one)
 
 
-def count_recommendations(state: ElectionState, key: str) -> tuple[int, str]:
+def count_best_recommendation_votes(state: ElectionState, key: str) -> tuple[int, str]:
     """Return a candidate's highest number of votes for one post in the recommendation round, and that post."""
     lines = [line for vote in state.counted if vote.recommending for line in vote.sums.lines if line.name == key]
     return max(((line.yes, line.post) for line in lines), default=(0, ""))
 
 
-def _require_recommendation_order(state: ElectionState, key: str) -> None:
+def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> None:
     """Refuse to confirm a nominee while one with more nomination votes is neither confirmed nor withdrawn."""
-    votes, post = count_recommendations(state, key)
+    votes, post = count_best_recommendation_votes(state, key)
     for other, one in state.runners.items():
-        more, under = count_recommendations(state, other)
+        more, under = count_best_recommendation_votes(state, other)
         passed_over = more > votes and post in {"", under} and not (one.checked or one.withdrawn)
         require(not passed_over, _("还有得票更多的人没有审查。请按得票多少确定；不符合条件的，先取消资格。"))
 
 
-def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
     one = state.runners[fact["key"]]
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
@@ -188,12 +188,12 @@ def apply_candidate_checked(state: ElectionState, fact: Fact, _at: datetime) -> 
     require(not state.recommending, first)
     require(not one.checked and not one.withdrawn, _("这一位已经审查过了，或者已经退出。"))
     if state.rules.nomination == "vote" and not (state.decided or one.lapsed):
-        _require_recommendation_order(state, fact["key"])
+        _require_most_recommended_nominee_first(state, fact["key"])
     kin = one.kin | frozenset(fact.get("kin", ()))
     return _replace_candidate(state, fact["key"], replace(one, checked=True, lapsed=False, kin=kin))
 
 
-def apply_candidate_check_lapsed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_eligibility_check_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
     require(not state.running, BALLOTS_PRINTED_MESSAGE)
     return _replace_candidate(state, fact["key"], replace(state.runners[fact["key"]], checked=False, lapsed=True))
@@ -216,14 +216,14 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
     return replace(after, votes=(*state.votes[:-1], vote))
 
 
-def apply_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a polling station or a mobile box to an election's state."""
     require(not (state.running and state.running.boxes), _("票箱已经开了，不能再加。"))
     require(len(state.boxes) < MAX_BOXES, _("票箱太多了。"))
     return replace(state, boxes={**state.boxes, fact["box"]: fact["mobile"]})
 
 
-def apply_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Remove a ballot box from future votes, unless it is sealed or a box is already open."""
     vote = state.running
     require(fact["box"] in state.boxes, _("没有这个票箱。"))
@@ -231,7 +231,7 @@ def apply_box_removed(state: ElectionState, fact: Fact, _at: datetime) -> Electi
     return replace(state, boxes={key: one for key, one in state.boxes.items() if key != fact["box"]})
 
 
-def apply_offices_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record that the elected take office, once the result is posted and uncontested."""
     require(not state.running and any(state.seated.values()), _("还没有选举结果。"))
     require(state.find_first_posting_date("result") and "result" not in state.stale, _("请先把选举结果贴出来。"))
@@ -244,7 +244,7 @@ def apply_offices_begun(state: ElectionState, fact: Fact, at: datetime) -> Elect
     return replace(state, begun_on=to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 
-def apply_work_handed_over(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_committee_handover(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the date on which the outgoing body handed over its work."""
     require(state.begun_on and not state.handed_on, _("现在没有要移交的工作。"))
     require(_parse_past_date(fact, at) >= state.day, _("移交不会在选举日以前。"))

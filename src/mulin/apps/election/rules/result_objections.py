@@ -14,7 +14,7 @@ from mulin.core.refusals import Refusal, require
 COMMITTEE, HIGHER = "committee", "higher"  # who decided
 
 
-def apply_result_objected(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_election_result_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to an election result; the national laws set no deadline for one."""
     require(state.counted, _("还没有选举结果。"))
     day, published = date.fromisoformat(fact["on"]), to_local_date(state.counted[0].ended_at or at)
@@ -23,16 +23,16 @@ def apply_result_objected(state: ElectionState, fact: Fact, at: datetime) -> Ele
     return replace(state, objections=(*state.objections, objection))
 
 
-def _require_competent_body(state: ElectionState, fact: Fact) -> None:
+def _require_higher_body_after_inauguration(state: ElectionState, fact: Fact) -> None:
     require(not state.begun_on or fact["body"] == HIGHER, _("新班子已经上任，要由街道（乡镇）处理。"))
 
 
-def apply_result_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_result_objection_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record the ruling on an objection to a result; upholding one requires a remedy to have been applied."""
     one = state.result_objections.get(fact["order"])
     if one is None or one.upheld is not None:
         raise Refusal(_("这件异议已经处理了。"))
-    _require_competent_body(state, fact)
+    _require_higher_body_after_inauguration(state, fact)
     said = _("异议成立的，请先重新计票、宣布选举无效或者取消当选资格，再来答复。")
     # `changes` grows with each vote set aside or candidate withdrawn since the objection arrived.
     require(not fact["upheld"] or state.changes > one.changes, said)
@@ -41,10 +41,10 @@ def apply_result_ruled(state: ElectionState, fact: Fact, _at: datetime) -> Elect
     return replace(state, objections=tuple(objections))
 
 
-def _set_votes_aside(state: ElectionState, kinds: dict[int, str], fact: Fact, at: datetime) -> ElectionState:
+def _invalidate_counted_votes(state: ElectionState, kinds: dict[int, str], fact: Fact, at: datetime) -> ElectionState:
     """Mark votes as set aside: their totals stay but elect nobody, and the offices based on them end."""
     require(not state.running, _("还有一次投票没有结果。请先计完，或者宣布它作废。"))
-    _require_competent_body(state, fact)
+    _require_higher_body_after_inauguration(state, fact)
     votes = list(state.votes)
     for number, kind in kinds.items():
         why = SetAside(kind, fact["body"], fact["reason"], to_local_date(at))
@@ -59,7 +59,7 @@ def apply_recount_ordered(state: ElectionState, fact: Fact, at: datetime) -> Ele
     if old is None:
         raise Refusal(_("这次投票现在没有可以重新计的结果。"))
     later = {vote.number: "follows" for vote in state.counted if vote.number > old.number}
-    state = _set_votes_aside(state, {old.number: "recount", **later}, fact, at)
+    state = _invalidate_counted_votes(state, {old.number: "recount", **later}, fact, at)
     again = Vote(
         len(state.votes) + 1,
         old.ballot,
@@ -79,4 +79,4 @@ def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> E
     """Annul an election on the higher body's order; the voter list and candidates stay, and voting restarts."""
     require(fact["body"] == HIGHER, _("选举无效要由街道（乡镇）认定。"))
     require(state.decided, _("还没有选举结果。"))
-    return _set_votes_aside(state, {vote.number: "annulled" for vote in state.decided}, fact, at)
+    return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided}, fact, at)

@@ -27,7 +27,7 @@ def format_vote_title(state: ElectionState, vote: Vote) -> str:
     return _("第 %(n)s 次投票") % {"n": held}
 
 
-def describe_result_set_aside(state: ElectionState, why: SetAside) -> str:
+def describe_result_invalidation(state: ElectionState, why: SetAside) -> str:
     """Describe who set a result aside, when and why."""
     said = {
         "recount": _("%(day)s，%(body)s决定重新计票，下面的票数不再算数。原因：%(reason)s"),
@@ -92,7 +92,8 @@ def describe_valid_vote(state: ElectionState, vote: Vote) -> list[str]:
         return [_("推荐只是给上级党委确定候选人作参考，不产生当选人。")]
     facts = {"due": vote.due, "least": rules.turnout.least(vote.due), "needed": vote.result.needed}
     valid_by, won_by = (
-        rules_text.get_rule_figure(rules, one) for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
+        rules_text.get_election_rule_description(rules, one)
+        for one in ("turnout", "second" if vote.ballot.vote > 1 else "majority")
     )
     return [
         _("这次投票有效：%(due)s 位里至少要 %(least)s 位参加，也就是%(words)s（%(ground)s）。")
@@ -107,7 +108,7 @@ def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Call
     if one.reason == Reason.RELATIVE:
         said = _("没当选：近亲属%(name)s排在前面") % {"name": name_of(one.because)}
     elif one.reason == Reason.HOLDS_POST:
-        said = _("已经当选%(post)s") % {"post": rules_text.get_post_title(state.rules, one.because)}
+        said = _("已经当选%(post)s") % {"post": rules_text.get_elected_office_title(state.rules, one.because)}
     else:
         said = {
             Reason.ELECTED: _("当选"),
@@ -126,7 +127,7 @@ def describe_candidate_outcome(state: ElectionState, one: Outcome, name_of: Call
     return said
 
 
-def describe_count_guarantees() -> list[str]:
+def describe_what_ballot_count_proves() -> list[str]:
     """Return the sentences on what the ballot count proves and what it cannot prove."""
     return [
         _("每张票当众唱一遍。两个人各录一遍每张票，或者各录一遍纸上的合计，对上了才算。谁都可以照各桌的数重算。"),

@@ -75,7 +75,7 @@ _WHO = {
 }
 
 
-def get_post_title(rules: ElectionRules, post: str) -> str:
+def get_elected_office_title(rules: ElectionRules, post: str) -> str:
     """Return the translated title of a post, such as head or deputy, under these rules."""
     return _(OFFICES[rules.body][post])
 
@@ -110,7 +110,7 @@ def describe_how_to_object(rules: ElectionRules) -> str:
     return said
 
 
-def format_share(one: Share) -> str:
+def format_required_vote_share(one: Share) -> str:
     """Format a required share in words, such as "more than half"."""
     part = f"{one.of}/{one.out_of}"
     if one.strictly:
@@ -126,7 +126,7 @@ def _describe_proposers(rules: ElectionRules) -> str:
     return _("党组织，或者至少 %(n)s 名选民联名") % {"n": rules.proposers}
 
 
-def _describe_each_rule(rules: ElectionRules) -> dict[str, str]:
+def _describe_each_election_rule(rules: ElectionRules) -> dict[str, str]:
     base = _("应到的人里%(share)s赞成") if rules.base == "entitled" else _("参加投票的人里%(share)s赞成")
     second = _("得票多的再选一次，票多的当选，在已投的票里要%(share)s")
     days = ("list_days", "objection_days", "ruling_days", "handover_days", *(["proxy_days"] if rules.proxies else []))
@@ -137,10 +137,12 @@ def _describe_each_rule(rules: ElectionRules) -> dict[str, str]:
         "term_years": ngettext("%(n)s 年", "%(n)s 年", rules.term_years) % {"n": rules.term_years},
         **{name: ngettext("%(n)s 天", "%(n)s 天", n) % {"n": n} for name in days if (n := getattr(rules, name))},
         "proposers": _describe_proposers(rules),
-        "surplus": _("比名额多%(share)s") % {"share": format_share(rules.surplus)} if rules.surplus else _("多于名额"),
-        "turnout": _("有选举权的人里%(share)s") % {"share": format_share(rules.turnout)},
-        "majority": base % {"share": format_share(rules.majority)},
-        "second": second % {"share": format_share(rules.second)}
+        "surplus": _("比名额多%(share)s") % {"share": format_required_vote_share(rules.surplus)}
+        if rules.surplus
+        else _("多于名额"),
+        "turnout": _("有选举权的人里%(share)s") % {"share": format_required_vote_share(rules.turnout)},
+        "majority": base % {"share": format_required_vote_share(rules.majority)},
+        "second": second % {"share": format_required_vote_share(rules.second)}
         if rules.second
         else _("得票多的再选一次，票数的要求不变"),
         "proxies": _("%(n)s 位，要书面委托；候选人不能代") % {"n": rules.proxies} if rules.proxies else _("不能委托"),
@@ -151,9 +153,9 @@ def _describe_each_rule(rules: ElectionRules) -> dict[str, str]:
     }
 
 
-def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
+def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureFigure]:
     """Yield every rule of this kind of election, in words and with its legal source."""
-    words = _describe_each_rule(rules)
+    words = _describe_each_election_rule(rules)
     for name, title in LABELS.items():
         if words.get(name):
             source = rules.sources.get(name, "")
@@ -167,12 +169,12 @@ def list_rule_figures(rules: ElectionRules) -> Iterator[ProcedureFigure]:
             )
 
 
-def get_rule_figure(rules: ElectionRules, name: str) -> ProcedureFigure:
+def get_election_rule_description(rules: ElectionRules, name: str) -> ProcedureFigure:
     """Return one election rule by name, in words and with its legal source."""
-    return next(one for one in list_rule_figures(rules) if one.name == name)
+    return next(one for one in list_election_rule_descriptions(rules) if one.name == name)
 
 
 def format_rule_citation(rules: ElectionRules, name: str) -> str:
     """Format an election rule with its source, for quoting in a refusal or a result."""
-    one = get_rule_figure(rules, name)
+    one = get_election_rule_description(rules, name)
     return _("%(title)s：%(words)s（%(ground)s）。") % {"title": one.title, "words": one.words, "ground": one.ground}

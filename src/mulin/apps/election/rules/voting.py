@@ -46,7 +46,10 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     require(state.open_seats, _("名额已经选满了。"))
     # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
     require(not all(state.boxes.values()), _("请先设一个投票站。"))
-    against = [*ballots.list_voter_list_obstacles(state, fact["listed"]), *ballots.list_candidate_obstacles(state)]
+    against = [
+        *ballots.list_voter_list_obstacles(state, fact["listed"]),
+        *ballots.list_candidate_problems_blocking_vote(state),
+    ]
     require(not against, "".join(against))
     ballot = ballots.build_next_ballot(state)
     require(all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts), _("候选人对不上。"))
@@ -57,18 +60,18 @@ def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> El
     return replace(state, votes=(*state.votes, vote), runners=runners)
 
 
-def _require_matching_seal(vote: Vote, box: int, seal: str) -> None:
+def _require_matching_ballot_box_seal(vote: Vote, box: int, seal: str) -> None:
     if seal != vote.seals[box]:
         said = _("封条号“%(seal)s”和封箱时记的不一样。请再看一遍；封条确实被换过，请把这次投票作废。")
         raise Refusal(said % {"seal": seal})
 
 
-def apply_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
     vote, box = get_running_vote(state, "voting"), fact["box"]
     require(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
     if box in vote.seals:
-        _require_matching_seal(vote, box, fact["seal"])
+        _require_matching_ballot_box_seal(vote, box, fact["seal"])
     else:
         require(fact["seal"] not in vote.seals.values(), _("这个封条号已经用在别的票箱上了。"))
     if state.boxes[box] and fact["keepers"] < state.rules.mobile_keepers:
@@ -90,20 +93,20 @@ def _require_ballots_accounted_for(vote: Vote) -> None:
         raise Refusal(said % {**vars(papers), "total": total, "printed": vote.printed})
 
 
-def apply_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
     vote, box = get_running_vote(state, "voting", "counting"), fact["box"]
     require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))
     if not state.rules.in_hall:
         require(box in vote.seals, _("这个票箱没有封箱的记录，请先记下封条号和看管的人。"))
-        _require_matching_seal(vote, box, fact["seal"])
+        _require_matching_ballot_box_seal(vote, box, fact["seal"])
     vote = replace(vote, boxes={**vote.boxes, box: BallotFigures(*fact["papers"])})
     if len(state.boxes) == 1:
         _require_ballots_accounted_for(vote)
     # Figures corrected during the count are judged again, and may void the vote.
     return (
-        apply_count_begun(_replace_last_vote(state, vote), fact, at)
+        apply_ballot_count_begun(_replace_last_vote(state, vote), fact, at)
         if vote.phase == "counting"
         else _replace_last_vote(state, vote)
     )
@@ -120,7 +123,7 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
     return replace(vote, faults=tally.faults(rules, vote.turnout))
 
 
-def apply_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
+def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty."""
     vote = get_running_vote(state, "voting", "counting")
     require(vote.recounts or vote.boxes.keys() == state.boxes.keys(), _("还有票箱没有开。"))
@@ -146,7 +149,7 @@ def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> Electio
     )
 
 
-def apply_table_seated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a counting table to the running vote."""
     vote = get_running_vote(state, "voting", "counting")
     require(len(vote.tables) < MAX_TABLES, _("计票桌太多了。"))
@@ -155,42 +158,42 @@ def apply_table_seated(state: ElectionState, fact: Fact, _at: datetime) -> Elect
     return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
-def require_open_table(state: ElectionState, table: int) -> Vote:
+def require_open_counting_table(state: ElectionState, table: int) -> Vote:
     """Return the vote being counted, refusing if the given counting table is closed."""
     vote = get_running_vote(state, "counting")
     require(vote.tables[table] is None, _("这一桌已经计完了。还要录，请监票人重新打开。"))
     return vote
 
 
-def apply_table_member_replaced(state: ElectionState, _fact: Fact, _at: datetime) -> ElectionState:
+def apply_counting_table_member_replaced(state: ElectionState, _fact: Fact, _at: datetime) -> ElectionState:
     """Allow a counting table member's replacement while a vote is running; the state is unchanged."""
     get_running_vote(state, "voting", "counting")
     return state
 
 
-def apply_ballot_ruled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_scrutineer_ballot_ruling(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that the scrutineer ruled on a ballot or deleted a surplus last one; the entry holds no marks."""
-    vote = require_open_table(state, fact["table"])
+    vote = require_open_counting_table(state, fact["table"])
     one = {(fact["table"], fact["number"])}
     return _replace_last_vote(state, vote, decided=vote.decided - one if fact["struck"] else vote.decided | one)
 
 
-def apply_table_closed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_counting_table_closed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a counting table as finished, with its number of ballots and their digest."""
-    vote = require_open_table(state, fact["table"])
+    vote = require_open_counting_table(state, fact["table"])
     return _replace_last_vote(
         state, vote, tables={**vote.tables, fact["table"]: ClosedTable(fact["papers"], fact["digest"])}
     )
 
 
-def apply_table_reopened(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+def apply_counting_table_reopened(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a closed counting table as open again."""
     vote = get_running_vote(state, "counting")
     require(vote.tables[fact["table"]], _("这一桌还没有计完。"))
     return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})
 
 
-def describe_result_obstacle(vote: Vote) -> str:
+def describe_obstacle_to_announcing_result(vote: Vote) -> str:
     """Return why a vote's result cannot be announced yet, or "" if it can."""
     if waiting := [str(order) for order, closed in vote.tables.items() if closed is None]:
         return _("第 %(tables)s 桌还没有计完。") % {"tables": _("、").join(waiting)}
@@ -201,7 +204,7 @@ def describe_result_obstacle(vote: Vote) -> str:
     return ""
 
 
-def pool_small_tables(vote: Vote) -> list[tuple[int, ...]]:
+def pool_small_counting_tables(vote: Vote) -> list[tuple[int, ...]]:
     """Group the counting tables for publication: each alone, but a small one with the next smallest."""
     piles: list[tuple[int, tuple[int, ...]]] = sorted(
         (closed.papers, (order,)) for order, closed in vote.tables.items() if closed
@@ -237,7 +240,7 @@ def _parse_table_group_totals(fact: Fact) -> TableGroupTotals:
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
-    require(not describe_result_obstacle(vote), describe_result_obstacle(vote))
+    require(not describe_obstacle_to_announcing_result(vote), describe_obstacle_to_announcing_result(vote))
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))
     require(vote.sums.papers == vote.papers.returned, _("票数加起来对不上。"))
     photos = {int(table): sha256 for table, sha256 in fact.get("photos", {}).items()}

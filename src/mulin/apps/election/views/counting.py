@@ -24,10 +24,10 @@ from mulin.apps.election.actions import counting
 from mulin.apps.election.forms.election_day import BallotEntryForm, BallotNumberForm, SeatCodeForm
 from mulin.apps.election.models import Seat
 from mulin.apps.election.queries import count
-from mulin.apps.election.queries.election_file import ElectionFile, load_election_file
+from mulin.apps.election.queries.election_file import ElectionFile, load_election_with_state
 from mulin.apps.election.rules import ballot_marks, result_text
 from mulin.apps.election.rules.state import Vote
-from mulin.apps.election.views.paper_tallies import serve_paper_totals_form
+from mulin.apps.election.views.paper_tallies import serve_tally_sheet_totals_form
 from mulin.core import parsing
 from mulin.core.access import rate_limits, tokens
 from mulin.core.records.fragment_cache import get_cached_fragment
@@ -49,7 +49,7 @@ SHELL = offline.OfflineShell(
 )
 
 
-def _list_device_seats(request: Request) -> QuerySet[Seat]:
+def _list_counting_seats_on_device(request: Request) -> QuerySet[Seat]:
     """Return the counting seats that this device opened and that no other device has taken since."""
     session = request.session
     return Seat.objects.filter(
@@ -59,19 +59,23 @@ def _list_device_seats(request: Request) -> QuerySet[Seat]:
 
 def has_counting_seat(request: Request, file: ElectionFile) -> bool:
     """Return whether this device holds a counting seat in the election's latest vote."""
-    return _list_device_seats(request).filter(table__election=file.row, table__vote=len(file.state.votes)).exists()
+    return (
+        _list_counting_seats_on_device(request)
+        .filter(table__election=file.row, table__vote=len(file.state.votes))
+        .exists()
+    )
 
 
-def _find_seat_vote(seat: Seat, file: ElectionFile) -> Vote | None:
+def _find_vote_of_counting_seat(seat: Seat, file: ElectionFile) -> Vote | None:
     """Return the vote that a counting seat belongs to, or None if that vote is no longer running."""
     vote = file.state.running
     return vote if vote and vote.number == seat.table.vote else None
 
 
-def _open_seat_with_code(request: Request, code: str) -> Seat:
+def _claim_counting_seat_with_code(request: Request, code: str) -> Seat:
     bucket = f"seat:{rate_limits.get_client_ip(request)}"
     require(
-        rate_limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
+        rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=timezone.now()),
         _("试的次数太多了，请过十分钟再试。"),
     )
     rows = Seat.objects.filter(
@@ -81,14 +85,16 @@ def _open_seat_with_code(request: Request, code: str) -> Seat:
     if seat is None:
         raise Refusal(_("没有这个口令，或者已经换掉了。请照纸上的再对一遍。"))
     # Only wrong codes count against the rate limit.
-    rate_limits.refund_attempt(bucket)
-    require(_find_seat_vote(seat, load_election_file(seat.table.election)), _("这次计票已经结束了。"))
+    rate_limits.refund_rate_limit_attempt(bucket)
+    require(_find_vote_of_counting_seat(seat, load_election_with_state(seat.table.election)), _("这次计票已经结束了。"))
     # The two readings must be independent, so one device may not serve both typists of a table.
     roles = request.session.get(TYPED, {})
     if seat.role in counting.TYPISTS:
         same = roles.get(str(seat.table_id), seat.role) == seat.role
         require(same, _("这台设备已经是这一桌另一位计票人的。两位要各用自己的设备。"))
-    counting.bind_seat_to_device(seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16)))
+    counting.bind_counting_seat_to_device(
+        seat=seat, device=request.session.setdefault(DEVICE_KEY, secrets.token_hex(16))
+    )
     if seat.role in counting.TYPISTS:
         request.session[TYPED] = {**roles, str(seat.table_id): seat.role}
     request.session.cycle_key()
@@ -97,18 +103,18 @@ def _open_seat_with_code(request: Request, code: str) -> Seat:
 
 
 @declare_page_access(everybody=True, post=True)
-def enter_seat_code(request: Request) -> HttpResponse:
+def enter_counting_access_code(request: Request) -> HttpResponse:
     """Show and process the form for a counting seat's access code."""
     form = SeatCodeForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form, "code"):
-            return redirect("election:seat", _open_seat_with_code(request, form.cleaned_data["code"]).uuid)
+            return redirect("election:seat", _claim_counting_seat_with_code(request, form.cleaned_data["code"]).uuid)
     return render(request, "election/door.html", {"form": form}, status=get_form_status_code(request))
 
 
-def _find_device_seat(request: Request, uuid: UUID) -> Seat | None:
+def _find_counting_seat_on_device(request: Request, uuid: UUID) -> Seat | None:
     rows = (
-        _list_device_seats(request)
+        _list_counting_seats_on_device(request)
         .select_related("table__election__thread", "table__election__group")
         .filter(uuid=uuid)
     )
@@ -122,12 +128,14 @@ def _parse_ballot_number(text: str) -> int:
         return 0
 
 
-def _build_live_seat_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict[str, Any]:
+def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: Vote) -> dict[str, Any]:
     """Return the context of a counting page's self-refreshing part; a changed `layout` reloads the page."""
-    (progress,) = count.list_table_progress(file, vote, seat.table.order)
+    (progress,) = count.list_counting_table_progress(file, vote, seat.table.order)
     waiting = count.list_disputed_ballots(table=seat.table)[:SHOWN] if progress.disputed else []
     judges = seat.role == Seat.Role.SCRUTINEER
-    disputed = [(one.number, count.list_reading_differences(file, vote, one) if judges else []) for one in waiting]
+    disputed = [
+        (one.number, count.list_typist_differences_on_ballot(file, vote, one) if judges else []) for one in waiting
+    ]
     return {
         "seat": seat,
         "file": file,
@@ -177,17 +185,17 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
 
 @declare_page_access(everybody=True, post=True)
 @never_cache
-def show_counting_seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
+def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
-    row, what = _find_device_seat(request, uuid), request.POST.get("do", "")
+    row, what = _find_counting_seat_on_device(request, uuid), request.POST.get("do", "")
     if row is None:
         if request.method == "POST" or "live" in request.GET:
             raise Http404
         return redirect("election:door")
-    file = load_election_file(row.table.election)
-    vote = _find_seat_vote(row, file)
+    file = load_election_with_state(row.table.election)
+    vote = _find_vote_of_counting_seat(row, file)
     if what == "leave":
-        counting.unbind_seat_from_device(seat=row)
+        counting.unbind_counting_seat_from_device(seat=row)
         request.session[SEATS] = [one for one in request.session[SEATS] if one != str(uuid)]
         return redirect("election:door")
     if vote is None:
@@ -201,13 +209,13 @@ def show_counting_seat(request: Request, uuid: UUID) -> HttpResponse:  # noqa: P
         _handle_scrutineer_button(request, row, what)
         return redirect("election:seat", uuid)
     if "live" in request.GET:
-        return render(request, "election/seat_live.html", _build_live_seat_context(row, file, vote))
-    return (serve_paper_totals_form if row.table.order in vote.on_paper else _serve_ballot_form)(
+        return render(request, "election/seat_live.html", _build_counting_page_refresh_context(row, file, vote))
+    return (serve_tally_sheet_totals_form if row.table.order in vote.on_paper else _serve_ballot_form)(
         request, row, file, vote
     )
 
 
-def _render_ballot_lines(form: BallotEntryForm) -> SafeString:
+def _render_ballot_entry_form(form: BallotEntryForm) -> SafeString:
     return render_to_string("election/seat_ballot.html", {"form": form})
 
 
@@ -217,7 +225,7 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
     if form is None:  # a blank ballot is the same at every seat
         ballot = get_cached_fragment(
             f"ballot.{file.number}.{vote.number}.{sorted(vote.ballot.struck)}",
-            lambda: _render_ballot_lines(BallotEntryForm(file=file, vote=vote)),
+            lambda: _render_ballot_entry_form(BallotEntryForm(file=file, vote=vote)),
         )
     else:
         saved = _save_ballot_form(row, form)
@@ -226,8 +234,8 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
             return JsonResponse({"error": wrong}, status=200 if saved else 422)
         if saved:
             return redirect("election:seat", row.uuid)
-        ballot = _render_ballot_lines(form)
-    context = _build_live_seat_context(row, file, vote)
+        ballot = _render_ballot_entry_form(form)
+    context = _build_counting_page_refresh_context(row, file, vote)
     asked = _parse_ballot_number(request.POST.get("number") or request.GET.get("number", ""))
     number = asked or (0 if context["judges"] else context["last"] + 1)
     context |= {
@@ -243,17 +251,19 @@ def _serve_ballot_form(request: Request, row: Seat, file: ElectionFile, vote: Vo
 
 
 @declare_page_access(everybody=True)
-def show_seat_status(request: Request, uuid: UUID) -> HttpResponse:
+def show_counting_seat_status(request: Request, uuid: UUID) -> HttpResponse:
     """Return whether a device is still signed in at a counting table; asked before sending queued ballots."""
     answer = JsonResponse(
-        {"owner": str(uuid), "token": get_token(request)} if _find_device_seat(request, uuid) else {"owner": ""}
+        {"owner": str(uuid), "token": get_token(request)}
+        if _find_counting_seat_on_device(request, uuid)
+        else {"owner": ""}
     )
     add_never_cache_headers(answer)
     return answer
 
 
 @declare_page_access(everybody=True)
-def show_offline_seat_shell(request: Request) -> HttpResponse:
+def show_offline_ballot_counting_page(request: Request) -> HttpResponse:
     """Show the empty typist's page that a device caches and fills in while it is offline."""
     return render(request, "election/shell.html")
 

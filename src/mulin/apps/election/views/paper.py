@@ -19,7 +19,7 @@ from mulin.apps.election.queries.election_file import ElectionFile, get_election
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.exports.pdf_response import render_pdf_response, typeset_with_local_theme
 from mulin.core.meetings.models import Capacity
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.engines import typeset
@@ -34,18 +34,18 @@ PUBLIC_PRINTOUTS: PrintoutBuilders = {
 }
 STAFF_PRINTOUTS: PrintoutBuilders = {
     "list": ("list", notices.build_posted_voter_list),
-    "rulings": ("record", notices.build_rulings_notice),
-    "proxies": ("list", notices.build_proxy_list),
+    "rulings": ("record", notices.build_voter_list_rulings_notice),
+    "proxies": ("list", notices.build_proxy_voter_list),
     "forms": ("record", notices.build_blank_election_forms),
     "signing": ("list", voting.build_voter_signature_sheets),
-    "counting": ("record", voting.build_table_tally_sheets),
-    "custody": ("record", voting.build_box_custody_sheets),
-    "seats": ("record", voting.build_seat_code_sheets),
+    "counting": ("record", voting.build_counting_table_tally_sheets),
+    "custody": ("record", voting.build_ballot_box_custody_forms),
+    "seats": ("record", voting.build_counting_access_code_printouts),
 }
 
 
 def _build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead:
-    day = find_latest_sealed_day()
+    day = find_latest_day_with_checksum()
     link, door = (
         request.build_absolute_uri(one)
         for one in (reverse("election:election", args=[file.number]), reverse("election:door"))
@@ -66,7 +66,7 @@ def _build_printout_disclosure(file: ElectionFile, name: str) -> Disclosure:
         return Disclosure(people, "name", gettext_noop("打印委托投票的名单"))
     if name == "seats":
         return Disclosure(
-            iter_column_uuids(voting.list_active_seats(file), "person__uuid"),
+            iter_column_uuids(voting.list_active_counting_seats(file), "person__uuid"),
             "name",
             gettext_noop("打印计票人的座位条"),
         )

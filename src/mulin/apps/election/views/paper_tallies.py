@@ -17,40 +17,42 @@ from mulin.core.web.pages import Request
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
-def _format_figure_label(file: ElectionFile, what: str, post: str, name: str) -> str:
+def _format_tally_sheet_figure_label(file: ElectionFile, what: str, post: str, name: str) -> str:
     if not post:
         return _("这一桌一共多少张") if what == "papers" else _("整张无效")
-    office = rules_text.get_post_title(file.state.rules, post)
+    office = rules_text.get_elected_office_title(file.state.rules, post)
     if what == "spoiled":
         return _("只有%(post)s这一栏无效的张数") % {"post": office}
     said = _("%(name)s 反对") if what == "no" else _("%(name)s 赞成")
     return f"{office} " + said % {"name": name if what == "written" else file.get_candidate_name(name)}
 
 
-def _list_total_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, int, int]]:
+def _list_typist_tally_differences(file: ElectionFile, vote: Vote, sheet: Sheet) -> list[tuple[str, int, int]]:
     if not (sheet.first and sheet.second):
         return []
     first, second = (
-        paper_tallies.flatten_paper_totals(vote.ballot, paper_tallies.parse_paper_totals(one))
+        paper_tallies.flatten_tally_sheet_totals(vote.ballot, paper_tallies.parse_tally_sheet_totals(one))
         for one in (sheet.first, sheet.second)
     )
     return [
-        (_format_figure_label(file, *what), first.get(what, 0), second.get(what, 0))
+        (_format_tally_sheet_figure_label(file, *what), first.get(what, 0), second.get(what, 0))
         for what in first | second
         if first.get(what) != second.get(what)
     ]
 
 
-def serve_paper_totals_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
+def serve_tally_sheet_totals_form(request: Request, seat: Seat, file: ElectionFile, vote: Vote) -> HttpResponse:
     """Show or process a typist's form for paper totals, revealing which figures differ but not the other's values."""
     sheet = seat.table.sheets.filter(number=paper_tallies.TOTALS_SHEET_NUMBER).first() or Sheet()
     types = seat.role in counting.TYPISTS
     hers = getattr(sheet, seat.role) if types else ""
     sent = request.POST if request.method == "POST" and types else None
-    form = PaperTotalsForm(sent, file=file, vote=vote, entered=paper_tallies.parse_paper_totals(hers) if hers else None)
+    form = PaperTotalsForm(
+        sent, file=file, vote=vote, entered=paper_tallies.parse_tally_sheet_totals(hers) if hers else None
+    )
     if form.is_valid():
         with refusal_as_form_error(form):
-            counting.enter_paper_totals(seat=seat, sums=form.build_paper_sums(), now=timezone.now())
+            counting.enter_tally_sheet_totals(seat=seat, sums=form.build_paper_sums(), now=timezone.now())
             return redirect("election:seat", seat.uuid)
     closed = vote.tables[seat.table.order]
     context = {
@@ -62,7 +64,7 @@ def serve_paper_totals_form(request: Request, seat: Seat, file: ElectionFile, vo
         "judges": not types,
         "closed": closed,
         "entered": bool(hers),
-        "differences": _list_total_differences(file, vote, sheet),
+        "differences": _list_typist_tally_differences(file, vote, sheet),
         "tabs": "",
     }
     return render(request, "election/seat_sums.html", context, status=get_form_status_code(request))

@@ -24,7 +24,7 @@ from mulin.apps.election.queries.election_file import (
     ELECTION_RELATIONS,
     get_election_file_or_404,
     list_visible_elections,
-    load_election_file,
+    load_election_with_state,
 )
 from mulin.apps.election.rules import result_text, rules_text
 from mulin.apps.election.rules.defaults import TITLES
@@ -49,8 +49,8 @@ def list_public_elections(request: Request) -> HttpResponse:
     return render(request, "election/elections.html", {"page": shown, "kinds": TITLES})
 
 
-def _render_election_body(row: Election, *, runs: bool) -> SafeString:
-    file = load_election_file(row)
+def _render_public_election_content(row: Election, *, runs: bool) -> SafeString:
+    file = load_election_with_state(row)
     state, photos = file.state, {}
     if any(one.photo for one in state.notices):
         rows = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
@@ -61,12 +61,12 @@ def _render_election_body(row: Election, *, runs: bool) -> SafeString:
         "dates": schedule.list_election_dates(state),
         "photos": [(one, photos[one.photo]) for one in state.notices if one.photo in photos],
         "standing": schedule.list_candidate_rows(file),
-        "elected": schedule.list_elected_by_post(file),
-        "reports": count.list_reports_valid_first(file),
-        "figures": list(rules_text.list_rule_figures(state.rules)),
-        "rulings": count.describe_result_rulings(file),
+        "elected": schedule.list_winners_by_office(file),
+        "reports": count.list_vote_reports_valid_first(file),
+        "figures": list(rules_text.list_election_rule_descriptions(state.rules)),
+        "rulings": count.describe_result_objection_rulings(file),
         "objecting": rules_text.describe_how_to_object(state.rules) if state.counted and not state.cancelled else "",
-        "honest": result_text.describe_count_guarantees(),
+        "honest": result_text.describe_what_ballot_count_proves(),
         "runs": runs,
     }
     return render_to_string("election/election_whole.html", context)
@@ -80,7 +80,7 @@ def show_public_election(request: Request, number: str) -> HttpResponse:
         Election.objects.select_related(*ELECTION_RELATIONS), by, "read", thread__number=number
     )
     runs = by.can(RUN_PERMISSION, row.place.path) and gate.has_permission(by, "run", row)
-    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _render_election_body(row, runs=runs))
+    whole = get_cached_fragment(f"election.{number}.{runs}", lambda: _render_public_election_content(row, runs=runs))
     return render(request, "election/election.html", {"row": row, "whole": whole})
 
 
@@ -123,19 +123,19 @@ def download_election_totals(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_count_projection(request: Request, number: str) -> HttpResponse:
+def show_ballot_count_on_projector(request: Request, number: str) -> HttpResponse:
     """Show the count for a projector; running totals reveal single ballots, so only the hall's staff see them."""
     by = request.viewer
     file = get_election_file_or_404(number, by)
     state, vote = file.state, file.state.running
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
-        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_elected_by_post(file)}
+        context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_winners_by_office(file)}
     else:
         inside = (
             by.can(RUN_PERMISSION, file.row.place.path) and gate.has_permission(by, "run", file.row)
         ) or has_counting_seat(request, file)
-        tables = count.list_table_progress(file, vote)
+        tables = count.list_counting_table_progress(file, vote)
         total = count.compute_vote_totals(file, vote, None if inside else [])
         context |= {
             "title": result_text.format_vote_title(state, vote),
@@ -143,7 +143,7 @@ def show_count_projection(request: Request, number: str) -> HttpResponse:
             "tables": tables,
             "counted": sum(one.settled for one in tables),
             "void": total.void,
-            "posts": count.build_post_results(file, vote, total),
+            "posts": count.build_vote_results_per_office(file, vote, total),
             "disputed": count.list_disputed_ballots(table__election=file.row, table__vote=vote.number).values_list(
                 "table__order", "number"
             )[:5],

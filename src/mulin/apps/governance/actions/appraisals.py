@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.governance.actions.numbered_records import open_governance_thread, save_governance_record
 from mulin.apps.governance.models import Rating, Review
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.groups.actions import end_group_membership, end_office
+from mulin.core.groups.actions import end_group_membership, end_office_term
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.office_holders import ServingMember
 from mulin.core.meetings import audience, rules
@@ -38,7 +38,7 @@ def record_committee_ratings(
             return
         meeting = held.meeting
         day = to_local_date(meeting.starts_at or now)
-        review = _get_or_create_editable_review(held, day)
+        review = _get_or_create_editable_appraisal(held, day)
         require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("每一位成员都要评。"))
         recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
@@ -63,7 +63,7 @@ def record_committee_ratings(
         audience.notify_recipients(rated, about=review.thread.number, text="对您的民主评议结果公布了。", now=now)
 
 
-def _get_or_create_editable_review(held: MeetingTransaction, day: date) -> Review:
+def _get_or_create_editable_appraisal(held: MeetingTransaction, day: date) -> Review:
     """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
     meeting, state = held.meeting, held.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
@@ -104,7 +104,7 @@ def _dismiss_committee_member(review: Review, member: ServingMember, day: date, 
     }
     for office in Office.objects.filter(**where).exclude(ends_on__lte=day):
         if member.is_same_person(office.person_id, office.holder_name):
-            end_office(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
+            end_office_term(office=office, on=max(day, office.starts_on + timedelta(days=1)), by=SYSTEM, now=now)
     for row in Membership.objects.filter(**where, ends_on=None):
         if member.is_same_person(row.person_id, row.person.name):
             end_group_membership(group=row.group, person=row.person, on=day, by=SYSTEM, now=now)

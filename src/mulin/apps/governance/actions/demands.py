@@ -161,7 +161,7 @@ def _add_signatures(
 
 def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str) -> None:
     day = to_local_date(writer.now)
-    demand.counts = [asdict(one) for one in queries.count_demand_support(demand, day)]
+    demand.counts = [asdict(one) for one in queries.count_valid_demand_signatures(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
         demand.state, demand.topic = Demand.State.CLOSED, ""

@@ -19,7 +19,7 @@ from mulin.core.meetings.actions import conditions
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction
 from mulin.core.meetings.models import Meeting
-from mulin.core.meetings.rules.powers import list_delegable_subjects
+from mulin.core.meetings.rules.powers import list_topics_assembly_may_delegate
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
@@ -32,7 +32,7 @@ from mulin.core.refusals import require
 _NUMBER = re.compile(r"[A-Za-z0-9]+-\d{4}-\d+-\w", re.ASCII)
 
 
-def _clean_mandate_source(text: str, place: Place, starts_on: date) -> str:
+def _clean_mandate_authorising_record(text: str, place: Place, starts_on: date) -> str:
     """Validate what authorised a mandate: a paper record (free text) or this community's assembly resolution."""
     written = _NUMBER.search(parsing.normalize_input(text))
     if written is None:
@@ -60,14 +60,14 @@ def record_mandate(
 ) -> Mandate:
     """Record a mandate that an assembly has given to the representatives."""
     require_permission_at(by, "meeting.call", place.path)
-    require(subjects and set(subjects) <= set(list_delegable_subjects(place.kind)), _("请选是哪一类事。"))
+    require(subjects and set(subjects) <= set(list_topics_assembly_may_delegate(place.kind)), _("请选是哪一类事。"))
     require(starts_on <= to_local_date(now), _("授权的日子不能在将来。"))
     latest = (starts_on.year + rules.TERM_YEARS, starts_on.month, starts_on.day)
     require(starts_on <= ends_on and ends_on.timetuple()[:3] <= latest, _("结束要在授权以后，最长五年。"))
     mandate = Mandate(
         place=place,
         subjects=sorted(subjects),
-        record=_clean_mandate_source(record, place, starts_on),
+        record=_clean_mandate_authorising_record(record, place, starts_on),
         starts_on=starts_on,
         ends_on=ends_on,
     )
@@ -76,7 +76,7 @@ def record_mandate(
             return numbered_records.lock_governance_record(Mandate, earlier)
         mandate.thread = numbered_records.open_governance_thread(writer, "mandate", "给代表会议的授权", place)
         numbered_records.save_governance_record(writer, mandate, "mandate_given", "open")
-        _refresh_item_mandates(place, by, now)
+        _refresh_agenda_item_mandates(place, by, now)
         idempotency.store_form_token_result(key, mandate.thread.number)
     return mandate
 
@@ -89,7 +89,7 @@ def end_mandate(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
         if not mandate.ended_why:
             mandate.ended_why = clean_required_line(reason, 200, _("请写原因。"))
             numbered_records.save_governance_record(writer, mandate, "mandate_ended", "closed")
-            _refresh_item_mandates(mandate.place, by, now)
+            _refresh_agenda_item_mandates(mandate.place, by, now)
 
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
@@ -98,7 +98,7 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
         end_mandate(number=number, reason="授权的决议撤销了", by=SYSTEM, now=event.at)
 
 
-def _find_covering_mandate(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
+def _find_mandate_covering_agenda_item(meeting: Meeting, subject: str, now: datetime) -> Mandate | None:
     if meeting.kind != Meeting.Kind.DELEGATES:
         return None
     day = to_local_date(meeting.starts_at or now)
@@ -106,7 +106,7 @@ def _find_covering_mandate(meeting: Meeting, subject: str, now: datetime) -> Man
     return next((one for one in rows.order_by("-ends_on", "pk") if subject in one.subjects), None)
 
 
-def classify_item_with_mandate(
+def set_agenda_item_topic_category(
     *,
     number: str,
     order: int,
@@ -120,7 +120,7 @@ def classify_item_with_mandate(
     """Set an agenda item's topic category and prior party discussion, and attach any mandate that covers it."""
     with write_to_register(by=by, now=now):
         with meeting_transaction(number, by=by, now=now) as held:
-            mandate = _find_covering_mandate(held.meeting, subject, now)
+            mandate = _find_mandate_covering_agenda_item(held.meeting, subject, now)
         conditions.classify_agenda_item(
             number=number,
             order=order,
@@ -135,14 +135,14 @@ def classify_item_with_mandate(
         )
 
 
-def _refresh_item_mandates(place: Place, by: Viewer, now: datetime) -> None:
+def _refresh_agenda_item_mandates(place: Place, by: Viewer, now: datetime) -> None:
     """Look up the mandate again for every undecided agenda item of the representatives' meetings."""
     meetings = Meeting.objects.filter(place=place, kind=Meeting.Kind.DELEGATES).order_by("pk")
     for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
         for order, item in queries.load_meeting_state(meeting).items.items():
-            mandate = _find_covering_mandate(meeting, item.subject, now)
+            mandate = _find_mandate_covering_agenda_item(meeting, item.subject, now)
             if not item.disposition and item.mandate != (mandate.thread.number if mandate else ""):
-                classify_item_with_mandate(
+                set_agenda_item_topic_category(
                     number=meeting.thread.number,
                     order=order,
                     subject=item.subject,

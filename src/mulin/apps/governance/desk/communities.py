@@ -76,7 +76,7 @@ def build_community_link(place: Place) -> Link:
     return Link(place.title, reverse("governance:community", args=[place.code]))
 
 
-def build_community_subject(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
+def build_community_action_page_header(place: Place, provisions: Sequence[Provision] = ()) -> ActionSubject:
     """Return the title and links that head an action page about a community's self-government."""
     return ActionSubject(
         title=place.title,

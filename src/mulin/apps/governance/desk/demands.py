@@ -37,7 +37,7 @@ ACTION_PERMISSIONS = {
 
 
 @contextmanager
-def reveal_age_checkbox_on_doubt(form: forms.Form) -> Iterator[None]:
+def reveal_checkbox_if_age_unclear(form: forms.Form) -> Iterator[None]:
     """Reveal a form's "age verified" checkbox if the block raises `AgeUnclear`."""
     try:
         yield
@@ -79,7 +79,7 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     is_open, note = row.state == Demand.State.OPEN, _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def add_own_signature(form: SignForm) -> None:
-        with reveal_age_checkbox_on_doubt(form):
+        with reveal_checkbox_if_age_unclear(form):
             demands.sign_meeting_demand(people=[get_viewer_person_or_404(by)], **form.cleaned_data, **how)
 
     return {
@@ -96,13 +96,13 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     }
 
 
-def _build_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
+def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
     by, is_open = request.viewer, row.state == Demand.State.OPEN
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
         people = _parse_signature_sheet(form.cleaned_data["names"], by)
-        with reveal_age_checkbox_on_doubt(form):
+        with reveal_checkbox_if_age_unclear(form):
             new = demands.sign_meeting_demand(people=people, of_age=form.cleaned_data["of_age"], **how)
         said = _("新登记 %(new)s 位，重复的 %(again)s 位未计入。")
         messages.success(request, said % {"new": new, "again": len(people) - new})
@@ -151,7 +151,7 @@ def serve_demand_staff_page(
     request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]
 ) -> HttpResponse:
     """Show a demand to staff, or serve the requested action; `context` is that of the public page."""
-    found, links = {**_build_staff_actions(request, row), **own}, [build_public_page_link(request)]
+    found, links = {**_build_meeting_demand_staff_actions(request, row), **own}, [build_public_page_link(request)]
     meeting = context["meeting"]
     waits = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
     step: str | Link = "convene" if waits else "sheet"

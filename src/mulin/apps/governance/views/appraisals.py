@@ -46,7 +46,7 @@ def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, i
     return votes
 
 
-def _get_review_or_404(request: Request, number: str) -> Review:
+def _get_committee_appraisal_or_404(request: Request, number: str) -> Review:
     rows = Review.objects.select_related("thread", "place", "meeting__thread")
     return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
 
@@ -106,7 +106,7 @@ def download_appraisal_ballot(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Show each committee member's appraisal votes and grade."""
-    review = _get_review_or_404(request, number)
+    review = _get_committee_appraisal_or_404(request, number)
     context = {"review": review, "provisions": rules.APPRAISALS[review.place.kind]}
     if not wants_staff_page(request, review.place):
         return render(request, "governance/rating.html", context)
@@ -124,7 +124,7 @@ def show_appraisal_result(request: Request, number: str) -> HttpResponse:
 def download_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
     review, link = (
-        _get_review_or_404(request, number),
+        _get_committee_appraisal_or_404(request, number),
         request.build_absolute_uri(reverse("governance:rating", args=[number])),
     )
     made = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)

@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance import paper, queries, rules
 from mulin.apps.governance.actions import demands
-from mulin.apps.governance.desk.communities import build_community_subject
+from mulin.apps.governance.desk.communities import build_community_action_page_header
 from mulin.apps.governance.desk.demands import (
     build_own_signature_actions,
     get_viewer_person_or_404,
-    reveal_age_checkbox_on_doubt,
+    reveal_checkbox_if_age_unclear,
     serve_demand_staff_page,
 )
 from mulin.apps.governance.desk.page_variants import wants_staff_page
@@ -29,7 +29,7 @@ from mulin.core.access import person_lookup
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
-from mulin.core.meetings.rules.procedure_text import list_procedure_figures
+from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -52,7 +52,7 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
 
     def start_demand(form: DemandForm) -> str:
         data = {name: value for name, value in form.cleaned_data.items() if name != "who"}
-        with reveal_age_checkbox_on_doubt(form):
+        with reveal_checkbox_if_age_unclear(form):
             person = herself or person_lookup.resolve_person_field(form, "who", by)
             made = demands.start_meeting_demand(place=place, person=person, by=by, now=timezone.now(), **data)
         return reverse("governance:demand", args=[made.thread.number])
@@ -60,7 +60,9 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
     if worker:
         note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
         return serve_action(
-            request, build_community_subject(place), Action(_("登记联名"), start_demand, build_form, note=note)
+            request,
+            build_community_action_page_header(place),
+            Action(_("登记联名"), start_demand, build_form, note=note),
         )
     form = build_form(request.POST or None)
     if form.is_valid():
@@ -83,7 +85,7 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
         "demand": row,
         "signed": signed,
         "meeting": queries.list_demanded_meetings(number, row.body).select_related("thread").first(),
-        "figures": [one for one in list_procedure_figures(procedure) if one.name.startswith("demand_")],
+        "figures": [one for one in list_procedure_rules_for_display(procedure) if one.name.startswith("demand_")],
         "provisions": rules.DEMANDS,
     }
     own = build_own_signature_actions(row, by, signed=signed)

@@ -18,7 +18,7 @@ from mulin.apps.governance.models import Mandate
 from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
 from mulin.core.meetings import queries
-from mulin.core.meetings.rules.powers import get_item_subject
+from mulin.core.meetings.rules.powers import get_agenda_item_category
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.places.permission import require_permission_at
@@ -37,7 +37,9 @@ def submit_new_mandate(request: Request, code: str) -> HttpResponse:
         partial(MandateForm, place=place),
         note=_("授权的范围、期限和依据会公开。"),
     )
-    return serve_action(request, communities.build_community_subject(place, rules.MANDATES[place.kind]), action)
+    return serve_action(
+        request, communities.build_community_action_page_header(place, rules.MANDATES[place.kind]), action
+    )
 
 
 @declare_page_access(everybody=True, post=True)
@@ -67,7 +69,7 @@ def show_mandate(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def edit_agenda_item_subject(request: Request, number: str, order: int) -> HttpResponse:
+def edit_agenda_item_topic_category(request: Request, number: str, order: int) -> HttpResponse:
     """Show and process the form for an agenda item's subject and prior party discussion."""
     meeting, by = get_managed_meeting_or_404(request, number), request.viewer
     state = queries.load_meeting_state(meeting)
@@ -75,13 +77,13 @@ def edit_agenda_item_subject(request: Request, number: str, order: int) -> HttpR
         raise Http404
     one = state.items[order]
     initial = {
-        "subject": get_item_subject(state.procedure, one),
+        "subject": get_agenda_item_category(state.procedure, one),
         "party_on": one.party_on,
         "party_record": one.party_record,
     }
     action = Action(
         _("议题分类"),
-        lambda form: mandates.classify_item_with_mandate(
+        lambda form: mandates.set_agenda_item_topic_category(
             number=number, order=order, by=by, now=timezone.now(), **form.cleaned_data
         ),
         partial(SubjectForm, initial=initial),

@@ -138,7 +138,7 @@ FIRST_SESSION: tuple[str, Text] = ("session_noted", _("各方都已同意，请�
 STAGES = (_("征询"), _("调解"), _("签订协议"), _("送达"), _("履行回访"))  # in the order of TURNS
 
 
-def _resolve_party(form: Form, name: str, by: Viewer) -> actions.Who:
+def _resolve_typed_mediation_party(form: Form, name: str, by: Viewer) -> actions.Who:
     """Resolve a typed party to a resident, to a guest if an outsider's telephone is given, or else to a name."""
     typed = form.cleaned_data[name]
     rest, phone = split_name_and_phone(typed)
@@ -152,7 +152,9 @@ def _resolve_party(form: Form, name: str, by: Viewer) -> actions.Who:
 def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:
     """Return a form's cleaned data as action arguments, with typed party names resolved to residents."""
     data = form.cleaned_data
-    found = {name: _resolve_party(form, name, by) for name in ("first", "second", "who") if name in data}
+    found = {
+        name: _resolve_typed_mediation_party(form, name, by) for name in ("first", "second", "who") if name in data
+    }
     return data | found | {"by": by, "now": timezone.now()}
 
 
@@ -209,7 +211,7 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     }
 
 
-def _list_progress_stages(state: rules.MediationState) -> list[tuple[Text, str, str]]:
+def _list_mediation_progress_stages(state: rules.MediationState) -> list[tuple[Text, str, str]]:
     at = list(NEXT_STEP_BY_PHASE).index(state.phase) if state.phase in NEXT_STEP_BY_PHASE else len(STAGES)
     days = (None, state.session_on, state.signed_on, None, state.perform_by)
     return [
@@ -254,7 +256,7 @@ def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
             "file": file,
             "dispute": file.get_latest_note(Note.Kind.DISPUTE),
             "status": build_case_status_cell(case),
-            "steps": _list_progress_stages(state),
+            "steps": _list_mediation_progress_stages(state),
             "due": build_due_cell(case.due_on, timezone.localdate()),
             "turn": turn,
             "history": _build_case_timeline(file),

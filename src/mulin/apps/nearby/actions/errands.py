@@ -21,7 +21,7 @@ MAP_EDIT_PERMISSION = "map.edit"
 MAX_PAPERS_LENGTH = 1000
 
 
-def add_errand(
+def add_facility_errand(
     *,
     facility: Facility,
     name: str,
@@ -50,7 +50,7 @@ def add_errand(
         acts.add_entry("errand_listed", place=str(facility.uuid), name=facility.name, errand=kept)
 
 
-def remove_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
+def remove_facility_errand(*, errand: Errand, by: Viewer, now: datetime) -> None:
     """Remove an errand from a facility."""
     facility = errand.facility
     require_permission_at(by, MAP_EDIT_PERMISSION, facility.place_path)

@@ -39,7 +39,7 @@ def report_facility_error(
         acts.add_entry("place_reported", place=str(facility.uuid), name=facility.name, what=what)
 
 
-def record_facility_check(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
+def record_facility_error_check(*, facility: Facility, right: bool, by: Viewer, now: datetime) -> None:
     """Record whether the open reports on a facility proved right on site, and erase their text."""
     require_permission_at(by, "map.edit", facility.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as acts:

@@ -22,7 +22,7 @@ MAP_EDIT_PERMISSION = "map.edit"
 Point = tuple[int, int]  # lon_e7, lat_e7
 
 
-def require_enough_points(kind: str, points: Sequence[Point]) -> None:
+def require_enough_map_correction_points(kind: str, points: Sequence[Point]) -> None:
     """Refuse a map correction without a point, and a path with fewer than two."""
     if len(points) < (2 if kind == EditKind.PATH else 1):
         raise Refusal(_("小路至少要点两个点。") if kind == EditKind.PATH else _("请在地图上点一下在哪里。"))
@@ -45,7 +45,7 @@ def add_map_correction(
 ) -> WayEdit:
     """Add a gate, path, ramp or roadworks to the walking network, valid from a given day."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place_path)
-    require_enough_points(kind, points)
+    require_enough_map_correction_points(kind, points)
     if not source.strip():
         raise Refusal(_("请填写信息来源，比如“现场查看”。"))
     first = starts_on or to_local_date(now)

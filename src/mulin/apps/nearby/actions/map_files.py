@@ -32,7 +32,12 @@ from mulin.core.records.attachments import BadFile
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 from mulin.engines import reach
-from mulin.engines.reach.extract import READABLE_FORMATS, detect_format, read_settlements, unpack_extract
+from mulin.engines.reach.extract import (
+    READABLE_FORMATS,
+    detect_map_file_format,
+    read_town_and_village_names,
+    unpack_osm_extract,
+)
 
 JOB, SET_RULES_PERMISSION = "nearby.map", "rules.set"
 CREDIT = "© OpenStreetMap contributors"
@@ -55,7 +60,7 @@ def build_map_job_key(row: MapFile) -> str:
     return f"{JOB}:{row.uuid}:{row.readings}"
 
 
-def _enqueue_map_reading(row: MapFile, by: Viewer, now: datetime) -> None:
+def _enqueue_map_file_parsing(row: MapFile, by: Viewer, now: datetime) -> None:
     row.state, row.problem, row.data, row.readings = MapFile.READING, "", b"", row.readings + 1
     row.save()
     jobs.enqueue_job(
@@ -70,7 +75,7 @@ def upload_map(
     require_permission_at(by, SET_RULES_PERMISSION, place.path)
     if file.size > MEGABYTES * 2**20:
         raise BadFile(str(TOO_LARGE))
-    if (kind := detect_format(cast("IO[bytes]", file))) not in READABLE_FORMATS:
+    if (kind := detect_map_file_format(cast("IO[bytes]", file))) not in READABLE_FORMATS:
         raise BadFile(str(FILE_ERROR_MESSAGES[kind]))
     name = f"OpenStreetMap，{collapse_whitespace(file.name or '')[:120]}"
     row = MapFile(place_path=place.path, name=name, where=where, radius_km=radius_km, credit=CREDIT, added_at=now)
@@ -79,7 +84,7 @@ def upload_map(
     with transaction.atomic():
         if (known := idempotency.claim_form_token(key, now=now)) is not None:
             return MapFile.objects.get(uuid=known)
-        _enqueue_map_reading(row, by, now)
+        _enqueue_map_file_parsing(row, by, now)
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
@@ -92,11 +97,11 @@ def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now
         held = lock_row_or_404(MapFile, pk=row.pk)
         require(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
         held.where, held.radius_km = where, radius_km
-        _enqueue_map_reading(held, by, now)
+        _enqueue_map_file_parsing(held, by, now)
     return held
 
 
-def adopt_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
+def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
     """Start using a previewed map, unless it is in use already; `based_on` identifies the preview seen."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with map_transaction(row.place_path, by=by, now=now) as acts:
@@ -148,9 +153,9 @@ def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
             work.update_job_row(done=0, size=STEPS)
             storage.copy_to_local_path(row.stored_as, folder / "upload")
             with (folder / "upload").open("rb") as file:
-                path = unpack_extract(file, folder)
+                path = unpack_osm_extract(file, folder)
             work.update_job_row(done=1)
-            settlements = read_settlements(path)
+            settlements = read_town_and_village_names(path)
             work.update_job_row(done=2)
             raw = clip_map_to_area(path, settlements, where=row.where, radius_km=row.radius_km)
             work.update_job_row(done=3)
@@ -170,7 +175,7 @@ def _read_map_file(work: JobRun, row: MapFile, folder: Path) -> dict[str, Any]:
     }
 
 
-def _run_map_reading_job(work: JobRun) -> None:
+def _run_map_parsing_job(work: JobRun) -> None:
     # A job whose reading was superseded by a later request matches no row and changes nothing.
     asked = MapFile.objects.filter(uuid=work.facts["file"], readings=work.facts["reading"], state=MapFile.READING)
     if (row := asked.first()) is None:
@@ -190,4 +195,4 @@ def _link_to_map_file(job: Job) -> tuple[str, Text] | None:
 
 
 def register_map_job() -> None:
-    jobs.register(JOB, _run_map_reading_job, title=gettext_lazy("读取地图文件"), leads_to=_link_to_map_file)
+    jobs.register(JOB, _run_map_parsing_job, title=gettext_lazy("读取地图文件"), leads_to=_link_to_map_file)

@@ -39,25 +39,27 @@ def request_siting_study(
 ) -> Study:
     """Create a study of where to put a facility for a place's residents, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    rules.require_valid_siting_question(asked)
+    rules.require_valid_siting_study_input(asked)
     wanted = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
     if wanted is None:
         raise Refusal(_("请选要放什么。"))
-    return _create_study(rules.SITING, f"{wanted.name}放在哪里", asked.to_dict(), place=place, by=by, now=now, key=key)
+    return _create_siting_study(
+        rules.SITING, f"{wanted.name}放在哪里", asked.to_dict(), place=place, by=by, now=now, key=key
+    )
 
 
-def request_room_plan(
+def request_community_centre_room_plan(
     *, asked: room_plans_rules.RoomPlanQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
 ) -> Study:
     """Create a study of which rooms a community centre should have, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    room_plans_rules.require_valid_room_question(asked)
-    return _create_study(
+    room_plans_rules.require_valid_room_plan_input(asked)
+    return _create_siting_study(
         rules.ROOMS, f"{place.name}的中心里放什么", asked.to_dict(), place=place, by=by, now=now, key=key
     )
 
 
-def _create_study(
+def _create_siting_study(
     kind: str, title: str, asked: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
     require(load_walking_map(now) is not None, _("还没有路网，算不了走多远。"))
@@ -70,7 +72,7 @@ def _create_study(
             kind=kind,
             place_code=place.code,
             place_path=place.path,
-            state=rules.compute_next_study_state("", verb),
+            state=rules.compute_next_siting_study_state("", verb),
             year=to_local_date(now).year,
             title=title,
         )
@@ -83,18 +85,18 @@ def _create_study(
     return study
 
 
-def _lock_study(number: str) -> Study:
+def _lock_siting_study(number: str) -> Study:
     return lock_row_or_404(Study, "thread", "place", thread__number=number)
 
 
-def _apply_study_transition(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
+def _apply_siting_study_transition(writer: RegisterWriter, study: Study, to: str, **facts: Any) -> None:
     verb = f"{study.thread.kind}_{to}"
-    state = rules.compute_next_study_state(study.thread.state, verb)
+    state = rules.compute_next_siting_study_state(study.thread.state, verb)
     writer.add_entry(study.thread, verb, facts)
     writer.update_thread(study.thread, state=state)
 
 
-def compute_study(*, number: str, now: datetime) -> Study:
+def compute_siting_study(*, number: str, now: datetime) -> Study:
     """Compute a facility siting study's plan and store it with its proof; an existing result is kept."""
     study = Study.objects.select_related("thread", "place").get(thread__number=number)
     # The search below runs outside the transaction, so the state is checked again under the lock.
@@ -103,54 +105,56 @@ def compute_study(*, number: str, now: datetime) -> Study:
     known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不了走多远。"))
-    answer, data, facts = _solve_study(study, known, population.count_residents_by_building(known, now))
-    code = siting_proof.compute_proof_code(data)
+    answer, data, facts = _solve_siting_study(study, known, population.count_residents_by_building(known, now))
+    code = siting_proof.compute_proof_check_code(data)
     with write_to_register(by=SYSTEM, now=now) as writer:
-        study = _lock_study(number)
+        study = _lock_siting_study(number)
         if study.thread.state != rules.ASKED:
             return study
-        _apply_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
+        _apply_siting_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
         study.answer, study.proof, study.code, study.found_at = canon.to_canonical_json(answer), data, code, now
         study.save(update_fields=["answer", "proof", "code", "found_at"])
     return study
 
 
-def _solve_study(study: Study, known: WalkingMap, behind: siting.Ints) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
+def _solve_siting_study(
+    study: Study, known: WalkingMap, behind: siting.Ints
+) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
     """Return a siting study's result, the data that proves it, and the payload for its register entry."""
     asked = json.loads(study.asked)
     if study.thread.kind == rules.ROOMS:
-        answer, data = room_plans.compute_room_plan(
-            known, behind, study.place_path, room_plans_rules.parse_room_plan_question(asked)
+        answer, data = room_plans.compute_community_centre_room_plan(
+            known, behind, study.place_path, room_plans_rules.parse_room_plan_input(asked)
         )
         return answer, data, {"area": answer["area"]}
-    found = siting.compute_best_sites(known, behind, study.place_path, rules.parse_siting_question(asked))
+    found = siting.compute_best_sites(known, behind, study.place_path, rules.parse_siting_study_input(asked))
     sites = [site["near"] for site in found.answer["sites"]]
     return found.answer, siting_proof.pack_siting_proof(found.task, found.plan), {"sites": sites}
 
 
-def publish_study(*, number: str, by: Viewer, now: datetime) -> Study:
+def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
     """Make a facility siting study public; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
-        study = _lock_study(number)
+        study = _lock_siting_study(number)
         if not by.can(PUBLISH_PERMISSION, study.place_path):
             raise Http404
         if not study.thread.public:
             # A result for fewer than ten people would let readers tell who they are.
             few = study.answer and json.loads(study.answer)["after"]["people"] < rules.MIN_PEOPLE_TO_PUBLISH
             require(not few, _("这是为不到十个人算的，给大家看就认得出是谁。"))
-            _apply_study_transition(writer, study, rules.SHOWN)
+            _apply_siting_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
     return study
 
 
 def _run_siting_job(work: JobRun) -> None:
     with work.keep_lease_alive():
-        compute_study(number=work.facts["number"], now=work.now())
+        compute_siting_study(number=work.facts["number"], now=work.now())
 
 
-def _link_to_study(job: Job) -> tuple[str, Text]:
+def _link_to_siting_study(job: Job) -> tuple[str, Text]:
     return reverse("nearby:study", args=[job.asked["number"]]), gettext_lazy("看算出来的")
 
 
 def register_siting_job() -> None:
-    jobs.register(JOB, _run_siting_job, title=gettext_lazy("算一算放在哪里好"), leads_to=_link_to_study)
+    jobs.register(JOB, _run_siting_job, title=gettext_lazy("算一算放在哪里好"), leads_to=_link_to_siting_study)

@@ -9,9 +9,9 @@ from django.utils import timezone
 from mulin.apps.nearby.queries import population, walking_times
 from mulin.apps.nearby.queries.coverage import (
     compute_community_coverage,
-    compute_coverage,
     compute_quarterly_coverage,
-    count_reachable_needs,
+    compute_walking_coverage,
+    count_reachable_service_types,
     list_facility_changes,
 )
 from mulin.apps.nearby.rules.ages import AGE_GROUPS
@@ -38,7 +38,7 @@ def show_coverage_report(request: Request) -> HttpResponse:
     chosen = int(age) if age.isdecimal() and int(age) < len(AGE_GROUPS) else None
     some = by_age.sum(axis=1) if chosen is None else by_age[:, chosen]
     answers = [walking_times.compute_walking_times(known, pace) for pace in COMPARED_PACES]
-    served = [count_reachable_needs(one) for one in answers]
+    served = [count_reachable_service_types(one) for one in answers]
     found = [compute_community_coverage(one, counts, some, paths) for one, counts in zip(answers, served, strict=True)]
     past = compute_quarterly_coverage(answers[0], some, paths, now)
     context = {
@@ -55,9 +55,13 @@ def show_coverage_report(request: Request) -> HttpResponse:
             )
             for place in places
         ],
-        "whole": [compute_coverage(counts, some) for counts in served],
+        "whole": [compute_walking_coverage(counts, some) for counts in served],
         "by_age": [
-            (name, [compute_coverage(counts, by_age[:, number]) for counts in served], int(by_age[:, number].sum()))
+            (
+                name,
+                [compute_walking_coverage(counts, by_age[:, number]) for counts in served],
+                int(by_age[:, number].sum()),
+            )
             for number, (_youngest, name) in enumerate(AGE_GROUPS)
         ],
         "past": past,

@@ -36,7 +36,7 @@ from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 
-def list_need_choices() -> list[tuple[str, str]]:
+def list_facility_category_choices() -> list[tuple[str, str]]:
     """Return today's categories of facility as form choices."""
     return [
         (need.code, need.title)
@@ -58,7 +58,7 @@ def serve_clickable_map(request: Request) -> HttpResponse:
     return HttpResponse(drawn, content_type="image/svg+xml")
 
 
-def build_overview_link() -> Link:
+def build_coverage_overview_link() -> Link:
     """Return the link to the staff overview of services within a ten-minute walk."""
     return Link(_("十分钟生活圈"), reverse("nearby:overview"))
 
@@ -66,7 +66,7 @@ def build_overview_link() -> Link:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_staff_facilities(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
-    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(list_need_choices())
+    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(list_facility_category_choices())
     mine, view = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)), request.GET.get("view")
     mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
     reported = mine.filter(reported=True)
@@ -83,7 +83,7 @@ def list_staff_facilities(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=gettext_lazy("设施"),
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=rows.order_by("place_path", "need", "pk"),
         views=[
             ListTab(_("在用")),
@@ -186,7 +186,11 @@ def show_new_facility_form(request: Request) -> HttpResponse:
     shown = build_facility_map_picker(request, load_walking_map(now), near, None)
     first = {"community": near.code if near else "", "need": request.GET.get("need", "")}
     form = FacilityForm(
-        request.POST or None, communities=mine, needs=list_need_choices(), mapped=bool(shown), initial=first
+        request.POST or None,
+        communities=mine,
+        needs=list_facility_category_choices(),
+        mapped=bool(shown),
+        initial=first,
     )
     status = 200
     if not handle_map_click(request, form, shown) and request.method == "POST":

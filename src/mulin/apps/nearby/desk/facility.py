@@ -18,7 +18,7 @@ from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import (
     build_facility_map_picker,
     handle_map_click,
-    list_need_choices,
+    list_facility_category_choices,
     parse_facility_form,
 )
 from mulin.apps.nearby.desk.history import list_facility_history
@@ -26,8 +26,8 @@ from mulin.apps.nearby.forms.desk import ErrandForm, FacilityForm, FacilityPhoto
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core import gate
 from mulin.core.notifications.arrangements_desk import (
-    add_dependency_check,
-    build_dependent_rows,
+    add_affected_appointments_check,
+    build_dependent_appointment_rows,
     warn_of_broken_arrangements,
 )
 from mulin.core.places.models import Facility, Place
@@ -48,7 +48,7 @@ def get_editable_facility_or_404(request: Request, uuid: UUID) -> Facility:
     return row
 
 
-def _build_facility_record(row: Facility) -> Record:
+def _build_facility_staff_page(row: Facility) -> Record:
     return Record(
         title=row.title,
         url=reverse("nearby:keep", args=[row.uuid]),
@@ -57,7 +57,7 @@ def _build_facility_record(row: Facility) -> Record:
         facts="nearby/facility_facts.html",
         context=lambda: {
             "facility": row,
-            "category": dict(list_need_choices()).get(row.need, ""),
+            "category": dict(list_facility_category_choices()).get(row.need, ""),
             "community": get_community_title(row.place_path),
             "hours": describe_opening_hours(parse_opening_hours(row.hours)),
             "reports": list(row.reports.filter(looked_at=None).order_by("at")),
@@ -78,7 +78,7 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
     actions = {
         "looked": Action(
             _("核实报错"),
-            lambda form: error_reports.record_facility_check(**form.cleaned_data, **how),
+            lambda form: error_reports.record_facility_error_check(**form.cleaned_data, **how),
             ReportCheckForm,
             offered=row.reports.filter(looked_at=None).exists(),
             note=_("核实结果记入公开台账，居民写的原话随即删除。情况属实的，请接着编辑或停用设施。"),
@@ -87,7 +87,7 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
         ),
         "add_errand": Action(
             _("新增办事项目"),
-            lambda form: errands.add_errand(**form.cleaned_data, **how),
+            lambda form: errands.add_facility_errand(**form.cleaned_data, **how),
             ErrandForm,
             note=_("办事项目和所需材料会显示在公开页面上。"),
             icon="plus",
@@ -110,7 +110,9 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
             icon="rotate-ccw",
         ),
     }
-    return actions | {name: add_dependency_check(request, actions[name], row) for name in ("close", "reopen")}
+    return actions | {
+        name: add_affected_appointments_check(request, actions[name], row) for name in ("close", "reopen")
+    }
 
 
 def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:
@@ -123,7 +125,11 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
     first["points"] = format_map_points([row.point] if row.point else [])
     mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     form = FacilityForm(
-        request.POST or None, communities=mine, needs=list_need_choices(), mapped=bool(shown), initial=first
+        request.POST or None,
+        communities=mine,
+        needs=list_facility_category_choices(),
+        mapped=bool(shown),
+        initial=first,
     )
     status = 200
     if not handle_map_click(request, form, shown) and request.method == "POST":
@@ -139,7 +145,7 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
     context = {
         "form": form,
         "placing": shown,
-        "dependents": build_dependent_rows(viewer, [row]),
+        "dependents": build_dependent_appointment_rows(viewer, [row]),
         "title": _("编辑设施"),
         "button": _("保存"),
         "parent": Link(row.title, record.url),
@@ -148,10 +154,10 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
-def show_facility_record(request: Request, uuid: UUID) -> HttpResponse:
+def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
     row = get_editable_facility_or_404(request, uuid)
-    record, name = _build_facility_record(row), get_requested_action(request)
+    record, name = _build_facility_staff_page(row), get_requested_action(request)
     if name == "edit" or (request.method == "POST" and not name):
         return _edit_facility(request, row, record)
     actions, edit = _build_facility_actions(request, row), Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
@@ -164,7 +170,7 @@ def show_facility_record(request: Request, uuid: UUID) -> HttpResponse:
 def serve_facility_action(request: Request, uuid: UUID, name: str) -> HttpResponse:
     """Serve one action of a facility's staff page at its own URL."""
     row = get_editable_facility_or_404(request, uuid)
-    return serve_action(request, _build_facility_record(row), _build_facility_actions(request, row)[name])
+    return serve_action(request, _build_facility_staff_page(row), _build_facility_actions(request, row)[name])
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -174,11 +180,11 @@ def delete_errand(request: Request, uuid: UUID, errand: UUID) -> HttpResponse:
     found = get_object_or_404(row.errands, uuid=errand)
     action = Action(
         _("删除办事项目"),
-        lambda _form: errands.remove_errand(errand=found, by=request.viewer, now=timezone.now()),
+        lambda _form: errands.remove_facility_errand(errand=found, by=request.viewer, now=timezone.now()),
         note=_("“%(name)s”和所需材料都会删除，居民不再查得到。") % {"name": found.title},
         success=_("已删除。"),
     )
-    return serve_action(request, _build_facility_record(row), action)
+    return serve_action(request, _build_facility_staff_page(row), action)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -192,4 +198,4 @@ def delete_facility_photo(request: Request, uuid: UUID, picture: UUID) -> HttpRe
         note=_("照片连同文件一起删除，无法恢复。"),
         success=_("已删除。"),
     )
-    return serve_action(request, _build_facility_record(row), action)
+    return serve_action(request, _build_facility_staff_page(row), action)

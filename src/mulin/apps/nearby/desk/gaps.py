@@ -16,18 +16,18 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, npgettext, pgettext_lazy
 
 from mulin.apps.nearby import map_svg
-from mulin.apps.nearby.desk.facilities import build_overview_link
+from mulin.apps.nearby.desk.facilities import build_coverage_overview_link
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.queries import map_quality, population, walking_times, wall_gates
 from mulin.apps.nearby.queries.gaps import (
     ServiceGap,
-    compute_need_shortfalls,
+    count_unserved_people_per_service,
     find_service_gaps,
     select_buildings_within,
 )
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import OLD, PACES
-from mulin.apps.nearby.table import build_gap_export_rows
+from mulin.apps.nearby.table import build_service_gap_export_rows
 from mulin.apps.nearby.views.within_reach import parse_walk_options
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
@@ -65,10 +65,10 @@ def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
     return walking_times.compute_walking_times(known, parse_walk_options(request).pace) if known else None
 
 
-def _list_map_faults(known: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
+def _list_map_data_problems(known: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
     return [
         *map_quality.list_disconnected_places(known, viewer),
-        *map_quality.list_unapplied_corrections(known, viewer),
+        *map_quality.list_unapplied_map_corrections(known, viewer),
     ]
 
 
@@ -80,7 +80,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     waiting = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
     want, found = (
         parse_walk_options(request),
-        compute_need_shortfalls(
+        count_unserved_people_per_service(
             known, population.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
         )
         if known
@@ -90,7 +90,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "uncounted": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": known is not None,
-        "left_out": map_quality.list_unplaced_facilities(viewer, today).count()
+        "left_out": map_quality.list_facilities_without_coordinates(viewer, today).count()
         if known and known.ground.unplaced
         else 0,
         "want": want,
@@ -109,21 +109,21 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "facilities": Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
         .filter(build_in_force_filter(today))
         .count(),
-        "unconnected": len(_list_map_faults(known.ground, viewer)) if known else 0,
-        "nowhere": map_quality.list_unplaced_buildings(viewer).count(),
+        "unconnected": len(_list_map_data_problems(known.ground, viewer)) if known else 0,
+        "nowhere": map_quality.list_buildings_without_coordinates(viewer).count(),
         "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
     }
     return render(request, "nearby/overview.html", context)
 
 
-def _get_need_or_404(known: WalkingTimes, code: str) -> Need:
+def _get_facility_category_or_404(known: WalkingTimes, code: str) -> Need:
     found = next((need for need in known.ground.needs if need.code == code), None)
     if found is None:
         raise Http404
     return found
 
 
-def _build_pace_tabs() -> list[ListTab]:
+def _build_walking_pace_tabs() -> list[ListTab]:
     return [ListTab(name, "?" if code == OLD else f"?pace={code}") for code, name in PACES.items()]
 
 
@@ -133,7 +133,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     viewer, now, query = request.viewer, timezone.now(), parse_walk_options(request).query
     if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _get_need_or_404(known, need)
+    wanted = _get_facility_category_or_404(known, need)
     residents = population.count_residents_by_building(known.ground, now)
     found, counted = (
         find_service_gaps(known, residents, list_editable_place_paths(viewer), need),
@@ -154,9 +154,9 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     listing = Listing(
         title=_("服务盲区：%(need)s") % {"need": wanted.title},
         subtitle=ngettext("%(n)s 人步行十分钟到不了", "%(n)s 人步行十分钟到不了", n) % {"n": n} if counted else "",
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=found,
-        views=_build_pace_tabs(),
+        views=_build_walking_pace_tabs(),
         filters=[
             ChoiceFilter(
                 "community",
@@ -175,7 +175,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
             Column(_("步行时间"), lambda gap: render_to_string("nearby/span.html", {"gap": gap}), sort="nearest"),
             Column(_("直线距离"), build_straight_distance_cell, sort="straight_m"),
         ],
-        export=Export(NOBODY, build_gap_export_rows),
+        export=Export(NOBODY, build_service_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
         empty=_("楼在地图上的，人人都走得到") if counted else NO_POSITIONS_MESSAGE,
     )
@@ -191,13 +191,13 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
-    wanted = _get_need_or_404(known, need)
+    wanted = _get_facility_category_or_404(known, need)
     part = gate.get_visible_or_404(
         Place.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path")), viewer, "read", uuid=uuid
     )
     mine = population.count_residents_by_building(known.ground, now)
     found = next((one for one in find_service_gaps(known, mine, [part.path], need) if one.part == part.path), None)
-    through = wall_gates.simulate_new_gate(known, mine, found, need) if found else None
+    through = wall_gates.simulate_new_wall_gate(known, mine, found, need) if found else None
     names = Place.objects.filter(path__in=[known.ground.buildings[at] for at in found.buildings] if found else [])
     context = {
         "want": parse_walk_options(request),
@@ -249,10 +249,13 @@ def show_map_quality(request: Request) -> HttpResponse:
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
     faults, unplaced = (
-        _list_map_faults(known, viewer) if known else [],
-        map_quality.list_unplaced_facilities(viewer, today),
+        _list_map_data_problems(known, viewer) if known else [],
+        map_quality.list_facilities_without_coordinates(viewer, today),
     )
-    nowhere, to_ask = map_quality.list_unplaced_buildings(viewer), map_quality.list_facilities_to_check(viewer, today)
+    nowhere, to_ask = (
+        map_quality.list_buildings_without_coordinates(viewer),
+        map_quality.list_facilities_to_check(viewer, today),
+    )
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
     def build_place_cell(place: Place) -> Cell:
@@ -302,7 +305,7 @@ def show_map_quality(request: Request) -> HttpResponse:
     rows, columns = tables.get(request.GET.get("view", ""), tables[""])
     listing = Listing(
         title=gettext_lazy("地图数据质量"),
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=rows,
         columns=columns,
         views=[

@@ -29,7 +29,7 @@ STEPS = {
 MAX_ENTRIES = 50
 
 
-def _describe_entry_detail(fact: str, facts: dict[str, Any]) -> str:
+def _describe_facility_history_detail(fact: str, facts: dict[str, Any]) -> str:
     if fact == "what":
         return str(ReportedProblem(facts[fact]).label)
     if fact == "right":
@@ -44,7 +44,10 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     names, items = actor_names.get_public_actor_names(entry.actor for entry in entries), []
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
-        text, tone = _describe_entry_detail(fact, json.loads(entry.payload)), "gold" if fact == "what" else ""
+        text, tone = (
+            _describe_facility_history_detail(fact, json.loads(entry.payload)),
+            "gold" if fact == "what" else "",
+        )
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
     # An imported facility has no opening entry of its own, so one is made from its source.
     if len(entries) < MAX_ENTRIES and not (entries and entries[-1].verb == "place_opened"):

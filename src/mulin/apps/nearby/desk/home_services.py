@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby.actions import home_services as actions
 from mulin.apps.nearby.actions.home_services import MAP_EDIT_PERMISSION
-from mulin.apps.nearby.desk.facilities import build_overview_link, list_need_choices
+from mulin.apps.nearby.desk.facilities import build_coverage_overview_link, list_facility_category_choices
 from mulin.apps.nearby.forms.desk import HomeServiceForm
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.table import build_home_service_export_rows
@@ -41,7 +41,7 @@ from mulin.core.workbench import (
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def list_staff_home_services(request: Request) -> HttpResponse:
     """List the current home services; a submitted form adds one."""
-    viewer, now, known = request.viewer, timezone.now(), list_need_choices()
+    viewer, now, known = request.viewer, timezone.now(), list_facility_category_choices()
     add = Action(
         _("新增上门服务"),
         lambda form: actions.add_home_service(
@@ -52,13 +52,13 @@ def list_staff_home_services(request: Request) -> HttpResponse:
         icon="plus",
     )
     if request.method == "POST":
-        return serve_action(request, _build_home_services_subject(), add)
+        return serve_action(request, _build_home_services_page_header(), add)
     rows = HomeService.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)).filter(
         build_in_force_filter(to_local_date(now))
     )
     listing = Listing(
         title=gettext_lazy("上门服务"),
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=rows.order_by("place_path", "need", "pk"),
         filters=[
             SearchFilter(_("服务内容或服务方"), ["name", "does", "name_en", "does_en"], storable=True),
@@ -81,8 +81,8 @@ def list_staff_home_services(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_home_services_subject() -> ActionSubject:
-    return ActionSubject(title=_("上门服务"), url=reverse("nearby:coming"), parent=build_overview_link())
+def _build_home_services_page_header() -> ActionSubject:
+    return ActionSubject(title=_("上门服务"), url=reverse("nearby:coming"), parent=build_coverage_overview_link())
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
@@ -95,4 +95,4 @@ def confirm_home_service_end(request: Request, uuid: UUID) -> HttpResponse:
         lambda _form: actions.end_home_service(row=row, by=request.viewer, now=timezone.now()),
         note=_("%(name)s的“%(work)s”不再显示给居民。以后恢复，需要重新登记。") % {"name": row.title, "work": row.work},
     )
-    return serve_action(request, _build_home_services_subject(), action)
+    return serve_action(request, _build_home_services_page_header(), action)

@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby.actions import map_corrections
 from mulin.apps.nearby.actions.map_corrections import MAP_EDIT_PERMISSION
-from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click
+from mulin.apps.nearby.desk.facilities import build_coverage_overview_link, handle_map_click
 from mulin.apps.nearby.desk.map_picker import build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import MapCorrectionForm
 from mulin.apps.nearby.queries.correction_preview import preview_map_correction
@@ -47,7 +47,7 @@ from mulin.core.workbench import (
 KIND_SPECIFIC_FIELDS = {EditKind.GATE.value: "hours", EditKind.PATH.value: "steps"}  # fields that only one kind has
 
 
-def _format_correction_name(row: WayEdit) -> str:
+def _format_map_correction_name(row: WayEdit) -> str:
     return f"{row.get_kind_display()} {row.name}".strip()
 
 
@@ -61,7 +61,7 @@ def list_map_corrections(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("路网标注"),
         subtitle=_("地图上没有的门、小路、坡道和施工"),
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=rows.order_by("place_path", "-pk"),
         filters=[
             SearchFilter(_("名称"), ["name", "source"], storable=True),
@@ -72,7 +72,7 @@ def list_map_corrections(request: Request) -> HttpResponse:
             Column(
                 gettext_lazy("标注"),
                 lambda row: Cell(
-                    _format_correction_name(row),
+                    _format_map_correction_name(row),
                     note=describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
                 ),
                 sort="kind",
@@ -119,7 +119,7 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
             home = data.pop("community")
             with refusal_as_form_error(form):
                 asked = {name: data[name] for name in ("hours", "steps") if name in data}
-                map_corrections.require_enough_points(kind, data["points"])
+                map_corrections.require_enough_map_correction_points(kind, data["points"])
                 effect = preview_map_correction(
                     known, WayEdit(kind=kind, points=json.dumps(data["points"]), **asked), now=now
                 )
@@ -144,9 +144,11 @@ def confirm_map_correction_end(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("删除标注"),
         lambda _form: map_corrections.end_map_correction(row=row, by=request.viewer, now=timezone.now()),
-        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _format_correction_name(row)},
+        note=_("“%(name)s”从今天起不再生效，步行时间重新计算。") % {"name": _format_map_correction_name(row)},
         success=_("已删除。"),
     )
     return serve_action(
-        request, ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_overview_link()), action
+        request,
+        ActionSubject(title=_("路网标注"), url=reverse("nearby:marks"), parent=build_coverage_overview_link()),
+        action,
     )

@@ -36,7 +36,7 @@ def _find_map_job(row: MapFile, viewer: Viewer) -> Job | None:
     return gate.filter_visible(Job.objects.filter(key=map_files.build_map_job_key(row)), viewer, "list").first()
 
 
-def _get_progress_url(row: MapFile, viewer: Viewer) -> str:
+def _get_map_job_progress_url(row: MapFile, viewer: Viewer) -> str:
     job = _find_map_job(row, viewer)
     return reverse("jobs:progress", args=[job.uuid]) if job else reverse("nearby:map_file", args=[row.uuid])
 
@@ -60,7 +60,7 @@ def show_maps(request: Request) -> HttpResponse:
         how: dict[str, Any] = {"place": whole, "by": viewer, "now": timezone.now()}
         actions["upload"] = Action(
             _("上传地图"),
-            lambda form: _get_progress_url(map_files.upload_map(**form.cleaned_data, **how), viewer),
+            lambda form: _get_map_job_progress_url(map_files.upload_map(**form.cleaned_data, **how), viewer),
             MapUploadForm,
             note=_("上传以后先看预览，确认启用才生效。图上的设施和楼栋位置，启用以后再挑着用。"),
             success="",
@@ -100,7 +100,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     area["coordinates"] = CoordinateSystem.WGS84 if parse_map_points(row.where) else ""
 
     def adopt_previewed_map(form: VersionForm) -> str:
-        map_files.adopt_map(based_on=form.cleaned_data["seen"], **how)
+        map_files.activate_uploaded_map(based_on=form.cleaned_data["seen"], **how)
         return listed
 
     def delete_previewed_map(_form: object) -> str:
@@ -119,7 +119,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "clip": Action(
             _("调整范围"),
-            lambda form: _get_progress_url(map_files.reclip_map_file(**form.cleaned_data, **how), viewer),
+            lambda form: _get_map_job_progress_url(map_files.reclip_map_file(**form.cleaned_data, **how), viewer),
             partial(MapAreaForm, initial=area),
             offered=unused and row.state != MapFile.BROKEN and storage.get_file_size(row.stored_as) > 0,
             note=_("不用重新上传，按新的范围再读一遍。"),

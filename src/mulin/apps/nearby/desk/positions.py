@@ -46,7 +46,7 @@ def _list_buildings_and_facilities(viewer: Viewer, today: date) -> list[Row]:
     return [*gate.filter_visible(buildings, viewer, "list"), *gate.filter_visible(facilities, viewer, "list")]
 
 
-def _get_point(row: Row) -> Point | None:
+def _get_coordinates(row: Row) -> Point | None:
     return None if row.lon_e7 is None or row.lat_e7 is None else (row.lon_e7, row.lat_e7)
 
 
@@ -54,11 +54,11 @@ def _get_community_path(row: Row) -> str:
     return get_community_path(row.path if isinstance(row, Place) else row.place_path)
 
 
-def _format_row_name(row: Row) -> str:
+def _format_building_or_facility_name(row: Row) -> str:
     return f"{row.parent.title} {row.title}" if isinstance(row, Place) and row.parent else row.title
 
 
-def _build_positioning_url(row: Row, **view: object) -> str:
+def _build_position_editor_url(row: Row, **view: object) -> str:
     return f"{reverse('nearby:place')}?{urlencode({'row': row.uuid, **view})}"
 
 
@@ -70,7 +70,7 @@ def _move_pin(shown: MapPicker, direction: str) -> None:
     shown.points = [shown.middle]
 
 
-def _save_point(row: Row, point: Point | None, viewer: Viewer) -> None:
+def _save_building_or_facility_position(row: Row, point: Point | None, viewer: Viewer) -> None:
     if isinstance(row, Place):
         set_building_position(building=row, point=point, by=viewer, now=timezone.now())
     else:
@@ -84,15 +84,15 @@ def edit_map_position(request: Request) -> HttpResponse:
     if (known := load_walking_map(now)) is None:
         return render(request, "nearby/no_ways.html")
     rows, asked = _list_buildings_and_facilities(viewer, to_local_date(now)), request.GET.get("row", "")
-    waiting = [one for one in rows if not _get_point(one)]
+    waiting = [one for one in rows if not _get_coordinates(one)]
     row = next((one for one in rows if str(one.uuid) == asked), None) if asked else next(iter(waiting or rows), None)
     if row is None and asked:
         raise Http404
     if row is None:
         messages.info(request, _("还没有登记楼栋和设施，登记以后再来定位。"))
         return redirect("nearby:overview")
-    point, at = _get_point(row), rows.index(row)
-    following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_point(one)), None)
+    point, at = _get_coordinates(row), rows.index(row)
+    following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_coordinates(one)), None)
     start = point or compute_map_centre(known, find_community_of_path(_get_community_path(row)))
     shown = build_map_picker(known, sent or request.GET, start=start, points=[point] if point else [])
     with catch_refusal() as tried:
@@ -102,27 +102,27 @@ def edit_map_position(request: Request) -> HttpResponse:
             if sent.get("zoom") and shown.points:
                 shown.middle = shown.points[0]
         elif sent.get("clear"):
-            _save_point(row, None, viewer)
-            messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_row_name(row)})
-            return redirect(_build_positioning_url(row, at=shown.at, half=shown.half))
+            _save_building_or_facility_position(row, None, viewer)
+            messages.success(request, _("已取消定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
+            return redirect(_build_position_editor_url(row, at=shown.at, half=shown.half))
         elif request.method == "POST":
             require(len(parse_map_points(sent.get("points", "")) or []) == 1, _("请先在地图上点一下，再保存。"))
-            _save_point(row, shown.points[0], viewer)
-            messages.success(request, _("已定位：%(name)s。") % {"name": _format_row_name(row)})
+            _save_building_or_facility_position(row, shown.points[0], viewer)
+            messages.success(request, _("已定位：%(name)s。") % {"name": _format_building_or_facility_name(row)})
             if following is None:
-                return redirect(_build_positioning_url(row))
-            return redirect(_build_positioning_url(following, at=shown.text, half=shown.half))
+                return redirect(_build_position_editor_url(row))
+            return redirect(_build_position_editor_url(following, at=shown.text, half=shown.half))
     context = {
         "row": row,
-        "name": _format_row_name(row),
-        "url": _build_positioning_url(row),
+        "name": _format_building_or_facility_name(row),
+        "url": _build_position_editor_url(row),
         "placed": point is not None,
         "placing": shown,
         "wrong": tried.why,
         "waiting": len(waiting),
-        "skip": _build_positioning_url(following, at=shown.at, half=shown.half) if following else "",
+        "skip": _build_position_editor_url(following, at=shown.at, half=shown.half) if following else "",
         "neighbours": [
-            (one, _format_row_name(one), _get_point(one))
+            (one, _format_building_or_facility_name(one), _get_coordinates(one))
             for one in rows
             if _get_community_path(one) == _get_community_path(row)
         ],

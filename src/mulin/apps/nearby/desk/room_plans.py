@@ -12,7 +12,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.actions.siting import MAP_EDIT_PERMISSION
 from mulin.apps.nearby.desk.facilities import handle_map_click
-from mulin.apps.nearby.desk.siting import build_study_list_link, build_wide_map_picker, redirect_to_study_progress
+from mulin.apps.nearby.desk.siting import (
+    build_siting_study_list_link,
+    build_wide_map_picker,
+    redirect_to_siting_study_progress,
+)
 from mulin.apps.nearby.forms.siting import CentreForm, PrioritySourceForm
 from mulin.apps.nearby.rules import room_wishes
 from mulin.apps.nearby.rules.room_plans import ROOMS
@@ -25,14 +29,14 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 
 
-def _prefill_from_priorities(taking: PrioritySourceForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:
+def _prefill_wanted_rooms_from_poll(taking: PrioritySourceForm, viewer: Viewer) -> tuple[dict[str, Any], list[str]]:
     """Return the wanted rooms from a survey or meeting result, and that result's options that are not rooms."""
     if taking.is_valid():
         with refusal_as_form_error(taking, "number"):
             number = taking.cleaned_data["number"]
             results = priorities.list_budget_results(number, viewer)
             require(results, _("这个编号下没有“先办哪几样”的结果。问卷要先公布，会上的议题要先记结果。"))
-            read = [room_wishes.derive_room_wishes(result.rows) for result in results]
+            read = [room_wishes.derive_room_priorities_from_poll(result.rows) for result in results]
             names = _("、").join(str(kind.name) for kind in ROOMS.values())
             require(
                 any(rooms for rooms, _rest in read), _("那里的选项没有一个是这些房间：%(names)s。") % {"names": names}
@@ -43,7 +47,7 @@ def _prefill_from_priorities(taking: PrioritySourceForm, viewer: Viewer) -> tupl
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
-def start_room_plan(request: Request) -> HttpResponse:
+def start_community_centre_room_plan(request: Request) -> HttpResponse:
     """Show the form for a centre's size, location and wanted rooms, and start the study."""
     viewer, now = request.viewer, timezone.now()
     known, places = load_walking_map(now), list_permitted_places(viewer, MAP_EDIT_PERMISSION)
@@ -52,7 +56,7 @@ def start_room_plan(request: Request) -> HttpResponse:
     first = places.first()
     shown = build_wide_map_picker(request, known, first, many=False)
     taking = PrioritySourceForm(request.GET if "number" in request.GET else None)
-    taken, unknown = _prefill_from_priorities(taking, viewer)
+    taken, unknown = _prefill_wanted_rooms_from_poll(taking, viewer)
     form = CentreForm(request.POST or None, places=places, initial={"place": first.code if first else "", **taken})
     status = 200
     if not handle_map_click(request, form, shown) and request.method == "POST":
@@ -60,10 +64,10 @@ def start_room_plan(request: Request) -> HttpResponse:
         if form.is_valid():
             said = form.cleaned_data
             with refusal_as_form_error(form):
-                study = siting.request_room_plan(
+                study = siting.request_community_centre_room_plan(
                     asked=form.to_room_plan_question(), place=said["place"], by=viewer, now=now, key=said["key"]
                 )
-                return redirect_to_study_progress(request, study)
+                return redirect_to_siting_study_progress(request, study)
     context = {"form": form, "placing": shown, "taking": taking, "taken": taken, "unknown": unknown}
-    context |= {"title": _("测算中心功能"), "button": _("开始测算"), "parent": build_study_list_link()}
+    context |= {"title": _("测算中心功能"), "button": _("开始测算"), "parent": build_siting_study_list_link()}
     return render(request, "nearby/centre_new.html", context, status=status)

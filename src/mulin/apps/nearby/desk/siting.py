@@ -18,13 +18,17 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.actions.siting import JOB, MAP_EDIT_PERMISSION
-from mulin.apps.nearby.desk.facilities import build_overview_link, handle_map_click, list_need_choices
+from mulin.apps.nearby.desk.facilities import (
+    build_coverage_overview_link,
+    handle_map_click,
+    list_facility_category_choices,
+)
 from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.siting import AgendaForm, StudyConstraintForm, StudyForm
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.site_moves import evaluate_moved_site
-from mulin.apps.nearby.queries.study import attach_study_titles, build_study_context
-from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
+from mulin.apps.nearby.queries.study import attach_siting_study_titles, build_siting_study_context
+from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
@@ -71,7 +75,7 @@ STEPS = {
 STYLES = {rules.ASKED: "state state--waiting", rules.FOUND: "state state--doing", rules.SHOWN: "state state--done"}
 
 
-def build_study_list_link() -> Link:
+def build_siting_study_list_link() -> Link:
     return Link(_("选址测算"), reverse("nearby:studies"))
 
 
@@ -82,9 +86,9 @@ def list_siting_studies(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("选址测算"),
         subtitle=_("新设施放在哪里，服务中心里设哪些房间"),
-        parent=build_overview_link(),
+        parent=build_coverage_overview_link(),
         rows=rows.defer("proof", "answer"),
-        prepare=attach_study_titles,
+        prepare=attach_siting_study_titles,
         views=[
             ListTab(_("全部")),
             ListTab(_("设施选址"), f"?kind={rules.SITING}"),
@@ -117,13 +121,13 @@ def list_siting_studies(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _find_study_job(number: str) -> Job | None:
+def _find_siting_study_job(number: str) -> Job | None:
     return Job.objects.filter(key=f"{JOB}:{number}").first()
 
 
-def redirect_to_study_progress(request: Request, study: Study) -> HttpResponse:
+def redirect_to_siting_study_progress(request: Request, study: Study) -> HttpResponse:
     """Redirect to the progress page of a study's job if the viewer may see it, else to the study."""
-    job = _find_study_job(study.thread.number)
+    job = _find_siting_study_job(study.thread.number)
     if job and gate.has_permission(request.viewer, "read", job):
         return redirect("jobs:progress", job.uuid)
     return redirect("nearby:study", study.thread.number)
@@ -148,7 +152,7 @@ def start_siting_study(request: Request) -> HttpResponse:
     first = places.first()
     shown = build_wide_map_picker(request, known, first, many=True)
     begun = {"need": request.GET.get("need", ""), "place": first.code if first else ""}
-    form = StudyForm(request.POST or None, needs=list_need_choices(), places=places, initial=begun)
+    form = StudyForm(request.POST or None, needs=list_facility_category_choices(), places=places, initial=begun)
     status = 200
     if not handle_map_click(request, form, shown) and request.method == "POST":
         status = INVALID_FORM_STATUS
@@ -158,51 +162,51 @@ def start_siting_study(request: Request) -> HttpResponse:
                 study = siting.request_siting_study(
                     asked=form.to_siting_question(), place=said["place"], by=viewer, now=now, key=said["key"]
                 )
-                return redirect_to_study_progress(request, study)
+                return redirect_to_siting_study_progress(request, study)
     context = {
         "form": form,
         "placing": shown,
         "title": _("新建选址测算"),
         "button": _("开始测算"),
-        "parent": build_study_list_link(),
+        "parent": build_siting_study_list_link(),
     }
     return render(request, "nearby/study_new.html", context, status=status)
 
 
-def _get_staff_study_or_404(request: Request, number: str) -> Study:
+def _get_staff_siting_study_or_404(request: Request, number: str) -> Study:
     rows = Study.objects.select_related("thread", "place").defer("proof")
     return gate.get_visible_or_404(rows, request.viewer, "desk", thread__number=number)
 
 
-def _build_study_record(row: Study) -> Record:
+def _build_siting_study_staff_page(row: Study) -> Record:
     number = row.thread.number
 
     def build_context() -> dict[str, Any]:
-        return build_study_context(row, timezone.now(), everybody=False) | {
-            "job": None if row.answer else _find_study_job(number),
+        return build_siting_study_context(row, timezone.now(), everybody=False) | {
+            "job": None if row.answer else _find_siting_study_job(number),
             "key": StudyConstraintForm().fields["key"].initial,
             "state": rules.STATES[row.thread.state],
             "history": partial(build_register_timeline, row.thread, STEPS),
         }
 
     return Record(
-        title=attach_study_titles([row])[0][1],
+        title=attach_siting_study_titles([row])[0][1],
         number=number,
         url=reverse("nearby:study", args=[number]),
-        parent=build_study_list_link(),
+        parent=build_siting_study_list_link(),
         template="nearby/centre.html" if row.thread.kind == rules.ROOMS else "nearby/study.html",
         facts="nearby/centre_facts.html" if row.thread.kind == rules.ROOMS else "nearby/study_facts.html",
         context=build_context,
     )
 
 
-def _build_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
+def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
     number, now = row.thread.number, timezone.now()
-    meetings = _list_meetings_for_agenda(viewer, row) if row.thread.public else Meeting.objects.none()
+    meetings = _list_meetings_to_discuss_siting(viewer, row) if row.thread.public else Meeting.objects.none()
     return {
         "show": Action(
             _("公开结果"),
-            lambda _form: siting.publish_study(number=number, by=viewer, now=now),
+            lambda _form: siting.publish_siting_study(number=number, by=viewer, now=now),
             offered=bool(row.answer) and not row.thread.public and gate.has_permission(viewer, "show", row),
             note=_("公开以后人人可以查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
@@ -228,16 +232,16 @@ def _build_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
-def show_study_record(request: Request, number: str) -> HttpResponse:
+def show_siting_study_staff_page(request: Request, number: str) -> HttpResponse:
     """Show a facility siting study's result and its actions to staff."""
-    viewer, row = request.viewer, _get_staff_study_or_404(request, number)
-    actions = _build_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
+    viewer, row = request.viewer, _get_staff_siting_study_or_404(request, number)
+    actions = _build_siting_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if row.answer else []
     next_step = next((name for name, action in actions.items() if action.offered), links[0] if links else "")
-    return serve_record(request, _build_study_record(row), actions, next_step=next_step, links=links)
+    return serve_record(request, _build_siting_study_staff_page(row), actions, next_step=next_step, links=links)
 
 
-def _list_meetings_for_agenda(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
+def _list_meetings_to_discuss_siting(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
     """Return the upcoming meetings of a siting study's place that do not have the study on their agenda."""
     coming = Meeting.objects.filter(
         viewer.build_scope_filter(siting.PUBLISH_PERMISSION), place_path__startswith=row.place_path
@@ -251,20 +255,26 @@ def _list_meetings_for_agenda(viewer: Viewer, row: Study) -> QuerySet[Meeting]:
 
 
 @declare_page_access(verb=siting.PUBLISH_PERMISSION, post=True)
-def serve_study_action(request: Request, number: str, name: str) -> HttpResponse:
+def serve_siting_study_action(request: Request, number: str, name: str) -> HttpResponse:
     """Serve one action of a siting study's staff page at its own URL."""
-    row = _get_staff_study_or_404(request, number)
-    return serve_action(request, _build_study_record(row), _build_study_actions(request.viewer, row)[name])
+    row = _get_staff_siting_study_or_404(request, number)
+    return serve_action(
+        request, _build_siting_study_staff_page(row), _build_siting_study_actions(request.viewer, row)[name]
+    )
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, get=False, post=True)
-def rerun_study_with_constraint(request: Request, number: str) -> HttpResponse:
+def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpResponse:
     """Start a new study of the same question with a site required or excluded, or a facility removed."""
-    viewer, row, form = request.viewer, _get_staff_study_or_404(request, number), StudyConstraintForm(request.POST)
+    viewer, row, form = (
+        request.viewer,
+        _get_staff_siting_study_or_404(request, number),
+        StudyConstraintForm(request.POST),
+    )
     if not form.is_valid():
         messages.error(request, _("没有看懂要改什么，请再按一次。"))
         return redirect("nearby:study", number)
-    asked, site = rules.parse_siting_question(json.loads(row.asked)), form.cleaned_data["site"]
+    asked, site = rules.parse_siting_study_input(json.loads(row.asked)), form.cleaned_data["site"]
     # Remove the site from every constraint first, so that the new one cannot contradict an old one.
     rest: dict[str, Any] = {
         name: tuple(one for one in getattr(asked, name) if one != site) for name in ("must", "never", "gone")
@@ -275,14 +285,14 @@ def rerun_study_with_constraint(request: Request, number: str) -> HttpResponse:
         study = siting.request_siting_study(
             asked=replace(asked, **rest), place=row.place, by=viewer, now=timezone.now(), key=key
         )
-        return redirect_to_study_progress(request, study)
+        return redirect_to_siting_study_progress(request, study)
     return redirect("nearby:study", number)
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def try_alternative_site(request: Request, number: str, site: int) -> HttpResponse:
     """Show how walking times change when one of a study's sites is moved by hand."""
-    row, now = _get_staff_study_or_404(request, number), timezone.now()
+    row, now = _get_staff_siting_study_or_404(request, number), timezone.now()
     known, found = load_walking_map(now), json.loads(row.answer or '{"sites":[]}')
     if not 1 <= site <= len(found["sites"]):
         raise Http404
@@ -296,13 +306,13 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
             shown.points = [geocode_address(row.place.path, door)]
             shown.middle = shown.points[0]
     lon, lat = shown.points[0] if shown.points else start
-    context = build_study_context(row, now, everybody=False) | {
+    context = build_siting_study_context(row, now, everybody=False) | {
         "placing": shown,
         "number": site,
         "door": door if sought.refusal else "",
         "wrong": sought.why,
         "spot": f"{lon},{lat}",
-        "tried": convert_figures_to_minutes(evaluate_moved_site(known, row, site - 1, (lon, lat), now)),
+        "tried": convert_walking_times_to_minutes(evaluate_moved_site(known, row, site - 1, (lon, lat), now)),
         "key": StudyConstraintForm().fields["key"].initial,
     }
     return render(request, "nearby/study_tried.html", context)

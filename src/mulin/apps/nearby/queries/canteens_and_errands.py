@@ -69,7 +69,7 @@ def list_canteens(home: str, now: datetime) -> list[FacilityHours]:
     return list_facility_hours(list(list_current_facilities(now).filter(need=CANTEEN)), home, now)
 
 
-def list_errand_papers(home: str, now: datetime) -> list[ErrandPapers]:
+def list_documents_needed_for_errands(home: str, now: datetime) -> list[ErrandPapers]:
     """Return each errand with the documents to bring, once per distinct list that service counters ask for."""
     errands: dict[Facility, list[Errand]] = {}
     for row in Errand.objects.filter(facility__in=list_current_facilities(now)).select_related("facility"):

@@ -8,11 +8,11 @@ from datetime import datetime
 import numpy as np
 from django.utils.translation import gettext as _
 
-from mulin.apps.nearby.queries.gaps import NeedShortfall, compute_need_shortfalls
+from mulin.apps.nearby.queries.gaps import NeedShortfall, count_unserved_people_per_service
 from mulin.apps.nearby.queries.population import count_residents_by_building
 from mulin.apps.nearby.queries.walking_times import compute_walking_times
 from mulin.core.places.models import WayEdit
-from mulin.core.places.walking_network import WalkingMap, convert_way_edit, preview_way_edit
+from mulin.core.places.walking_network import WalkingMap, convert_map_edit_for_engine, preview_walking_map_edit
 from mulin.core.refusals import Refusal
 from mulin.engines import reach
 
@@ -28,28 +28,31 @@ class CorrectionEffect:
 
 def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -> CorrectionEffect:
     """Simulate an unsaved map correction: a ramp for wheelchairs, others for older walkers, timed gates shut."""
-    edit = convert_way_edit(mark)
+    edit = convert_map_edit_for_engine(mark)
     ramp = isinstance(edit, reach.Ramp)
-    after = preview_way_edit(known, edit)
+    after = preview_walking_map_edit(known, edit)
     if not after.net.outcomes[-1].applied:
         raise Refusal(_("这个点附近没有台阶，请点在台阶上。") if ramp else _("离图上的路太远了，请点得靠近一些。"))
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
-        after = preview_way_edit(known, reach.Gate(edit.at, shut=True))
+        after = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))
     people, pace = count_residents_by_building(known, now), "wheelchair" if ramp else "old"
     pairs = zip(
-        *(compute_need_shortfalls(compute_walking_times(ground, pace), people, [""]) for ground in (known, after)),
+        *(
+            count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])
+            for ground in (known, after)
+        ),
         strict=True,
     )
     changes = [(old, new) for old, new in pairs if old.people != new.people]
     if not isinstance(edit, reach.Closed):
         return CorrectionEffect("", 0, changes)
-    before = _get_closed_segments(known.net)
-    pieces = [piece for ends, piece in _get_closed_segments(after.net).items() if ends not in before]
+    before = _get_closed_path_segments(known.net)
+    pieces = [piece for ends, piece in _get_closed_path_segments(after.net).items() if ends not in before]
     return CorrectionEffect(pieces[0][0] if pieces else "", sum(mm for _name, mm in pieces) // 1000, changes)
 
 
-def _get_closed_segments(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
+def _get_closed_path_segments(net: reach.Network) -> dict[frozenset[int], tuple[str, int]]:
     """Return the name and length in millimetres of each closed segment, keyed by its two end points."""
     raw = net.raw
     return {

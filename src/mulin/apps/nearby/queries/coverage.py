@@ -39,7 +39,7 @@ class Coverage:
         return f"{self.tenths // 10}.{self.tenths % 10}" if self.people else "—"
 
 
-def count_reachable_needs(known: WalkingTimes) -> Ints:
+def count_reachable_service_types(known: WalkingTimes) -> Ints:
     """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
     counted = [column for column, need in enumerate(known.ground.needs) if need.counts]
     seconds = known.doors[0][:, counted]
@@ -47,7 +47,7 @@ def count_reachable_needs(known: WalkingTimes) -> Ints:
     return found
 
 
-def compute_coverage(served: Ints, people: Ints, which: NDArray[np.bool_] | None = None) -> Coverage:
+def compute_walking_coverage(served: Ints, people: Ints, which: NDArray[np.bool_] | None = None) -> Coverage:
     """Compute the walking coverage of the selected buildings, or of all."""
     counted = people if which is None else people * which
     return Coverage(int(served @ counted), int(counted.sum()))
@@ -58,7 +58,7 @@ def compute_community_coverage(
 ) -> dict[str, Coverage]:
     """Compute the walking coverage of each community."""
     home = np.array([path[: path.index("/", path.index("/") + 1) + 1] for path in known.ground.buildings], str)
-    return {path: compute_coverage(served, people, home == path) for path in paths}
+    return {path: compute_walking_coverage(served, people, home == path) for path in paths}
 
 
 @dataclass(frozen=True)
@@ -81,11 +81,13 @@ def compute_quarterly_coverage(
         if then is None:
             continue
         known = walking_times.compute_walking_times(then, OLD)
-        served = count_reachable_needs(known)
+        served = count_reachable_service_types(known)
         counted = people * 0 if quarters and (first is None or day < first) else people
         found.append(
             CoverageSnapshot(
-                day, compute_coverage(served, counted), compute_community_coverage(known, served, counted, paths)
+                day,
+                compute_walking_coverage(served, counted),
+                compute_community_coverage(known, served, counted, paths),
             )
         )
     return found

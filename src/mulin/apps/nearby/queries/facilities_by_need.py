@@ -20,7 +20,9 @@ class NeedFacilities(NamedTuple):
     openings: list[FacilityHours]
 
 
-def group_facilities_by_need(needs: Iterable[Need], rows: Iterable[Facility], now: datetime) -> list[NeedFacilities]:
+def group_facilities_by_service_type(
+    needs: Iterable[Need], rows: Iterable[Facility], now: datetime
+) -> list[NeedFacilities]:
     """Group facilities and their hours by need, in the order of the needs, omitting unmet needs."""
     openings = list_facility_hours(list(rows), "", now)
     offers = (NeedFacilities(need, [one for one in openings if one.facility.need == need.code]) for need in needs)
@@ -30,6 +32,6 @@ def group_facilities_by_need(needs: Iterable[Need], rows: Iterable[Facility], no
 def list_community_facilities(path: str, now: datetime) -> list[NeedFacilities]:
     """Return all facilities of the community that contains a place, grouped by need."""
     needs = Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order", "pk")
-    return group_facilities_by_need(
+    return group_facilities_by_service_type(
         needs, list_current_facilities(now).filter(place_path__startswith=get_community_path(path)), now
     )

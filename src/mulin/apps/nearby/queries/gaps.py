@@ -60,7 +60,7 @@ def select_buildings_within(known: WalkingTimes, paths: Sequence[str]) -> NDArra
     return np.array([path.startswith(tuple(paths)) for path in known.ground.buildings], bool)
 
 
-def compute_need_shortfalls(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
+def count_unserved_people_per_service(known: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     weights = people.sum(axis=1) * select_buildings_within(known, paths)
     found = reach.circle(known.doors[0], weights, WALK_LIMIT_SECONDS)

@@ -37,7 +37,7 @@ def add_box_margin(box: Box) -> Box:
     return box[0] - more, box[1] - more, box[2] + more, box[3] + more
 
 
-def list_known_points() -> list[Point]:
+def list_place_and_facility_coordinates() -> list[Point]:
     """Return every place and open facility that has coordinates."""
     tables = (Place.objects.all(), Facility.objects.filter(ends_on=None))
     pairs = (pair for rows in tables for pair in rows.exclude(lat_e7=None).values_list("lon_e7", "lat_e7"))
@@ -53,14 +53,16 @@ def _build_box_around_points(points: Sequence[Point], radius_km: int) -> Box:
     return min(wests), min(souths), max(easts), max(norths)
 
 
-def _strip_place_suffix(name: str) -> str:
+def _strip_place_name_suffix(name: str) -> str:
     key = build_name_key(name).removesuffix("办事处")
     return next((key.removesuffix(end) for end in ("街道", "社区", "镇", "乡", "村") if key.endswith(end)), key)
 
 
 def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
     found = [one for one in settlements if build_name_key(one.name) == build_name_key(name)]
-    found = found or [one for one in settlements if _strip_place_suffix(one.name) == _strip_place_suffix(name)]
+    found = found or [
+        one for one in settlements if _strip_place_name_suffix(one.name) == _strip_place_name_suffix(name)
+    ]
     found = list({one[1:]: one for one in found}.values())  # two names of one place
     if len(found) == 1:
         return found[0].lon7, found[0].lat7
@@ -68,9 +70,9 @@ def _locate_settlement(name: str, settlements: Sequence[Settlement]) -> Point:
         points = _("、").join(format_map_points([(one.lon7, one.lat7)]) for one in found[:4])
         said = _("文件里有几处叫“%(name)s”：%(points)s。请写其中一处的经纬度（GPS），或者换一个地名。")
         raise Refusal(said % {"name": name, "points": points})
-    alike = sorted(settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_strip_place_suffix(name))))[
-        :NAMES_SHOWN
-    ]
+    alike = sorted(
+        settlements, key=lambda one: -len(set(build_name_key(one.name)) & set(_strip_place_name_suffix(name)))
+    )[:NAMES_SHOWN]
     said = _("文件里没有“%(name)s”这个地名。请写附近的镇、村或街道，或者写街道中心的经纬度。") % {"name": name}
     raise Refusal(
         said + (_("文件里有：%(names)s。") % {"names": _("、").join(one.name for one in alike)} if alike else "")
@@ -81,7 +83,7 @@ class _TooLargeError(Exception):
     """The error raised when a map file holds far more than one sub-district."""
 
 
-def _abort_if_too_many_ways(ways: int) -> None:
+def _abort_if_map_too_large(ways: int) -> None:
     if ways > MOST_WAYS:
         raise _TooLargeError
 
@@ -89,7 +91,7 @@ def _abort_if_too_many_ways(ways: int) -> None:
 def _read_unclipped_map(path: Path) -> reach.RawWays | None:
     """Return all paths of a file already cut to a neighbourhood, or None for a larger file."""
     try:
-        raw = reach.read_osm(path, progress=_abort_if_too_many_ways)
+        raw = reach.read_osm(path, progress=_abort_if_map_too_large)
     except _TooLargeError:
         return None
     except reach.NoWays as error:
@@ -117,7 +119,7 @@ def clip_map_to_area(path: Path, settlements: Sequence[Settlement], *, where: st
     """
     if where:
         box = build_bounding_box((parse_map_points(where) or [_locate_settlement(where, settlements)])[0], radius_km)
-    elif known := list_known_points():
+    elif known := list_place_and_facility_coordinates():
         box = _build_box_around_points(known, radius_km)
     elif whole := _read_unclipped_map(path):
         return whole

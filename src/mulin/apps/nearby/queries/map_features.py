@@ -46,18 +46,19 @@ class MapFeatures(NamedTuple):
     buildings: list[MapBuilding]
 
 
-def _get_feature_name(one: Feature) -> str:
+def _get_map_feature_name(one: Feature) -> str:
     return collapse_whitespace(one.tags.get("name:zh") or one.tags.get("name") or one.tags.get("addr:housename", ""))[
         :LONGEST_NAME
     ]
 
 
-def _find_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
+def _find_enclosing_housing_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
     """Return the name of the smallest residential area that contains a building."""
     x, y = house.lon7, house.lat7
     near = (area for (west, south, east, north), area in estates if west <= x <= east and south <= y <= north)
     return next(
-        (_get_feature_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))), ""
+        (_get_map_feature_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))),
+        "",
     )
 
 
@@ -68,23 +69,26 @@ def extract_map_features(path: Path, box: Box) -> str:
     for one in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
         if not (west <= one.lon7 <= east and south <= one.lat7 <= north):
             continue
-        if need := osm_tags.get_need_from_tags(one.tags):
+        if need := osm_tags.get_service_type_from_osm_tags(one.tags):
             facts = (
-                osm_tags.get_hours_from_tags(one.tags)[:200],
+                osm_tags.get_hours_from_osm_tags(one.tags)[:200],
                 one.tags.get("phone", "")[:40],
-                osm_tags.get_step_free_from_tags(one.tags),
+                osm_tags.get_wheelchair_access_from_osm(one.tags),
             )
             facilities.append(
-                MapFacility(f"{one.kind}/{one.osm_id}", need, _get_feature_name(one), one.lon7, one.lat7, *facts)
+                MapFacility(f"{one.kind}/{one.osm_id}", need, _get_map_feature_name(one), one.lon7, one.lat7, *facts)
             )
-        elif _get_feature_name(one) and osm_tags.is_residential_building(one.tags):
+        elif _get_map_feature_name(one) and osm_tags.is_residential_building(one.tags):
             houses.append(one)
         elif one.tags.get("landuse") == "residential" and len(one.outline) > 3:
             xs, ys = zip(*one.outline, strict=True)
             estates.append(((min(xs), min(ys), max(xs), max(ys)), one))
     # Smallest area first, so that a building gets the innermost estate that contains it.
     estates.sort(key=lambda pair: (pair[0][2] - pair[0][0]) * (pair[0][3] - pair[0][1]))
-    buildings = [MapBuilding(_get_feature_name(one), _find_estate(one, estates), one.lon7, one.lat7) for one in houses]
+    buildings = [
+        MapBuilding(_get_map_feature_name(one), _find_enclosing_housing_estate(one, estates), one.lon7, one.lat7)
+        for one in houses
+    ]
     return json.dumps({"facilities": facilities, "buildings": buildings}, ensure_ascii=False)
 
 
@@ -97,7 +101,7 @@ def load_map_features(stored: str) -> MapFeatures:
     )
 
 
-def load_current_features() -> MapFeatures | None:
+def load_current_map_features() -> MapFeatures | None:
     """Return the facilities and buildings of the map in use; None if it was not uploaded."""
     newest = Survey.objects.order_by("-pk").values("pk")[:1]
     stored = MapFile.objects.filter(survey=newest).values_list("features", flat=True).first()

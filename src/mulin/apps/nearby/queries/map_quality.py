@@ -23,7 +23,7 @@ class MapFault:
     facility: Facility | None = None
 
 
-def list_unplaced_buildings(viewer: Viewer) -> QuerySet[Place]:
+def list_buildings_without_coordinates(viewer: Viewer) -> QuerySet[Place]:
     """Return the viewer's buildings that have no coordinates."""
     return Place.objects.filter(
         viewer.build_scope_filter("map.edit", "path"), kind=Kind.BUILDING, lat_e7=None
@@ -38,7 +38,7 @@ def list_disconnected_places(ground: WalkingMap, viewer: Viewer) -> list[MapFaul
     return found + [MapFault(why, facility=row) for row, why in places if viewer.can("map.edit", row.place_path)]
 
 
-def list_unapplied_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
+def list_unapplied_map_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFault]:
     """Return the map corrections that had no effect because they lie too far from any path."""
     told = zip(ground.edits, ground.net.outcomes, strict=True)
     return [
@@ -48,7 +48,7 @@ def list_unapplied_corrections(ground: WalkingMap, viewer: Viewer) -> list[MapFa
     ]
 
 
-def list_unplaced_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
+def list_facilities_without_coordinates(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the viewer's current facilities that have no coordinates."""
     rows = Facility.objects.filter(build_in_force_filter(today), viewer.build_scope_filter("map.edit"), lat_e7=None)
     return rows.order_by("place_path", "need", "pk")

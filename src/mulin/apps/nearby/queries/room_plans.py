@@ -21,7 +21,7 @@ Ints = NDArray[np.int64]
 SITE, CATCHMENT_SECONDS, SOLVER_TIME_LIMIT = "centre", 15 * 60, 20.0
 
 
-def _build_engine_rooms(asked: RoomPlanQuestion) -> list[siting.Room]:
+def _convert_wanted_rooms_for_solver(asked: RoomPlanQuestion) -> list[siting.Room]:
     """Convert the wanted rooms to the engine's format; a most wanted room must open at least once."""
     kinds = [(code, wish, ROOMS[code]) for code, wish in asked.wishes if wish and code in ROOMS]
     return [
@@ -51,7 +51,7 @@ def _estimate_room_demand(rooms: list[siting.Room], people: Ints) -> list[siting
     return [wish for wish in found if wish.people]
 
 
-def compute_room_plan(
+def compute_community_centre_room_plan(
     ground: WalkingMap, people: Ints, place_path: str, asked: RoomPlanQuestion
 ) -> tuple[dict[str, Any], bytes]:
     """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof."""
@@ -67,7 +67,7 @@ def compute_room_plan(
     # Where not everybody is registered, scale the counts up to the population that was entered.
     if asked.people:
         comers = comers * asked.people // max(registered, 1)
-    rooms = _build_engine_rooms(asked)
+    rooms = _convert_wanted_rooms_for_solver(asked)
     wishes = _estimate_room_demand(rooms, comers)
     require(bool(wishes), _("一刻钟里走得到的人太少，算不出要哪些房间。"))
     sites = {SITE: asked.area_m2 * USABLE_AREA_PERCENT // 100}
@@ -91,7 +91,7 @@ def compute_room_plan(
         ],
         "wanted": [[wish.room, int(wish.slot), wish.people] for wish in wishes],
     }
-    return answer, _pack_room_plan(sites, rooms, wishes, plan)
+    return answer, _serialize_room_plan_proof(sites, rooms, wishes, plan)
 
 
 def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:
@@ -102,7 +102,7 @@ def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code
     )
 
 
-def _pack_room_plan(
+def _serialize_room_plan_proof(
     sites: dict[str, int], rooms: list[siting.Room], wishes: list[siting.Wish], plan: siting.Programme
 ) -> bytes:
     """Serialise a room plan with everything needed to check it again."""
@@ -120,7 +120,7 @@ def _pack_room_plan(
 
 def is_room_plan_valid(data: bytes, told: str) -> bool:
     """Return whether a room plan matches its check code and is feasible; optimality is left to the solver."""
-    if siting_proof.compute_proof_code(data) != told:
+    if siting_proof.compute_proof_check_code(data) != told:
         return False
     found = json.loads(data)
     plan = siting.Programme(

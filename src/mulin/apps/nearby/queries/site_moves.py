@@ -23,7 +23,7 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 
 
-def _snap_to_network(ground: WalkingMap, points: list[Point]) -> reach.Snap:
+def _snap_points_to_walking_network(ground: WalkingMap, points: list[Point]) -> reach.Snap:
     at = np.array(points, np.int64).reshape(-1, 2)
     return reach.snap(ground.net, at[:, 0], at[:, 1])
 
@@ -35,16 +35,17 @@ def evaluate_moved_site(
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
-    there = _snap_to_network(ground, [to])
+    there = _snap_points_to_walking_network(ground, [to])
     if there.edge[0] < 0 or there.island[0]:
         return None
-    asked, people = rules.parse_siting_question(json.loads(study.asked)), count_residents_by_building(ground, now)
+    asked, people = rules.parse_siting_study_input(json.loads(study.asked)), count_residents_by_building(ground, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
     def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:
         known = compute_siting_baseline(ground, people, study.place_path, asked)
         planned = np.minimum(
-            compute_walking_seconds(ground, known.cost, _snap_to_network(ground, sites)), known.kept[:, None]
+            compute_walking_seconds(ground, known.cost, _snap_points_to_walking_network(ground, sites)),
+            known.kept[:, None],
         )
         rest = np.delete(planned, number, axis=1).min(axis=1, initial=UNREACHABLE_SECONDS)
         return known, np.minimum(rest, known.kept), planned.min(axis=1)

@@ -85,7 +85,7 @@ def compute_walking_seconds(ground: WalkingMap, cost: reach.Costs, there: reach.
     )
 
 
-def list_remaining_facilities(known: walking_times.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
+def list_facilities_kept_in_siting(known: walking_times.WalkingTimes, asked: SitingQuestion) -> tuple[int, ...]:
     """Return the indices of a need's existing facilities that the study does not remove."""
     there = known.numbers.get(asked.need, ())
     return tuple(number for number in there if str(known.ground.facilities[number].uuid) not in asked.gone)
@@ -94,7 +94,11 @@ def list_remaining_facilities(known: walking_times.WalkingTimes, asked: SitingQu
 def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
     """Compute the walking times of a place's residents without any new facility."""
     known = walking_times.compute_walking_times(ground, asked.pace)
-    cost, there, stays = known.reach.cost, known.numbers.get(asked.need, ()), list_remaining_facilities(known, asked)
+    cost, there, stays = (
+        known.reach.cost,
+        known.numbers.get(asked.need, ()),
+        list_facilities_kept_in_siting(known, asked),
+    )
     today, kept = (
         compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(
             axis=1, initial=UNREACHABLE_SECONDS
@@ -136,7 +140,7 @@ def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked:
         "left_out": int(weight.sum() - weight[counted].sum()),
         "before": summarize_walking_times(today[counted], weight[counted]) if now.there else None,
         "after": summarize_walking_times(after[counted], weight[counted]),
-        "communities": _summarize_by_community(ground, weight * counted, today, after),
+        "communities": _summarize_coverage_by_community(ground, weight * counted, today, after),
         "others": _list_alternative_sites(ground, sites, task, plan),
         "gained": _list_building_paths(ground, mine & (today > WALK_LIMIT_SECONDS) & (after <= WALK_LIMIT_SECONDS)),
         "still": _list_building_paths(ground, mine & (after > WALK_LIMIT_SECONDS)),
@@ -170,7 +174,7 @@ def _build_site_summary(ground: WalkingMap, sites: _CandidateSites, column: int,
     return {"key": sites.keys[column], "at": at, "near": key, "people": people}
 
 
-def _summarize_by_community(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
+def _summarize_coverage_by_community(ground: WalkingMap, weight: Ints, today: Ints, after: Ints) -> list[list[Any]]:
     """Return each community's path, residents, and those within ten minutes before and after."""
     home = np.array(["/".join(path.split("/")[:2]) + "/" for path in ground.buildings])
     found = []

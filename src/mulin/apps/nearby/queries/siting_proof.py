@@ -137,10 +137,10 @@ def unpack_siting_proof(data: bytes) -> tuple[SitingProblem, siting.Siting]:
     return task, plan
 
 
-def compute_proof_code(data: bytes) -> str:
+def compute_proof_check_code(data: bytes) -> str:
     """Compute a proof's printed check code, which changes whenever the proof does.
 
-    >>> compute_proof_code(b"") == compute_proof_code(b"0")
+    >>> compute_proof_check_code(b"") == compute_proof_check_code(b"0")
     False
     """
     return canon.compute_check_code(sha256(data).hexdigest(), 16)
@@ -148,4 +148,4 @@ def compute_proof_code(data: bytes) -> str:
 
 def is_siting_proof_valid(data: bytes, told: str) -> bool:
     """Return whether a stored proof has the register's check code and proves its plan optimal."""
-    return compute_proof_code(data) == told and SitingProblem.verify(*unpack_siting_proof(data))
+    return compute_proof_check_code(data) == told and SitingProblem.verify(*unpack_siting_proof(data))

@@ -12,15 +12,15 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import room_plans, siting_proof, timetable, walking_times
-from mulin.apps.nearby.queries.siting import list_remaining_facilities
-from mulin.apps.nearby.queries.timetable import convert_figures_to_minutes
+from mulin.apps.nearby.queries.siting import list_facilities_kept_in_siting
+from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.places.models import Need, Place
 from mulin.core.places.walking_network import load_walking_map
 
 
-def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
+def attach_siting_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     """Pair each facility siting study with its title in the visitor's language."""
     called = {need.code: need.title for need in Need.objects.order_by("starts_on")}
 
@@ -33,7 +33,7 @@ def attach_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
     return [(row, format_study_title(row)) for row in rows]
 
 
-def is_study_proof_valid(study: Study) -> bool:
+def is_stored_siting_study_verified(study: Study) -> bool:
     """Return whether a siting study's stored proof matches its check code and still verifies."""
     if study.thread.kind == rules.ROOMS:
         return room_plans.is_room_plan_valid(bytes(study.proof), study.code)
@@ -47,11 +47,11 @@ def _format_site_name(place: Place | None) -> str:
     return place.title if place.title.startswith(above) else f"{above} {place.title}"
 
 
-def build_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
+def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     if study.thread.kind == rules.ROOMS:
         return timetable.build_room_plan_context(study, now)
-    asked, found = rules.parse_siting_question(json.loads(study.asked)), json.loads(study.answer or "{}")
+    asked, found = rules.parse_siting_study_input(json.loads(study.asked)), json.loads(study.answer or "{}")
     wanted = Need.objects.filter(code=asked.need).order_by("-starts_on").first()
     context: dict[str, Any] = {
         "study": study,
@@ -71,23 +71,25 @@ def build_study_context(study: Study, now: datetime, *, everybody: bool) -> dict
     for one in shown:
         one["title"] = _format_site_name(names.get(one["near"]))
     for number, one in enumerate(found["others"], len(found["sites"]) + 1):
-        one["number"], one["after"] = number, convert_figures_to_minutes(one["after"])
+        one["number"], one["after"] = number, convert_walking_times_to_minutes(one["after"])
         one["instead"] = one["instead"] + 1
     least = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     known = load_walking_map(now)
     walked = walking_times.compute_walking_times(known, asked.pace) if known else None
     there = walked.numbers.get(asked.need, ()) if walked else ()
-    stays = list_remaining_facilities(walked, asked) if walked else ()
+    stays = list_facilities_kept_in_siting(walked, asked) if walked else ()
     return context | {
-        "before": convert_figures_to_minutes(found["before"]),
-        "after": convert_figures_to_minutes(found["after"]),
+        "before": convert_walking_times_to_minutes(found["before"]),
+        "after": convert_walking_times_to_minutes(found["after"]),
         "communities": [
             (names[path].title, people, before, after)
             for path, people, before, after in found["communities"]
             if people >= least and path in names
         ],
-        "map": map_svg.draw_study_map(known, found, stays, label=_("新的放在哪里，哪些楼走得到")) if known else "",
-        "corners": map_svg.format_study_map_corners(known, found) if known else "",
+        "map": map_svg.draw_siting_study_map(known, found, stays, label=_("新的放在哪里，哪些楼走得到"))
+        if known
+        else "",
+        "corners": map_svg.format_siting_map_corners(known, found) if known else "",
         "stays": [known.facilities[number] for number in stays] if known else [],
         "gone": [known.facilities[number] for number in there if number not in stays] if known else [],
         "checked": None,

@@ -21,7 +21,7 @@ from mulin.core.places.walking_network import load_walking_map
 MAP_HALF_WIDTH_M = 700  # of the map, to each side of the centre
 
 
-def convert_figures_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
+def convert_walking_times_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any] | None:
     """Convert walking time statistics to whole minutes; `far` means somebody cannot reach the facility at all."""
     if found is None:
         return None
@@ -34,7 +34,7 @@ def convert_figures_to_minutes(found: Mapping[str, int] | None) -> dict[str, Any
     }
 
 
-def _build_space_rows(found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_shared_space_timetable_rows(found: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each shared space with its area and its use in every time slot, largest first."""
     slots: dict[str, list[list[dict[str, Any]]]] = {share: [[] for _slot in rules.SLOTS] for share in found["area"]}
     for code, slot, area, people in found["open"]:
@@ -44,7 +44,7 @@ def _build_space_rows(found: Mapping[str, Any]) -> list[dict[str, Any]]:
     return [{"name": rules.SHARES[share], "area": area, "slots": slots[share]} for share, area in largest]
 
 
-def _build_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) -> list[dict[str, Any]]:
+def _build_room_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) -> list[dict[str, Any]]:
     """Return each requested room with its expected and served visitors, most wanted first."""
     rows = []
     for code, wish in sorted((one for one in asked.wishes if one[1]), key=lambda one: -one[1]):
@@ -58,7 +58,7 @@ def _build_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, Any]) 
 
 def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     """Build the template context of a room plan."""
-    asked, found = rules.parse_room_plan_question(json.loads(study.asked)), json.loads(study.answer or "{}")
+    asked, found = rules.parse_room_plan_input(json.loads(study.asked)), json.loads(study.answer or "{}")
     context = {
         "study": study,
         "asked": asked,
@@ -73,11 +73,11 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     used = sum(found["area"].values())
     return context | {
         "slots": rules.SLOTS,
-        "walls": _build_space_rows(found),
-        "wishes": _build_demand_rows(asked, found),
+        "walls": _build_shared_space_timetable_rows(found),
+        "wishes": _build_room_demand_rows(asked, found),
         "used": used,
         "left": found["usable"] - used,
-        "after": convert_figures_to_minutes(found["after"]),
+        "after": convert_walking_times_to_minutes(found["after"]),
         "map": map_svg.draw_picker_map(known, shown, [asked.at], label=_("中心在这里")) if known and shown else "",
         "credit": known.credit if known else "",
         "checked": None,

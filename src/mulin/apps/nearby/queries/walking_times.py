@@ -144,7 +144,7 @@ def list_nearest_facilities(known: WalkingTimes, building: int) -> list[NearestF
     return found
 
 
-def find_route_to_need(known: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
+def find_route_to_nearest_facility(known: WalkingTimes, building: int, need: str) -> FacilityRoute | None:
     """Return the route from a building to the nearest facility of a need; None for an unknown need."""
     wanted = next((one for one in known.ground.needs if one.code == need), None)
     if wanted is None:
@@ -153,7 +153,7 @@ def find_route_to_need(known: WalkingTimes, building: int, need: str) -> Facilit
     return FacilityRoute(wanted, route, known.get_facility(need, route.facility) if route.facility >= 0 else None)
 
 
-def compute_ten_minute_area(known: WalkingTimes, building: int) -> reach.Area | None:
+def compute_ten_minute_walking_area(known: WalkingTimes, building: int) -> reach.Area | None:
     """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
     door = known.ground.doors.take([building])
     return reach.isochrone(known.reach.cost, door, [WALK_LIMIT_SECONDS])[0] if door.edge[0] >= 0 else None

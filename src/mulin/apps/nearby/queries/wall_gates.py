@@ -30,7 +30,7 @@ class ProposedGate:
     gains: int
 
 
-def simulate_new_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
+def simulate_new_wall_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, need: str) -> ProposedGate | None:
     """Simulate the shortest new passage from unserved buildings to a service; None if too far or useless."""
     ground = known.ground
     numbers = known.numbers[need]

@@ -33,16 +33,16 @@ _NON_RESIDENTIAL = frozenset(
 )
 
 
-def get_need_from_tags(tags: Mapping[str, str]) -> str:
+def get_service_type_from_osm_tags(tags: Mapping[str, str]) -> str:
     """Return the kind of service (need) that OpenStreetMap tags describe; empty if none or if private.
 
-    >>> get_need_from_tags({"amenity": "pharmacy"})
+    >>> get_service_type_from_osm_tags({"amenity": "pharmacy"})
     'pharmacy'
-    >>> get_need_from_tags({"shop": "tailor"})
+    >>> get_service_type_from_osm_tags({"shop": "tailor"})
     'repair'
-    >>> get_need_from_tags({"shop": "boat"})
+    >>> get_service_type_from_osm_tags({"shop": "boat"})
     ''
-    >>> get_need_from_tags({"amenity": "library", "access": "private"})
+    >>> get_service_type_from_osm_tags({"amenity": "library", "access": "private"})
     ''
     """
     if tags.get("access") in {"private", "no"}:
@@ -50,7 +50,7 @@ def get_need_from_tags(tags: Mapping[str, str]) -> str:
     return next((need for need, key, values in _NEEDS_BY_TAG if tags.get(key) in values), "")
 
 
-def get_hours_from_tags(tags: Mapping[str, str]) -> str:
+def get_hours_from_osm_tags(tags: Mapping[str, str]) -> str:
     """Return the opening hours in OpenStreetMap tags in short form; empty if absent or too complex."""
     try:
         hours = parse_opening_hours(tags.get("opening_hours", ""))
@@ -59,7 +59,7 @@ def get_hours_from_tags(tags: Mapping[str, str]) -> str:
     return hours.text if hours else ""
 
 
-def get_step_free_from_tags(tags: Mapping[str, str]) -> str:
+def get_wheelchair_access_from_osm(tags: Mapping[str, str]) -> str:
     """Return the wheelchair access given in OpenStreetMap tags; empty if unknown."""
     return {"yes": StepFree.YES.value, "no": StepFree.NO.value}.get(tags.get("wheelchair", ""), "")
 

@@ -86,18 +86,18 @@ class RoomPlanQuestion:
         return {**asdict(self), "at": list(self.at), "wishes": dict(self.wishes)}
 
 
-def parse_room_plan_question(plain: dict[str, Any]) -> RoomPlanQuestion:
+def parse_room_plan_input(plain: dict[str, Any]) -> RoomPlanQuestion:
     """Build the input of a community centre's room plan from its stored dictionary.
 
     >>> asked = RoomPlanQuestion(5000, (1200000000, 300000000), (("reading", FIRST),))
-    >>> parse_room_plan_question(asked.to_dict()) == asked
+    >>> parse_room_plan_input(asked.to_dict()) == asked
     True
     """
     lon, lat = plain["at"]
     return RoomPlanQuestion(**{**plain, "at": (lon, lat), "wishes": tuple(plain["wishes"].items())})
 
 
-def require_valid_room_question(asked: RoomPlanQuestion) -> None:
+def require_valid_room_plan_input(asked: RoomPlanQuestion) -> None:
     """Refuse a room plan's input with an impossible area or population, or without any room."""
     require(LEAST_M2 <= asked.area_m2 <= MOST_M2, _("面积请写 100 到 30000 平方米。"))
     require(0 <= asked.people <= MOST_PEOPLE, _("住的人数请写到一百万为止。"))

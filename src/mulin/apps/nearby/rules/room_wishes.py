@@ -20,7 +20,7 @@ def _map_room_names_to_codes() -> dict[str, str]:
     return found
 
 
-def derive_room_wishes(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
+def derive_room_priorities_from_poll(rows: Iterable[BudgetOptionRow]) -> tuple[dict[str, int], list[str]]:
     """Return each room's priority from the rows of a vote or survey, and the options that are no room.
 
     A chosen option is most wanted, a ticked one is wanted, and one that nobody ticked is left out.

@@ -59,11 +59,11 @@ class SitingQuestion:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
+def parse_siting_study_input(plain: dict[str, Any]) -> SitingQuestion:
     """Build the input of a facility siting study from its stored dictionary.
 
     >>> asked = SitingQuestion("canteen", must=("BG/GH/3/",))
-    >>> parse_siting_question(asked.to_dict()) == asked
+    >>> parse_siting_study_input(asked.to_dict()) == asked
     True
     """
     names = {field.name for field in fields(SitingQuestion)}
@@ -73,7 +73,7 @@ def parse_siting_question(plain: dict[str, Any]) -> SitingQuestion:
     return SitingQuestion(**found)
 
 
-def require_valid_siting_question(asked: SitingQuestion) -> None:
+def require_valid_siting_study_input(asked: SitingQuestion) -> None:
     """Refuse a siting study's input with unknown options or contradictory constraints."""
     require(
         asked.aim in OBJECTIVES and asked.who in TARGET_GROUPS and asked.pace in PACES,
@@ -85,10 +85,10 @@ def require_valid_siting_question(asked: SitingQuestion) -> None:
     require(not asked.only or len(set(asked.only) - set(asked.never)) >= asked.count, _("能放的地方不够，请再点几处。"))
 
 
-def compute_next_study_state(state: str, verb: str) -> str:
+def compute_next_siting_study_state(state: str, verb: str) -> str:
     """Return a study's state after an event named `<kind>_<new state>`, refusing one out of order.
 
-    >>> compute_next_study_state("", "siting_asked"), compute_next_study_state("asked", "siting_found")
+    >>> compute_next_siting_study_state("", "siting_asked"), compute_next_siting_study_state("asked", "siting_found")
     ('asked', 'found')
     """
     after = verb.rpartition("_")[2]

@@ -18,4 +18,4 @@ def show_errands_or_canteens(request: Request) -> HttpResponse:
     home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
     if request.GET.get("need") == queries.CANTEEN:
         return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home, now)})
-    return render(request, "nearby/papers.html", {"errands": queries.list_errand_papers(home, now)})
+    return render(request, "nearby/papers.html", {"errands": queries.list_documents_needed_for_errands(home, now)})

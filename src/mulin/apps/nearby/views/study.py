@@ -6,7 +6,7 @@ from django.http import HttpResponse
 from django.utils import timezone
 
 from mulin.apps.nearby.models import Study
-from mulin.apps.nearby.queries.study import build_study_context, is_study_proof_valid
+from mulin.apps.nearby.queries.study import build_siting_study_context, is_stored_siting_study_verified
 from mulin.apps.nearby.rules.siting import ROOMS
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY, render_printout
@@ -14,14 +14,14 @@ from mulin.core.web.pages import Request, declare_page_access
 
 
 @declare_page_access(everybody=True)
-def show_study_report(request: Request, number: str) -> HttpResponse:
+def show_siting_study_report(request: Request, number: str) -> HttpResponse:
     """Show a study's printable report with all its inputs; `?check=1` verifies the proof again."""
     viewer = request.viewer
     rows = Study.objects.exclude(answer="").select_related("thread", "place")
     study = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
-    context = build_study_context(study, timezone.now(), everybody=True)
+    context = build_siting_study_context(study, timezone.now(), everybody=True)
     if request.GET.get("check") == "1":
-        context["checked"] = is_study_proof_valid(study)
+        context["checked"] = is_stored_siting_study_verified(study)
     return render_printout(
         request,
         "nearby/centre_sheet.html" if study.thread.kind == ROOMS else "nearby/dossier.html",

@@ -18,8 +18,8 @@ from mulin.apps.nearby import map_svg, paper
 from mulin.apps.nearby.forms.residents import AddressForm
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import home_services, walking_times
-from mulin.apps.nearby.queries.facilities_by_need import group_facilities_by_need, list_community_facilities
-from mulin.apps.nearby.queries.study import attach_study_titles
+from mulin.apps.nearby.queries.facilities_by_need import group_facilities_by_service_type, list_community_facilities
+from mulin.apps.nearby.queries.study import attach_siting_study_titles
 from mulin.apps.nearby.queries.walking_times import NearestFacility, WalkingTimes
 from mulin.apps.nearby.rules.directions import describe_route_steps
 from mulin.apps.nearby.rules.paces import OLD, PACES
@@ -81,7 +81,7 @@ def choose_home_building(request: Request) -> HttpResponse:
         "form": form,
         "houses": houses,
         "known": known,
-        "studies": attach_study_titles(shown.order_by("-found_at")[:MAX_STUDIES]),
+        "studies": attach_siting_study_titles(shown.order_by("-found_at")[:MAX_STUDIES]),
     }
     return render(
         request, "nearby/where.html", {**context, **listed, "hers": _find_viewer_building(request) if known else None}
@@ -102,7 +102,7 @@ def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap 
     return place, known if known and known.is_connected(place.path) else None
 
 
-def _build_unmeasured_context(place: Place, now: datetime) -> dict[str, Any]:
+def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, Any]:
     """Build the page context for a building without walking times, including the reason."""
     if not has_walking_network():
         why = str(NO_MAP)
@@ -124,11 +124,11 @@ def _get_walking_times(known: WalkingMap, want: WalkOptions, now: datetime) -> W
     return walking_times.compute_walking_times(known, want.pace, at=now if want.open else None)
 
 
-def _draw_ten_minute_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
+def _draw_ten_minute_walk_map(answer: WalkingTimes, number: int, found: list[NearestFacility]) -> SafeString:
     places = [(one.number, one.at) for one in found if one.within]
     label = _("从家里走十分钟能到的地方；号码和名单里的一样")
     return map_svg.draw_building_surroundings(
-        answer.ground, number, places, walking_times.compute_ten_minute_area(answer, number), label=label
+        answer.ground, number, places, walking_times.compute_ten_minute_walking_area(answer, number), label=label
     )
 
 
@@ -138,7 +138,7 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     now, want = timezone.now(), parse_walk_options(request)
     place, known = _get_building_and_map(uuid, now)
     if known is None:
-        return render(request, "nearby/building_unmeasured.html", _build_unmeasured_context(place, now))
+        return render(request, "nearby/building_unmeasured.html", _build_no_walking_times_context(place, now))
     number = known.number[place.path]
     answer = _get_walking_times(known, want, now)
     found = walking_times.list_nearest_facilities(answer, number)
@@ -153,8 +153,8 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
         "far": [one for one in found if not one.within and one.need.counts and (one.facility or not one.unplaced)],
         "counted": sum(one.need.counts for one in found),
         "reached": sum(one.need.counts for one in near),
-        "offers": group_facilities_by_need(known.needs, rivals, now) if rivals else [],
-        "map": _draw_ten_minute_map(answer, number, near),
+        "offers": group_facilities_by_service_type(known.needs, rivals, now) if rivals else [],
+        "map": _draw_ten_minute_walk_map(answer, number, near),
         "coming": home_services.list_home_services(place.path, known.day),
         "credit": known.credit,
     }
@@ -169,7 +169,7 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     if known is None:
         return redirect("nearby:building", uuid)
     number = known.number[place.path]
-    found = walking_times.find_route_to_need(_get_walking_times(known, want, now), number, need)
+    found = walking_times.find_route_to_nearest_facility(_get_walking_times(known, want, now), number, need)
     if found is None:
         raise Http404
     if not found.facility and any(row.need == need for row in known.list_unmapped_facilities(place.path)):
@@ -191,12 +191,12 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_stairwell_sheet(request: Request, uuid: UUID) -> HttpResponse:
+def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's stairwell poster with its map, for printing from the browser."""
     now = timezone.now()
     place, known = _get_building_and_map(uuid, now)
     if known is None:
-        told_of = _build_unmeasured_context(place, now)
+        told_of = _build_no_walking_times_context(place, now)
         return render_printout(request, "nearby/sheet_unmeasured.html", told_of, discloses=NOBODY)
     number = known.number[place.path]
     answer = walking_times.compute_walking_times(known, OLD)
@@ -206,7 +206,7 @@ def show_stairwell_sheet(request: Request, uuid: UUID) -> HttpResponse:
         "address": format_full_address(place),
         "rows": found,
         "coming": home_services.list_home_services(place.path, known.day)[:5],
-        "map": _draw_ten_minute_map(answer, number, found),
+        "map": _draw_ten_minute_walk_map(answer, number, found),
         "credit": known.credit,
         "day": known.day,
     }
@@ -214,7 +214,7 @@ def show_stairwell_sheet(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def download_stairwell_pdf(request: Request, uuid: UUID) -> HttpResponse:
+def download_stairwell_poster_pdf(request: Request, uuid: UUID) -> HttpResponse:
     """Serve a building's stairwell poster as a PDF, in the largest print that fits."""
     now = timezone.now()
     place, known = _get_building_and_map(uuid, now)

@@ -16,7 +16,7 @@ from mulin.apps.press.actions.articles import (
     require_referenced_photos,
 )
 from mulin.apps.press.models import Article, Kind, Praise, Review, State
-from mulin.apps.press.rules.blocks import list_text_lines
+from mulin.apps.press.rules.blocks import list_article_text_lines
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
@@ -25,7 +25,7 @@ from mulin.core.refusals import Refusal, require
 def submit_article_for_review(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
-        if not list_text_lines(article.parts):
+        if not list_article_text_lines(article.parts):
             raise Refusal(_("正文还空着。"))
         require_referenced_photos(article)
         if article.kind == Kind.PRAISE:

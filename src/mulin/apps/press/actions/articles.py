@@ -19,7 +19,13 @@ from mulin import canon
 from mulin.apps.press import search
 from mulin.apps.press.models import Article, Kind, Revision, State
 from mulin.apps.press.rules import article_states
-from mulin.apps.press.rules.blocks import Block, Picture, dump_blocks, list_text_lines, load_blocks
+from mulin.apps.press.rules.blocks import (
+    Block,
+    Picture,
+    dump_article_blocks,
+    list_article_text_lines,
+    load_article_blocks,
+)
 from mulin.apps.press.rules.masking import mask_names
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -73,13 +79,13 @@ def _set_article_content(article: Article, said: ArticleContent) -> None:
         setattr(article, name, " ".join(getattr(said, name).split()))
     if not article.title:
         raise Refusal(_("请写标题。"))
-    if sum(map(len, list_text_lines(said.blocks))) > MAX_ARTICLE_LENGTH:
+    if sum(map(len, list_article_text_lines(said.blocks))) > MAX_ARTICLE_LENGTH:
         raise Refusal(_("正文最多 %(n)s 个字。请分成几篇。") % {"n": MAX_ARTICLE_LENGTH})
     if said.until and not FIRST_YEAR <= said.until.year < LAST_YEAR:
         raise Refusal(_("到期的日子不对，请再看一看。"))
     if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
         raise Refusal(_("好人好事要本人同意才能登，不能和别的文章互相改。"))
-    article.kind, article.blocks = said.kind, dump_blocks(said.blocks)
+    article.kind, article.blocks = said.kind, dump_article_blocks(said.blocks)
     article.expire_at = end_of_day(said.until) if said.until else None
 
 
@@ -118,7 +124,7 @@ def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datet
     return article
 
 
-def _apply_content_changes(article: Article, said: ArticleContent, based_on: int) -> bool:
+def _apply_article_content_changes(article: Article, said: ArticleContent, based_on: int) -> bool:
     """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
     before = (article.words, article.expire_at)
     _set_article_content(article, said)
@@ -142,7 +148,7 @@ def update_article_draft(*, uuid: UUID, said: ArticleContent, based_on: int, by:
         article = lock_article(uuid, by)
         if article.state != State.DRAFT:
             raise Refusal(_("这篇文章现在是“%(state)s”，不能直接改。") % {"state": article.get_state_display()})
-        if _apply_content_changes(article, said, based_on):
+        if _apply_article_content_changes(article, said, based_on):
             article.save(update_fields=CONTENT_FIELDS)
             _record_article_revision(article, by, now)
             writer.update_thread(article.thread, title=article.title)
@@ -158,7 +164,7 @@ def correct_article(
         raise Refusal(_("请写明更正了什么，读者会在文章下面看到。"))
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by, PUBLISH)
-        if not _apply_content_changes(article, said, based_on):
+        if not _apply_article_content_changes(article, said, based_on):
             raise Refusal(_("文章没有改动，不用更正。"))
         require_referenced_photos(article)
         said_now = {"content": article.digest, "correction": correction}
@@ -178,9 +184,11 @@ def mark_article_unreviewed(article: Article, refs: Collection[str], now: dateti
 
 def _redact_article_json(said: str, photos: Collection[int], names: Collection[str]) -> dict[str, str]:
     found: dict[str, str] = json.loads(said)
-    left = tuple(one for one in load_blocks(found["blocks"]) if not (isinstance(one, Picture) and one.photo in photos))
+    left = tuple(
+        one for one in load_article_blocks(found["blocks"]) if not (isinstance(one, Picture) and one.photo in photos)
+    )
     heads = {name: mask_names(found[name], names) for name in ("title", "title_en", "deck", "byline")}
-    return found | heads | {"blocks": dump_blocks(mask_names(left, names))}
+    return found | heads | {"blocks": dump_article_blocks(mask_names(left, names))}
 
 
 def redact_article(*, uuid: UUID, photos: Collection[int], names: Collection[str], now: datetime) -> None:

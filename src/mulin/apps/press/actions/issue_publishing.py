@@ -8,14 +8,14 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions.issues import PUBLISH, _lock_unprinted_issue, request_new_layout
+from mulin.apps.press.actions.issues import PUBLISH, _lock_unprinted_issue, request_new_newspaper_layout
 from mulin.apps.press.models.issues import Correction, Issue, Output
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions, permits
 from mulin.core import gate, storage
 from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import Viewer
-from mulin.core.places.place_entries import write_place_entries
+from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.records import attachments, undo_window
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Attachment, Thread
@@ -36,7 +36,9 @@ def render_large_print_edition(issue: Issue, paper: Newspaper) -> bytes:
     return typeset.sheet("large_print", text, look=find_print_theme(issue.place_path)).pdf
 
 
-def store_issue_files(issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime) -> dict[str, str]:
+def store_newspaper_issue_pdfs(
+    issue: Issue, thread: Thread, made: dict[Output.Kind, bytes], now: datetime
+) -> dict[str, str]:
     """Store the PDF editions of an issue and return their SHA-256 hashes by kind."""
     audience = Attachment.STAFF if issue.internal else Attachment.PUBLIC
     files = {}
@@ -48,7 +50,7 @@ def store_issue_files(issue: Issue, thread: Thread, made: dict[Output.Kind, byte
     return files
 
 
-def _require_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
+def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
     require(
         issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
         _("排版以后，许可的情况变了。请先重新排。"),
@@ -65,18 +67,20 @@ def _require_fit_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
         )
 
 
-def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
+def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
     """Publish an issue exactly as proofread; `version` is that of the proof the editor saw."""
     seen = Issue.objects.select_related("place").get(uuid=uuid)
     gate.require_permission(by, PUBLISH, seen)
     large = render_large_print_edition(seen, queries.build_masthead(seen, now))
-    with write_place_entries(seen.place_path, kind=KIND, title=f"{seen.name}", by=by, now=now, public=True) as acts:
+    with write_place_register_entries(
+        seen.place_path, kind=KIND, title=f"{seen.name}", by=by, now=now, public=True
+    ) as acts:
         issue = _lock_unprinted_issue(uuid, by)
         if issue.version != version:
             raise Changed(_("您看过以后，有人改了这一期。请看一看新的版面，再印。"))
         require(issue.fresh and bytes(issue.sheet), _("版面还没有排好。"))
-        _require_fit_to_print(issue, by, now)
-        files = store_issue_files(
+        _require_newspaper_ready_to_print(issue, by, now)
+        files = store_newspaper_issue_pdfs(
             issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
         )
         issue.state, issue.printed_at, issue.sheet = Issue.State.PRINTED, now, b""
@@ -85,10 +89,10 @@ def print_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue
     return issue
 
 
-def unpublish_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
+def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
     """Turn a just-published issue back into a proof with the same number, and remove its files."""
     seen = gate.get_visible_or_404(Issue.objects.defer("sheet"), by, "desk", uuid=uuid)
-    with write_place_entries(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
+    with write_place_register_entries(seen.place_path, kind=KIND, title=seen.name, by=by, now=now, public=True) as acts:
         issue = lock_row_or_404(Issue, "place", uuid=uuid)
         undo_window.require_undo_window(issue.printed_at, now)
         later = Issue.objects.filter(place=issue.place, number__gt=issue.number)
@@ -105,11 +109,11 @@ def unpublish_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue:
             output.delete()
             attachments.delete_attachment(output.file, by=by, now=now)
         if not issue.sheet:  # a photo was withdrawn meanwhile, and the files were not made again yet
-            request_new_layout(issue, by=by, now=now)
+            request_new_newspaper_layout(issue, by=by, now=now)
     return issue
 
 
-def add_issue_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
+def add_newspaper_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
     """Record a correction to a printed piece, shown on the web at once and on paper in the next issue."""
     text = " ".join(text.split())[:300]
     require(text, _("请写明哪里错了、应当是什么。"))
@@ -121,7 +125,9 @@ def add_issue_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: da
     piece = next((one for one in issue.pieces if one.key == key), None)
     if piece is None:
         raise Refusal(_("这一期没有这篇稿子。"))
-    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True) as acts:
+    with write_place_register_entries(
+        issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True
+    ) as acts:
         row = Correction.objects.create(issue=issue, key=key, text=text, by=by.ref, at=now)
         acts.add_entry("issue_corrected", name=issue.name, issue=issue.number, piece=piece.heading, text=text)
     return row

@@ -70,7 +70,7 @@ class IssueSettings:
     leaflet: bool = False
 
 
-def create_issue(
+def create_newspaper_issue(
     *, place: Place, shape: IssueSettings, by: Viewer, now: datetime, key: str = "", since: datetime | None = None
 ) -> Issue:
     """Create a place's next newspaper issue, offering the news since the last layout (or `since`)."""
@@ -97,13 +97,13 @@ def create_issue(
             **asdict(shape),
         )
         idempotency.store_form_token_result(key, str(issue.uuid))
-    offered = queries.list_offered_pieces(issue, now)  # takes a while, and nobody waits for it
+    offered = queries.list_candidate_newspaper_pieces(issue, now)  # takes a while, and nobody waits for it
     with transaction.atomic():
-        sync_issue_slots(issue, offered)
+        sync_newspaper_piece_slots(issue, offered)
     return issue
 
 
-def sync_issue_slots(issue: Issue, pieces: list[news.Story]) -> None:
+def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
     """Create or update the record (slot) of each story offered to a newspaper issue, keeping editors' choices."""
     known = {slot.key: slot for slot in issue.slots.all()}
     fresh = []
@@ -136,7 +136,7 @@ def _lock_unprinted_issue(uuid: UUID, by: Viewer) -> Issue:
     return issue
 
 
-def request_new_layout(issue: Issue, *, by: Viewer, now: datetime, site: str = "") -> None:
+def request_new_newspaper_layout(issue: Issue, *, by: Viewer, now: datetime, site: str = "") -> None:
     """Increment an issue's version and queue the job that lays out its pages again."""
     issue.version += 1
     issue.state = Issue.State.LAYOUT
@@ -150,7 +150,7 @@ def _enqueue_layout_job(issue: Issue, by: Viewer, now: datetime) -> Job:
     return jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{issue.uuid}:{issue.version}", facts=facts)
 
 
-def update_issue_slot(
+def update_newspaper_piece_slot(
     *, uuid: UUID, slot: UUID, edit: PieceEdit, version: int, by: Viewer, now: datetime, site: str = ""
 ) -> Slot:
     """Save an editor's decision on a newspaper piece: rewrite, weight, fixed page, required or left out."""
@@ -178,11 +178,13 @@ def update_issue_slot(
             setattr(row, name, value)
         row.version += 1
         row.save()
-        request_new_layout(issue, site=site, by=by, now=now)
+        request_new_newspaper_layout(issue, site=site, by=by, now=now)
     return row
 
 
-def update_issue_settings(*, uuid: UUID, shape: IssueSettings, by: Viewer, now: datetime, site: str = "") -> Issue:
+def update_newspaper_issue_settings(
+    *, uuid: UUID, shape: IssueSettings, by: Viewer, now: datetime, site: str = ""
+) -> Issue:
     """Save an issue's settings and queue a new layout, which also picks up the latest news."""
     require(shape.pages in (0, *PAGE_COUNTS), _("报纸是 1 版、2 版、4 版或 8 版。"))
     with transaction.atomic():
@@ -191,7 +193,7 @@ def update_issue_settings(*, uuid: UUID, shape: IssueSettings, by: Viewer, now: 
             setattr(issue, name, value)
         issue.save(update_fields=list(asdict(shape)))
         issue.slots.filter(page__gt=issue.most_pages).update(page=None)
-        request_new_layout(issue, site=site, by=by, now=now)
+        request_new_newspaper_layout(issue, site=site, by=by, now=now)
     return issue
 
 
@@ -204,7 +206,7 @@ class LayoutResult:
     refused: dict[str, str]
 
 
-def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
+def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
     photos, refused, stories = queries.read_photo_files(pieces), {}, []
     pins = {key: page for key, page in issue.slots.values_list("key", "page") if page}
@@ -226,12 +228,12 @@ def _fit_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetim
         pins={key: page for key, page in pins.items() if key in standing},
         seed=issue.seed,
         node_budget=issue.node_budget,
-        fillers=queries.list_column_fillers(issue, now),
+        fillers=queries.list_newspaper_filler_texts(issue, now),
     )
     return LayoutResult(pieces, layout, refused)
 
 
-def _apply_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
+def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
     """Set an issue's permit, licence line and permitted name, and return remarks for the editor."""
     typed, permit = issue.name, queries.find_permit_for_issue(issue, now)
     issue.permit = permit
@@ -253,7 +255,7 @@ def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     return [remark % {"titles": "".join(titles)}] if titles else []
 
 
-def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
+def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     """Lay out an issue's pages and store the proof; return False if it has changed or been printed.
 
     A later change has its own layout job. The computation runs outside any transaction, so it blocks nobody.
@@ -261,14 +263,14 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
     issue = Issue.objects.select_related("place").get(uuid=uuid)
     if issue.version != version or issue.printed_at:
         return False
-    pieces = queries.list_offered_pieces(issue, now)
+    pieces = queries.list_candidate_newspaper_pieces(issue, now)
     with transaction.atomic():
-        sync_issue_slots(issue, pieces)
+        sync_newspaper_piece_slots(issue, pieces)
     slots = list(issue.slots.all())
     pieces, again = issue_composition.drop_duplicate_stories(pieces, {slot.key: slot.edit for slot in slots})
-    laid = _fit_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
+    laid = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, pieces), now)
     laid.refused.update({key: f"同一件事已经写在《{title}》里。两篇都要，请设为必登。" for key, title in again.items()})
-    renamed = _apply_permit_to_issue(issue, now)
+    renamed = _apply_printing_permit_to_issue(issue, now)
     paper = queries.build_masthead(issue, now)
     made = render_issue_pdf(paper, laid.layout)
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, laid.layout, ppi=PPI)]
@@ -281,14 +283,14 @@ def lay_out_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
             return False
         standing = queries.assign_pieces_to_pages(laid.pieces, pages)
         current.name, current.permit, current.licence = issue.name, issue.permit, issue.licence
-        current.content = issue_composition.dump_pieces(standing)
+        current.content = issue_composition.dump_newspaper_pieces(standing)
         current.remarks = canon.to_canonical_json(
             [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
         )
         current.white = round(laid.layout.white_percent * 10)
         current.sheet, current.laid, current.laid_at, current.state = made.pdf, version, now, Issue.State.PROOF
         current.save()
-        _record_slot_placement(
+        _record_newspaper_piece_pages(
             current, pages, [*laid.layout.dropped, *(DroppedStory(*one) for one in laid.refused.items())]
         )
         replace_page_images(current, pictures)
@@ -306,7 +308,7 @@ def replace_page_images(issue: Issue, pictures: list[bytes]) -> None:
     Page.objects.bulk_create(Page(issue=issue, number=number, picture=one) for number, one in enumerate(pictures, 1))
 
 
-def _record_slot_placement(issue: Issue, pages: dict[str, int], dropped: list[DroppedStory]) -> None:
+def _record_newspaper_piece_pages(issue: Issue, pages: dict[str, int], dropped: list[DroppedStory]) -> None:
     """Store for each newspaper story the page it is on, or the reason it was left out."""
     reasons = {one.key: one.reason for one in dropped}
     slots = list(issue.slots.all())
@@ -325,12 +327,12 @@ def compress_page_image(png: bytes) -> bytes:
 
 def _run_layout_job(work: JobRun) -> None:
     with work.keep_lease_alive():
-        lay_out_issue(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
+        lay_out_newspaper_issue(uuid=UUID(work.facts["issue"]), version=work.facts["version"], now=work.now())
 
 
-def _link_to_issue_proof(job: Job) -> tuple[str, Text]:
+def _link_to_newspaper_proof(job: Job) -> tuple[str, Text]:
     return reverse("press:issue_desk", args=[job.asked["issue"]]), gettext_lazy("看排好的报纸")
 
 
 def register_layout_job() -> None:
-    jobs.register(JOB, _run_layout_job, title=gettext_lazy("排报纸"), leads_to=_link_to_issue_proof)
+    jobs.register(JOB, _run_layout_job, title=gettext_lazy("排报纸"), leads_to=_link_to_newspaper_proof)

@@ -13,7 +13,7 @@ from uuid import UUID
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.press.actions.issues import PUBLISH, request_new_layout
+from mulin.apps.press.actions.issues import PUBLISH, request_new_newspaper_layout
 from mulin.apps.press.models import Issue, Permit
 from mulin.apps.press.rules import permits as rules
 from mulin.core import gate
@@ -23,9 +23,9 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 
-def _redo_draft_layouts(permit: Permit, by: Viewer, now: datetime) -> None:
+def _request_relayout_of_unprinted_issues(permit: Permit, by: Viewer, now: datetime) -> None:
     for issue in Issue.objects.select_for_update().filter(place=permit.place, printed_at=None):
-        request_new_layout(issue, by=by, now=now)
+        request_new_newspaper_layout(issue, by=by, now=now)
 
 
 def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: str = "") -> None:
@@ -48,7 +48,7 @@ def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: st
             permit.set_by, permit.set_at = by.ref, now
             permit.save()
             # The permit is printed on the pages, so unprinted issues need a new layout.
-            _redo_draft_layouts(permit, by, now)
+            _request_relayout_of_unprinted_issues(permit, by, now)
 
 
 def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
@@ -56,7 +56,7 @@ def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         permit = gate.get_visible_or_404(Permit.objects.all(), by, "desk", uuid=uuid)
         if Permit.objects.filter(pk=permit.pk, retired_at=None).update(retired_at=now):
-            _redo_draft_layouts(permit, by, now)
+            _request_relayout_of_unprinted_issues(permit, by, now)
 
 
 def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime) -> None:

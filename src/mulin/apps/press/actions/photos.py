@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.press.actions.articles import PUBLISH, lock_article, mark_article_unreviewed, redact_article
 from mulin.apps.press.actions.praise import take_down_praise_articles
-from mulin.apps.press.actions.redaction import redact_issues
+from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
 from mulin.core import gate
 from mulin.core.events import ConsentWithdrawn
@@ -170,7 +170,7 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
     same = same.exclude(pk__in=[photo.file_id for photo in photos])
     copies = list(same.exclude(role="article").select_related("thread"))
     files = [*copies, *(photo.file for photo in photos)]
-    redact_issues(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
+    redact_newspaper_issues(files=[str(file.uuid) for file in files], names=[person.name], keys=keys, now=now)
     for copy in copies:
         attachments.delete_attachment(copy, by=by, now=now)
     for photo in photos:
@@ -179,12 +179,14 @@ def remove_person_photos(person: Person, photos: Sequence[Photo], *, by: Viewer,
         attachments.delete_attachment(photo.file, by=by, now=now)
 
 
-def remove_person_name(person: Person, *, now: datetime, subject: str = "") -> None:
+def remove_person_name_from_articles(person: Person, *, now: datetime, subject: str = "") -> None:
     """Remove a person's name from the thanks and articles that rested on their consent."""
     agreed = set(person.consents.filter(purpose=Purpose.NEWS).values_list("subject", flat=True))
     numbers = agreed & {subject} if subject else agreed
     if numbers:
-        redact_issues(names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now)
+        redact_newspaper_issues(
+            names=[person.name], keys=[f"article:{one}" if one else news.THANKS for one in numbers], now=now
+        )
     for article in Article.objects.filter(thread__number__in=numbers):
         redact_article(uuid=article.uuid, photos=(), names=[person.name], now=now)
 
@@ -196,7 +198,7 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
         take_down_praise_articles(
             praise.filter(article__thread__number=event.subject) if event.subject else praise, now=event.at
         )
-        remove_person_name(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
+        remove_person_name_from_articles(Person.objects.get(uuid=event.person), subject=event.subject, now=event.at)
     elif event.purpose == Purpose.PHOTO:
         rows = Photo.objects.filter(shown__uuid=event.person).select_related("file__thread", "article")
         if event.subject:

@@ -21,7 +21,7 @@ from mulin.apps.press.actions.articles import (
     lock_article,
     redact_article,
 )
-from mulin.apps.press.actions.redaction import redact_issues
+from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -71,7 +71,7 @@ def create_praise_article(
     return article
 
 
-def _lock_article_praise(uuid: UUID, by: Viewer) -> Praise:
+def _lock_praise_record_of_article(uuid: UUID, by: Viewer) -> Praise:
     found = Praise.objects.select_related("article__thread", "person").filter(article=lock_article(uuid, by)).first()
     if found is None:
         raise Http404
@@ -81,7 +81,7 @@ def _lock_article_praise(uuid: UUID, by: Viewer) -> Praise:
 def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None) -> None:
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
     with write_to_register(by=by, now=now):
-        praise = _lock_article_praise(uuid, by)
+        praise = _lock_praise_record_of_article(uuid, by)
         require(praise.article.state == State.DRAFT, _("这篇文章现在不能这样做，可能同事刚处理过。请看最新状态。"))
         record_consent(
             person=praise.person,
@@ -98,7 +98,7 @@ def record_praise_consent(*, uuid: UUID, by: Viewer, now: datetime, given_by: Pe
 def decline_praise_article(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Record that the praised person refuses the article, before or after publication."""
     with write_to_register(by=by, now=now):
-        praise = _lock_article_praise(uuid, by)
+        praise = _lock_praise_record_of_article(uuid, by)
         number = praise.article.thread.number
         # The handler of ConsentWithdrawn takes the article down.
         withdraw_consent(person=praise.person, purpose=Purpose.NEWS, subject=number, by=by, now=now)
@@ -125,5 +125,5 @@ def take_down_praise_articles(rows: QuerySet[Praise], *, now: datetime) -> None:
             elif article.state in {State.DRAFT, State.REVIEW}:
                 apply_article_transition(writer, article, "article_dropped", {})
             if article.state == State.WITHDRAWN:
-                redact_issues(names=names, keys=[f"article:{article.thread.number}"], now=now)
+                redact_newspaper_issues(names=names, keys=[f"article:{article.thread.number}"], now=now)
             Praise.objects.filter(pk=praise.pk).update(agreed_at=None, declined=True)

@@ -15,13 +15,13 @@ from django.db.models import F, Q, Value
 from django.db.models.functions import Replace
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.issue_publishing import KIND, render_large_print_edition, store_issue_files
+from mulin.apps.press.actions.issue_publishing import KIND, render_large_print_edition, store_newspaper_issue_pdfs
 from mulin.apps.press.actions.issues import (
     PPI,
     compress_page_image,
     map_pieces_to_start_pages,
     replace_page_images,
-    request_new_layout,
+    request_new_newspaper_layout,
 )
 from mulin.apps.press.models.issues import Correction, Issue, Output, Slot
 from mulin.apps.press.queries import issues as queries
@@ -31,7 +31,7 @@ from mulin.core import jobs
 from mulin.core.events import FileRemoved
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.places.place_entries import write_place_entries
+from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.records import attachments
 from mulin.core.records.locking import lock_row
 from mulin.engines.typeset import BadSheet, NoFont
@@ -45,10 +45,10 @@ REFIT_NODE_BUDGET = 300  # every piece is pinned to its page, so there is little
 
 def on_file_removed(event: FileRemoved) -> None:
     """Remove a deleted photo and its caption from the newspaper."""
-    redact_issues(files=[event.file], now=event.at)
+    redact_newspaper_issues(files=[event.file], now=event.at)
 
 
-def redact_issues(
+def redact_newspaper_issues(
     *, now: datetime, files: Collection[str] = (), names: Collection[str] = (), keys: Collection[str] = ()
 ) -> None:
     """Remove photos from all issues, and names from the pieces with the given keys; needs a transaction."""
@@ -66,13 +66,13 @@ def redact_issues(
         pieces = [replace(one, photo=None) if one.photo and one.photo.file in files else one for one in issue.pieces]
         pieces = [mask_names(one, names) if one.key in keys else one for one in pieces]
         if issue.printed_at is None:
-            request_new_layout(issue, by=SYSTEM, now=now)
+            request_new_newspaper_layout(issue, by=SYSTEM, now=now)
         elif pieces != issue.pieces:
-            issue.content = issue_composition.dump_pieces(pieces)
-            _recall_printed_issue(issue, now)
+            issue.content = issue_composition.dump_newspaper_pieces(pieces)
+            _recall_printed_newspaper_issue(issue, now)
 
 
-def _redo_printed_layout(issue: Issue, pages: int, then: datetime) -> Layout:
+def _redo_printed_newspaper_layout(issue: Issue, pages: int, then: datetime) -> Layout:
     """Lay out a printed issue again with each piece on its old page, or else with one more page.
 
     Raises
@@ -80,7 +80,7 @@ def _redo_printed_layout(issue: Issue, pages: int, then: datetime) -> Layout:
     BadSheet
         A piece would be lost.
     """
-    pieces, fillers = issue.pieces, queries.list_column_fillers(issue, then)
+    pieces, fillers = issue.pieces, queries.list_newspaper_filler_texts(issue, then)
     photos, pins = queries.read_photo_files(pieces), {piece.key: piece.page for piece in pieces}
     stories = [
         replace(issue_composition.build_typesetter_story(piece, photos, issue.site), must=True) for piece in pieces
@@ -97,7 +97,7 @@ def _redo_printed_layout(issue: Issue, pages: int, then: datetime) -> Layout:
     return layout
 
 
-def _recall_printed_issue(issue: Issue, now: datetime) -> None:
+def _recall_printed_newspaper_issue(issue: Issue, now: datetime) -> None:
     """Delete a printed issue's PDFs and page images at once, then reprint it or queue the reprint.
 
     The files go whether or not new ones can be made. The web edition remains.
@@ -106,24 +106,26 @@ def _recall_printed_issue(issue: Issue, now: datetime) -> None:
     issue.remarks = "[]"  # they quote headlines
     issue.save(update_fields=["content", "remarks"])
     replace_page_images(issue, [])
-    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
+    with write_place_register_entries(
+        issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True
+    ) as acts:
         for output in issue.outputs.select_related("file"):
             output.delete()
             attachments.delete_attachment(output.file, by=SYSTEM, now=now)
         acts.add_entry("issue_recalled", name=issue.name, issue=issue.number)
     if pages <= MAX_PAGES_REPRINTED_INLINE:
         with suppress(BadSheet, NoFont):  # the job tries again and reports the cause
-            reprint_issue(uuid=issue.uuid, pages=pages, now=now)
+            reprint_newspaper_issue(uuid=issue.uuid, pages=pages, now=now)
             return
     jobs.enqueue_job(JOB, by=SYSTEM, now=now, facts={"issue": str(issue.uuid), "pages": pages})
 
 
-def reprint_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
+def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     """Make new files for a recalled newspaper issue, unless it has files by then or was recalled again."""
     issue = Issue.objects.select_related("place").get(uuid=uuid)
     then, content = issue.laid_at or now, issue.content
-    paper, layout = queries.build_masthead(issue, then), _redo_printed_layout(issue, pages, then)
-    issue.content = issue_composition.dump_pieces(
+    paper, layout = queries.build_masthead(issue, then), _redo_printed_newspaper_layout(issue, pages, then)
+    issue.content = issue_composition.dump_newspaper_pieces(
         queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
     )
     made = {
@@ -131,17 +133,19 @@ def reprint_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
         Output.Kind.LARGE: render_large_print_edition(issue, paper),
     }
     pictures = [compress_page_image(png) for png in render_issue_pngs(paper, layout, ppi=PPI)]
-    with write_place_entries(issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True) as acts:
+    with write_place_register_entries(
+        issue.place_path, kind=KIND, title=issue.name, by=SYSTEM, now=now, public=True
+    ) as acts:
         unchanged = Issue.objects.filter(pk=issue.pk, content=content).exclude(printed_at=None)
         if not issue.outputs.exists() and unchanged.update(content=issue.content):
             replace_page_images(issue, pictures)
-            files = store_issue_files(issue, acts.thread, made, now)
+            files = store_newspaper_issue_pdfs(issue, acts.thread, made, now)
             acts.add_entry("issue_reprinted", name=issue.name, issue=issue.number, files=files)
 
 
 def _run_reprint_job(work: JobRun) -> None:
     with work.keep_lease_alive():
-        reprint_issue(uuid=UUID(work.facts["issue"]), pages=work.facts["pages"], now=work.now())
+        reprint_newspaper_issue(uuid=UUID(work.facts["issue"]), pages=work.facts["pages"], now=work.now())
 
 
 def register_reprint_job() -> None:

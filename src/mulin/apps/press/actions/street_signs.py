@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions.branding_thread import branding_transaction
 from mulin.apps.press.models import Sign, SignState
-from mulin.apps.press.queries.street_signs import SignPosition, compute_current_arrows, compute_sign_arrows
-from mulin.apps.press.rules.street_signs import HEADINGS, MAX_ARROWS, dump_arrows
+from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows, compute_sign_arrows
+from mulin.apps.press.rules.street_signs import HEADINGS, MAX_ARROWS, dump_sign_arrows
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -65,7 +65,7 @@ def plan_street_sign(
             kind=kind,
             name=title,
             needs=" ".join(dict.fromkeys(needs)),
-            arrows=dump_arrows(found),
+            arrows=dump_sign_arrows(found),
             computed_at=now,
             network=known.version,
             made_by=by.ref,
@@ -94,12 +94,12 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
         row = _lock_street_sign(sign.uuid, by)
         if row.state == SignState.GONE:
             raise Refusal(_("这块牌子已经拆了，要立就新做一块。"))
-        found = compute_current_arrows(known, row)
+        found = compute_current_sign_arrows(known, row)
         if not found:
             raise Refusal(_("牌子上的地方现在一处也走不到，拆掉它吧。"))
         again = row.state == SignState.STANDING
         row.state, row.installed_on = SignState.STANDING, to_local_date(now)
-        row.arrows, row.computed_at, row.network = dump_arrows(found), now, known.version
+        row.arrows, row.computed_at, row.network = dump_sign_arrows(found), now, known.version
         row.save()
         acts.add_entry("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)
     return row

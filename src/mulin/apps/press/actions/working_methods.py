@@ -29,9 +29,9 @@ from mulin.core.refusals import Changed, require
 THREAD = "method"
 
 
-def _open_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
+def _open_working_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new working method's thread, save the method and write its first register entry."""
-    method.place_path, method.state = method.place.path, rules.compute_next_method_state("", verb)
+    method.place_path, method.state = method.place.path, rules.compute_next_working_method_state("", verb)
     method.thread = writer.open_thread(
         kind=THREAD,
         place_code=method.place.code,
@@ -46,38 +46,40 @@ def _open_method_thread(writer: RegisterWriter, method: Method, verb: str, paylo
     return method
 
 
-def _apply_method_transition(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> None:
+def _apply_working_method_transition(
+    writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]
+) -> None:
     """Write a register entry for a working method and update the state of the method and its thread."""
-    method.state = rules.compute_next_method_state(method.state, verb)
+    method.state = rules.compute_next_working_method_state(method.state, verb)
     writer.add_entry(method.thread, verb, payload)
     method.save()
     writer.update_thread(method.thread, state=method.state, title=method.card.title, public=method.state == SHOWN)
 
 
-def _build_revision_payload(method: Method) -> dict[str, Any]:
+def _build_working_method_revision_payload(method: Method) -> dict[str, Any]:
     return {"content": method.digest, "revision": method.revision}
 
 
-def _get_method_by_number(number: str) -> Method:
+def _get_working_method_by_number(number: str) -> Method:
     return Method.objects.select_related("thread", "place").get(thread__number=number)
 
 
-def create_method(*, card: MethodCard, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
+def create_working_method(*, card: MethodCard, place: Place, by: Viewer, now: datetime, key: str = "") -> Method:
     """Create a working method (a write-up of a good practice) as a draft that the public cannot see yet."""
     require_permission_at(by, WRITE, place.path)
-    rules.require_valid_card(card)
+    rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
-            return _get_method_by_number(earlier)
-        method = _open_method_thread(
+            return _get_working_method_by_number(earlier)
+        method = _open_working_method_thread(
             writer, Method(place=place, content=canon.to_canonical_json(card.to_dict())), "method_written", {}
         )
         idempotency.store_form_token_result(key, method.thread.number)
     return method
 
 
-def copy_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
+def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
     """Copy a working method to a place for adaptation; a second call returns the first copy."""
     require_permission_at(by, WRITE, place.path)
     original = gate.get_visible_or_404(
@@ -92,10 +94,10 @@ def copy_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Meth
             return earlier
         taken = canon.to_canonical_json(replace(original.card, why="").to_dict())
         method = Method(place=place, came_from=original, content=taken, copied=original.content)
-        return _open_method_thread(writer, method, "method_copied", {"from": number})
+        return _open_working_method_thread(writer, method, "method_copied", {"from": number})
 
 
-def lock_method(number: str, by: Viewer, verb: str) -> Method:
+def lock_working_method(number: str, by: Viewer, verb: str) -> Method:
     """Lock and return a working method, raising 404 unless the viewer has the permission."""
     uuid = Method.objects.filter(thread__number=number).values_list("uuid", flat=True).first()
     method = lock_row(Method, "thread", "place", uuid=uuid) if uuid else None
@@ -105,7 +107,7 @@ def lock_method(number: str, by: Viewer, verb: str) -> Method:
     return method
 
 
-def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, now: datetime) -> Method:
+def update_working_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, now: datetime) -> Method:
     """Save a working method's description; if it is public, record the new revision in the register.
 
     Raises
@@ -113,9 +115,9 @@ def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, n
     Changed
         Somebody else wrote in it after the form was opened; `based_on` is the revision she saw.
     """
-    rules.require_valid_card(card)
+    rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
-        method = lock_method(number, by, WRITE)
+        method = lock_working_method(number, by, WRITE)
         require(not method.home, _("这是别处的工作法，不能改。可以学过来，再改成适合这里的。"))
         content = canon.to_canonical_json(card.to_dict())
         if content == method.content:
@@ -125,38 +127,42 @@ def update_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, n
         method.content, method.revision = content, method.revision + 1
         if method.state == SHOWN:
             gate.require_permission(by, PUBLISH, method)
-            _apply_method_transition(writer, method, "method_shown", _build_revision_payload(method))
+            _apply_working_method_transition(
+                writer, method, "method_shown", _build_working_method_revision_payload(method)
+            )
         else:
             method.save()
             writer.update_thread(method.thread, title=card.title)
     return method
 
 
-def publish_method(*, number: str, by: Viewer, now: datetime) -> Method:
+def publish_working_method(*, number: str, by: Viewer, now: datetime) -> Method:
     """Make a working method public for anybody to read and copy; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
-        method = lock_method(number, by, PUBLISH)
+        method = lock_working_method(number, by, PUBLISH)
         if method.state != SHOWN:
-            _apply_method_transition(writer, method, "method_shown", _build_revision_payload(method))
+            _apply_working_method_transition(
+                writer, method, "method_shown", _build_working_method_revision_payload(method)
+            )
     return method
 
 
-def withdraw_method(*, number: str, by: Viewer, now: datetime) -> Method:
+def withdraw_working_method(*, number: str, by: Viewer, now: datetime) -> Method:
     """Withdraw a published working method; its copies remain and still name their source."""
     with write_to_register(by=by, now=now) as writer:
-        method = lock_method(number, by, PUBLISH)
+        method = lock_working_method(number, by, PUBLISH)
         require(method.state != DRAFT, _("还没有给大家看，不用收回。"))
         if method.state == SHOWN:
-            _apply_method_transition(writer, method, "method_withdrawn", {})
+            _apply_working_method_transition(writer, method, "method_withdrawn", {})
     return method
 
 
-def import_method_file(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
+def import_working_method_file(*, data: bytes, place: Place, by: Viewer, now: datetime) -> Method:
     """Import a working method and its ancestors from another installation's file, all or nothing."""
     require_permission_at(by, PUBLISH, place.path)
-    sent = working_method_file.parse_method_file(data)
+    sent = working_method_file.parse_working_method_file(data)
     with write_to_register(by=by, now=now) as writer:
-        known = {str(row.uuid): row for row in _lock_existing_methods(sent)}
+        known = {str(row.uuid): row for row in _lock_existing_working_methods(sent)}
         first = known.get(sent[0].uuid)
         require(
             first is None or (first.home and first.revision < sent[0].revision),
@@ -165,17 +171,17 @@ def import_method_file(*, data: bytes, place: Place, by: Viewer, now: datetime) 
         above = None
         # Oldest ancestor first, so that each card can point to the one it was copied from.
         for one in reversed(sent):
-            above = _store_imported_method(writer, one, known.get(one.uuid), above, place)
+            above = _store_imported_working_method(writer, one, known.get(one.uuid), above, place)
     assert above is not None  # noqa: S101  a file holds at least one card
     return above
 
 
-def _lock_existing_methods(sent: list[ExportedMethod]) -> list[Method]:
+def _lock_existing_working_methods(sent: list[ExportedMethod]) -> list[Method]:
     rows = Method.objects.select_for_update(of=("self",)).filter(uuid__in=[one.uuid for one in sent])
     return list(rows.select_related("thread", "place").order_by("pk"))
 
 
-def _store_imported_method(
+def _store_imported_working_method(
     writer: RegisterWriter, sent: ExportedMethod, known: Method | None, above: Method | None, place: Place
 ) -> Method:
     """Store an imported working method if it is new or a later revision; never overwrite a local one."""
@@ -190,8 +196,10 @@ def _store_imported_method(
     method.copied = canon.to_canonical_json(sent.copied.to_dict()) if sent.copied else ""
     method.brought = canon.to_canonical_json([asdict(figure) for figure in sent.figures])
     if known is None:
-        return _open_method_thread(
-            writer, method, "method_brought", _build_revision_payload(method) | {"home": sent.home}
+        return _open_working_method_thread(
+            writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": sent.home}
         )
-    _apply_method_transition(writer, method, "method_brought", _build_revision_payload(method) | {"home": sent.home})
+    _apply_working_method_transition(
+        writer, method, "method_brought", _build_working_method_revision_payload(method) | {"home": sent.home}
+    )
     return method

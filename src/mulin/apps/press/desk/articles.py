@@ -68,7 +68,7 @@ def _build_article_timeline(row: Article, viewer: Viewer) -> list[TimelineItem]:
     return sorted(items, key=attrgetter("at"))[::-1]
 
 
-def build_article_record(request: Request, row: Article) -> Record:
+def build_article_staff_page(request: Request, row: Article) -> Record:
     """Build the staff record page of an article, which its action pages also use."""
     return Record(
         title=row.title,
@@ -82,16 +82,16 @@ def build_article_record(request: Request, row: Article) -> Record:
         context=lambda: {
             "article": row,
             "state": build_article_state_cell(row),
-            "parts": article_display.build_display_blocks(row),
+            "parts": article_display.build_article_display_blocks(row),
             "photos": row.photos.select_related("file"),
             "history": partial(_build_article_timeline, row, request.viewer),
-            **drafts.get_praise_context(row, timezone.localdate()),
+            **drafts.get_praise_consent_context(row, timezone.localdate()),
         },
     )
 
 
 def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action]:
-    praised = drafts.get_praise_context(row, timezone.localdate())
+    praised = drafts.get_praise_consent_context(row, timezone.localdate())
     return {
         "agree": Action(
             _("登记本人同意"),
@@ -207,7 +207,7 @@ def show_article_record(request: Request, number: str) -> HttpResponse:
     step = next((one for one in ("agree", "send", "publish", "confirm") if one in actions and actions[one].offered), "")
     returned = draft and row.reviews.filter(revision=row.version, verdict=Review.Verdict.RETURNED).exists()
     return serve_record(
-        request, build_article_record(request, row), actions, next_step=edit if returned else step, links=links
+        request, build_article_staff_page(request, row), actions, next_step=edit if returned else step, links=links
     )
 
 
@@ -217,7 +217,7 @@ def serve_article_action(request: Request, number: str, what: str) -> HttpRespon
     row = get_staff_article_or_404(request, number)
     if (action := _build_article_actions(request, row).get(what)) is None:
         raise Http404
-    return serve_action(request, build_article_record(request, row), action)
+    return serve_action(request, build_article_staff_page(request, row), action)
 
 
 @declare_page_access(verb=WRITE)

@@ -39,7 +39,11 @@ def _render_editor(request: Request, row: Article | None, known: MarkupVocabular
     }
     context["editor"] = {"draft": context.pop("draft")}  # the name under which the browser keeps what is typed
     if row is not None:
-        context |= {"article": row, "parts": article_display.build_display_blocks(row), "photos": row.photos.all()}
+        context |= {
+            "article": row,
+            "parts": article_display.build_article_display_blocks(row),
+            "photos": row.photos.all(),
+        }
         context["parent"] = Link(row.title, reverse("press:write", args=[row.thread.number]))
     return render(request, "press/editor.html", context, status=get_form_status_code(request))
 

@@ -81,7 +81,7 @@ def _build_issue_state_cell(row: Issue) -> Cell:
 
 
 @declare_page_access(verb=PUBLISH)
-def list_staff_issues(request: Request) -> HttpResponse:
+def list_staff_newspaper_issues(request: Request) -> HttpResponse:
     """List the newspaper issues the viewer edits, unprinted ones first."""
     listing = Listing(
         title=gettext_lazy("社区报"),
@@ -125,11 +125,11 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
 
     def create_and_lay_out_issue(form: NewIssueForm) -> str:
         said = form.cleaned_data
-        issue = actions.create_issue(
+        issue = actions.create_newspaper_issue(
             place=said["place"], shape=form.to_issue_settings(), by=viewer, now=now, key=said["key"]
         )
         # Creating an issue only collects its pieces; this call queues the first layout.
-        actions.update_issue_settings(
+        actions.update_newspaper_issue_settings(
             uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_get_site_url(request)
         )
         return reverse("press:issue_desk", args=[issue.uuid])
@@ -160,7 +160,7 @@ def _build_issue_timeline(row: Issue) -> list[TimelineItem]:
     return [*items, TimelineItem(row.begun_at, pgettext("history", "新建一期"), who.get(row.begun_by, ""), icon="plus")]
 
 
-def _build_issue_context(issue: Issue) -> dict[str, Any]:
+def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
     slots = list(issue.slots.order_by(F("stands").asc(nulls_last=True), "out", "gone", "-offered_weight", "pk"))
     job = None
     if issue.state == Issue.State.LAYOUT:
@@ -179,7 +179,7 @@ def _build_issue_context(issue: Issue) -> dict[str, Any]:
     }
 
 
-def _build_issue_record(row: Issue) -> Record:
+def _build_issue_staff_page(row: Issue) -> Record:
     return Record(
         title=_format_issue_title(row),
         url=reverse("press:issue_desk", args=[row.uuid]),
@@ -187,7 +187,7 @@ def _build_issue_record(row: Issue) -> Record:
         layout=LAYOUT,
         template="press/issue_desk.html",
         facts="press/issue_side.html",
-        context=partial(_build_issue_context, row),
+        context=partial(_build_issue_page_context, row),
     )
 
 
@@ -204,12 +204,12 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
     )
 
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
-        actions.update_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
+        actions.update_newspaper_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
 
     return {
         "print": Action(
             _("审定出版"),
-            lambda form: issue_publishing.print_issue(version=form.cleaned_data["version"] or 0, **how),
+            lambda form: issue_publishing.publish_newspaper_issue(version=form.cleaned_data["version"] or 0, **how),
             partial(PrintIssueForm, initial={"version": row.version}),
             offered=row.state == Issue.State.PROOF,
             note=f"{readers} {undoing}",
@@ -246,7 +246,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "correct": Action(
             _("刊登更正"),
-            lambda form: issue_publishing.add_issue_correction(
+            lambda form: issue_publishing.add_newspaper_correction(
                 key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **how
             ),
             partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in row.pieces]),
@@ -256,7 +256,7 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         ),
         "back": Action(
             _("撤回这一期"),
-            lambda _form: issue_publishing.unpublish_issue(**how),
+            lambda _form: issue_publishing.unpublish_newspaper_issue(**how),
             in_menu=False,
             note=_("网页和 PDF 都撤下来，版面和期号留着，改好再出。已经下载的收不回来。"),
             success=_("撤回了，网页上看不到了。PDF 要是已经发出去，请告诉对方先别印。"),
@@ -282,7 +282,7 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     )
     next_step = next((name for name in ("print", "sample") if offered[name].offered), links[0] if links else "")
     links.append(Link(_("出版许可"), reverse("press:permits"), "shield-check"))
-    return serve_record(request, _build_issue_record(row), offered, next_step=next_step, links=links)
+    return serve_record(request, _build_issue_staff_page(row), offered, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=PUBLISH)
@@ -300,11 +300,11 @@ def serve_issue_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     row = _get_staff_issue_or_404(request, uuid)
     if (action := _build_issue_actions(request, row).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_issue_record(row), action)
+    return serve_action(request, _build_issue_staff_page(row), action)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
+def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     """Show or save the settings of one newspaper piece: rewrite, weight, fixed page or omission."""
     viewer, now, row = request.viewer, timezone.now(), _get_staff_issue_or_404(request, uuid)
     piece = get_object_or_404(Slot, issue=row, uuid=slot)
@@ -317,7 +317,7 @@ def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
         try:
             people, shown = data.get("people", ""), parse_people_on_photo(data.get("shown", ""), viewer)
             with transaction.atomic():
-                actions.update_issue_slot(
+                actions.update_newspaper_piece_slot(
                     uuid=uuid,
                     slot=slot,
                     edit=form.to_piece_edit(),
@@ -345,6 +345,8 @@ def edit_issue_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
         note=_("只改这一期报纸。改写过正文的，要由另一位同事审定出版。"),
     )
     subject = replace(
-        _build_issue_record(row), facts="press/issue_piece.html", context=lambda: {"slot": piece, "piece": now_stands}
+        _build_issue_staff_page(row),
+        facts="press/issue_piece.html",
+        context=lambda: {"slot": piece, "piece": now_stands},
     )
     return serve_action(request, subject, action)

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.actions import photos
 from mulin.apps.press.actions.articles import WRITE
 from mulin.apps.press.actions.photos import PhotoDetails
-from mulin.apps.press.desk.articles import build_article_record
+from mulin.apps.press.desk.articles import build_article_staff_page
 from mulin.apps.press.desk.editor import get_staff_article_or_404
 from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
@@ -48,7 +48,7 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
     note = _("照片随文章公开。认得出的人，都要事先同意。")
     return serve_action(
         request,
-        build_article_record(request, row),
+        build_article_staff_page(request, row),
         Action(_("上传照片"), save_uploaded_photo, PhotoForm, note=note, success=""),
     )
 
@@ -88,7 +88,7 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
     )
     return serve_action(
         request,
-        replace(build_article_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        replace(build_article_staff_page(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
         action,
     )
 
@@ -106,6 +106,6 @@ def confirm_photo_removal(request: Request, number: str, photo: int) -> HttpResp
     )
     return serve_action(
         request,
-        replace(build_article_record(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
+        replace(build_article_staff_page(request, row), facts="press/cuts.html", context=lambda: {"photo": one}),
         action,
     )

@@ -25,7 +25,7 @@ from mulin.apps.press.forms.working_methods import (
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries import working_methods as queries
 from mulin.apps.press.rules import working_methods as rules
-from mulin.apps.press.views.working_methods import get_method_or_404
+from mulin.apps.press.views.working_methods import get_working_method_or_404
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
@@ -65,18 +65,18 @@ STEPS = {
 }
 
 
-def _build_method_state_cell(row: Method) -> Cell:
+def _build_working_method_state_cell(row: Method) -> Cell:
     label, style = STATES.get(row.state, ("", ""))
     return Cell(label, style=style)
 
 
 @declare_page_access(verb=WRITE, post=True)
-def list_staff_methods(request: Request) -> HttpResponse:
+def list_staff_working_methods(request: Request) -> HttpResponse:
     """List the working methods written or copied at the viewer's places, and offer the import."""
     viewer = request.viewer
 
     def import_uploaded_working_method(form: MethodImportForm) -> str:
-        row = actions.import_method_file(
+        row = actions.import_working_method_file(
             data=form.cleaned_data["file"], place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
         return reverse("press:method", args=[row.thread.number])
@@ -91,7 +91,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("工作法"),
-        rows=queries.list_editable_methods(viewer),
+        rows=queries.list_editable_working_methods(viewer),
         views=[ListTab(_("全部")), *(ListTab(label, f"?state={code}") for code, (label, _style) in STATES.items())],
         filters=[
             SearchFilter(_("内容或编号"), ["content", "thread__number"], storable=True),
@@ -104,7 +104,7 @@ def list_staff_methods(request: Request) -> HttpResponse:
             ),
             Column(gettext_lazy("编号"), "thread__number", sort="thread__number"),
             Column(gettext_lazy("来源"), "whose", sort="place_path"),
-            Column(gettext_lazy("状态"), _build_method_state_cell),
+            Column(gettext_lazy("状态"), _build_working_method_state_cell),
             Column(gettext_lazy("最近更新"), "thread__changed_at", sort="thread__changed_at"),
         ],
         export=Export(NOBODY),
@@ -123,7 +123,7 @@ def start_working_method(request: Request) -> HttpResponse:
 
     def save_new_working_method(form: NewMethodForm) -> str:
         said = form.cleaned_data
-        row = actions.create_method(
+        row = actions.create_working_method(
             card=form.to_method_card(), place=said["place"], by=request.viewer, now=timezone.now(), key=said["key"]
         )
         return reverse("press:method_desk", args=[row.thread.number])
@@ -138,7 +138,7 @@ def start_working_method(request: Request) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("工作法"), url=reverse("press:methods_desk")), action)
 
 
-def _build_method_record(row: Method) -> Record:
+def _build_working_method_staff_page(row: Method) -> Record:
     return Record(
         title=str(row),
         number=row.thread.number,
@@ -149,7 +149,7 @@ def _build_method_record(row: Method) -> Record:
         default_post="edit",
         context=lambda: {
             "method": row,
-            "state": _build_method_state_cell(row),
+            "state": _build_working_method_state_cell(row),
             "texts": [
                 (label, text)
                 for name, (label, _most) in rules.PARTS.items()
@@ -160,14 +160,14 @@ def _build_method_record(row: Method) -> Record:
     )
 
 
-def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
+def _build_working_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
     publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
 
     def save_working_method_changes(form: MethodForm) -> None:
-        actions.update_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)
+        actions.update_working_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)
         if form.cleaned_data.get("show"):
-            actions.publish_method(**how)
+            actions.publish_working_method(**how)
 
     form = partial(
         PublishableMethodForm if publishes and not shown else MethodForm,
@@ -189,7 +189,7 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     if publishes:
         offered["show"] = Action(
             _("公开"),
-            lambda _form: actions.publish_method(**how),
+            lambda _form: actions.publish_working_method(**how),
             offered=not shown,
             success=_("已公开。"),
             icon="megaphone",
@@ -197,7 +197,7 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
         )
         offered["withdraw"] = Action(
             _("撤回"),
-            lambda _form: actions.withdraw_method(**how),
+            lambda _form: actions.withdraw_working_method(**how),
             offered=shown,
             icon="eye-off",
             note=_("不再公开。别处已经借鉴的不受影响。"),
@@ -206,10 +206,10 @@ def _build_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
 
 
 @declare_page_access(verb=WRITE, post=True)
-def show_method_record(request: Request, number: str) -> HttpResponse:
+def show_working_method_record(request: Request, number: str) -> HttpResponse:
     """Show the staff page of a working method."""
-    row = get_method_or_404(request, number, "desk")
-    offered = _build_method_actions(request.viewer, row)
+    row = get_working_method_or_404(request, number, "desk")
+    offered = _build_working_method_actions(request.viewer, row)
     links = [
         Link(_("预览公开页面"), reverse("press:method", args=[number]), "eye"),
         Link(_("打印"), reverse("press:method_pdf", args=[number]), "printer"),
@@ -218,11 +218,11 @@ def show_method_record(request: Request, number: str) -> HttpResponse:
     next_step = (
         "show" if "show" in offered and offered["show"].offered and not (row.copied and not row.card.why) else "edit"
     )
-    return serve_record(request, _build_method_record(row), offered, next_step=next_step, links=links)
+    return serve_record(request, _build_working_method_staff_page(row), offered, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=WRITE, get=False, post=True)
-def adopt_method(request: Request, number: str) -> HttpResponse:
+def adopt_working_method(request: Request, number: str) -> HttpResponse:
     """Copy another place's working method to one of the viewer's places."""
     viewer = request.viewer
     form = TargetPlaceForm(request.POST, places=list_permitted_places(viewer, WRITE))
@@ -230,16 +230,18 @@ def adopt_method(request: Request, number: str) -> HttpResponse:
         messages.error(request, _("请选学到哪里。"))
         return redirect("press:method", number)
     with refusal_as_message(request):
-        row = actions.copy_method(number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now())
+        row = actions.copy_working_method(
+            number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now()
+        )
         messages.success(request, _("学过来了。改成适合这里的，写上为什么改，再给大家看。"))
         return redirect("press:method_desk", row.thread.number)
     return redirect("press:method", number)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
-def serve_method_action(request: Request, number: str, what: str) -> HttpResponse:
+def serve_working_method_action(request: Request, number: str, what: str) -> HttpResponse:
     """Serve one action of a working method's staff page at its own URL."""
-    row = get_method_or_404(request, number, "desk")
-    if (action := _build_method_actions(request.viewer, row).get(what)) is None:
+    row = get_working_method_or_404(request, number, "desk")
+    if (action := _build_working_method_actions(request.viewer, row).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_method_record(row), action)
+    return serve_action(request, _build_working_method_staff_page(row), action)

@@ -11,7 +11,7 @@ from django.utils.translation import pgettext_lazy
 
 from mulin import canon
 from mulin.apps.press.rules import article_states
-from mulin.apps.press.rules.blocks import Block, load_blocks
+from mulin.apps.press.rules.blocks import Block, load_article_blocks
 from mulin.core.i18n.language import choose_localized_name
 
 
@@ -78,7 +78,7 @@ class Article(models.Model):
     @property
     def parts(self) -> tuple[Block, ...]:
         """Return the article's text as blocks."""
-        return load_blocks(self.blocks)
+        return load_article_blocks(self.blocks)
 
     @property
     def words(self) -> str:

@@ -8,7 +8,7 @@ import uuid
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit, load_pieces
+from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit, load_newspaper_pieces
 
 
 class Issue(models.Model):
@@ -73,7 +73,7 @@ class Issue(models.Model):
     @property
     def pieces(self) -> list[ComposedPiece]:
         """Return the pieces on the issue's pages, in reading order."""
-        return load_pieces(self.content)
+        return load_newspaper_pieces(self.content)
 
     @property
     def noted(self) -> list[str]:

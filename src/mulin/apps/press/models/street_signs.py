@@ -55,4 +55,4 @@ class Sign(models.Model):
     @property
     def printed(self) -> tuple[street_signs.Arrow, ...]:
         """Return the arrows printed on the sign."""
-        return street_signs.load_arrows(self.arrows)
+        return street_signs.load_sign_arrows(self.arrows)

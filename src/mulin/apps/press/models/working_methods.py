@@ -39,12 +39,12 @@ class Method(models.Model):
     @property
     def card(self) -> rules.MethodCard:
         """Return the working method's stored content, parsed into a `MethodCard`."""
-        return rules.parse_method_card(json.loads(self.content))
+        return rules.parse_working_method_card(json.loads(self.content))
 
     @property
     def original(self) -> rules.MethodCard | None:
         """Return the content of the original working method as it was when copied, or None if this is no copy."""
-        return rules.parse_method_card(json.loads(self.copied)) if self.copied else None
+        return rules.parse_working_method_card(json.loads(self.copied)) if self.copied else None
 
     @property
     def figures(self) -> tuple[working_method_file.ExportedFigure, ...]:

@@ -24,9 +24,9 @@ def load_logo_fonts() -> identity.Type:
 def build_pdf_style(face: identity.Face) -> typeset.Look:
     """Build the colours and logo that a community's PDFs use."""
     main, tint, gold = (format_hex_colour(getattr(face.palette, name)) for name in ("main", "tint", "gold"))
-    on_colour = lockups.draw_mark_only_logo(face, "reversed").svg()
+    on_colour = lockups.draw_logo_without_text(face, "reversed").svg()
     return typeset.Look(
-        main=main, tint=tint, gold=gold, mark=lockups.draw_mark_only_logo(face).svg(), reversed=on_colour
+        main=main, tint=tint, gold=gold, mark=lockups.draw_logo_without_text(face).svg(), reversed=on_colour
     )
 
 

@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Sign, SignKind
 from mulin.apps.press.paper.branding import load_logo_fonts
 from mulin.apps.press.queries.branding import get_community_logo
-from mulin.apps.press.queries.street_signs import SignPosition, compute_current_arrows
+from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows
 from mulin.apps.press.queries.surroundings import STEP_FREE_VALUES, build_sign_surroundings
 from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records.days import to_local_date
@@ -17,7 +17,7 @@ from mulin.core.refusals import Refusal
 from mulin.engines import identity
 
 
-def _format_pace_note(day: str, credit: str = "") -> str:
+def _format_walking_pace_note(day: str, credit: str = "") -> str:
     """Format a sign's footnote on the walking pace, in Chinese whatever the interface language."""
     return "　".join(filter(None, (f"按老人的步速算的，{day}", "Minutes at the pace of older people", credit)))
 
@@ -27,7 +27,7 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不出要走几分钟。"))
-    face, arrows = get_community_logo(sign.place), compute_current_arrows(known, sign)
+    face, arrows = get_community_logo(sign.place), compute_current_sign_arrows(known, sign)
     day = to_local_date(now)
     said = f"{day.year}年{day.month}月{day.day}日"
     if sign.kind == SignKind.MAP:
@@ -37,10 +37,10 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
             load_logo_fonts(),
             around,
             sign.heading,
-            _format_pace_note(f"{said}。浅色：五分钟走得到", known.credit),
+            _format_walking_pace_note(f"{said}。浅色：五分钟走得到", known.credit),
         )
     pointers = [
         identity.Pointer(one.turn, one.need, one.name, one.name_en, one.minutes, STEP_FREE_VALUES[one.step_free])
         for one in arrows
     ]
-    return identity.post(face, load_logo_fonts(), identity.in_order(pointers), _format_pace_note(said))
+    return identity.post(face, load_logo_fonts(), identity.in_order(pointers), _format_walking_pace_note(said))

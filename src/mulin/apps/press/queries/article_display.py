@@ -46,7 +46,7 @@ class DisplayBlock:
     counted: ComputedFigure | None = None
 
 
-def compute_live_figure(block: LiveFigure) -> ComputedFigure:
+def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     """Compute the current value of a statistic embedded in an article, cached for a minute."""
     figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
     key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
@@ -71,7 +71,7 @@ def compute_live_figure(block: LiveFigure) -> ComputedFigure:
     )
 
 
-def build_display_blocks(article: Article) -> list[DisplayBlock]:
+def build_article_display_blocks(article: Article) -> list[DisplayBlock]:
     """Return an article's blocks ready for display, skipping photos that were removed."""
     photos = {photo.number: photo for photo in article.photos.select_related("file")}
     found = []
@@ -79,7 +79,7 @@ def build_display_blocks(article: Article) -> list[DisplayBlock]:
         if isinstance(block, Picture):
             found += [DisplayBlock("photo", block, photo=photos[block.photo])] if block.photo in photos else []
         else:
-            counted = compute_live_figure(block) if isinstance(block, LiveFigure) else None
+            counted = compute_article_live_statistic(block) if isinstance(block, LiveFigure) else None
             found.append(DisplayBlock(BLOCK_TYPE_NAMES[type(block)], block, counted=counted))
     return found
 
@@ -99,7 +99,7 @@ def build_markup_vocabulary(here: str) -> MarkupVocabulary:
     return MarkupVocabulary(named, dict(rows), here)
 
 
-def list_top_sections(rows: QuerySet[Article]) -> list[str]:
+def list_largest_article_sections(rows: QuerySet[Article]) -> list[str]:
     """Return the newspaper sections of the given articles, those with the most articles first."""
     named = dict(rows.exclude(section="").order_by().values_list("section").annotate(n=Count("pk")))
     return sorted(named, key=lambda section: (-named[section], section))[:MAX_SECTIONS]
@@ -120,7 +120,7 @@ def build_text_only_blocks(article: Article) -> list[DisplayBlock]:
     ]
 
 
-def get_first_photos(articles: Sequence[Article]) -> dict[int, Photo]:
+def get_first_photo_per_article(articles: Sequence[Article]) -> dict[int, Photo]:
     """Return the first photo shown in each article, keyed by the article's id."""
     wanted = {row.pk: next((block.photo for block in row.parts if isinstance(block, Picture)), 0) for row in articles}
     rows = Photo.objects.filter(article__in=[key for key, number in wanted.items() if number]).select_related("file")

@@ -14,7 +14,7 @@ from mulin.apps.press.models import Article, Kind, Praise, State
 from mulin.apps.press.queries import article_display
 from mulin.apps.press.rules import article_markup
 from mulin.apps.press.rules.article_markup import MarkupVocabulary
-from mulin.apps.press.rules.blocks import LiveFigure, load_blocks
+from mulin.apps.press.rules.blocks import LiveFigure, load_article_blocks
 from mulin.apps.press.rules.text_diff import DiffLine, diff_texts
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -50,7 +50,7 @@ def get_article_history(article: Article, viewer: Viewer) -> dict[str, Any]:
     }
 
 
-def get_praise_context(article: Article, today: date) -> dict[str, Any]:
+def get_praise_consent_context(article: Article, today: date) -> dict[str, Any]:
     """Return an article's praise record and who may still consent as guardian; empty for other articles."""
     if article.kind != Kind.PRAISE or article.state not in ACTIVE_STATES:
         return {}
@@ -63,7 +63,7 @@ def _format_revision_text(words: str, known: MarkupVocabulary) -> str:
     """Format a stored revision as text: its header fields, then its blocks in editor markup."""
     said = json.loads(words)
     heads = [f"【{name}】{said[key]}" for key, name in HEADER_LABELS.items() if said[key]]
-    return "\n".join([*heads, article_markup.format_article_markup(load_blocks(said["blocks"]), known)])
+    return "\n".join([*heads, article_markup.format_article_markup(load_article_blocks(said["blocks"]), known)])
 
 
 def diff_against_saved_text(typed: str, article: Article, known: MarkupVocabulary) -> list[DiffLine]:

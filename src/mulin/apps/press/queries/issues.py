@@ -37,25 +37,25 @@ from mulin.engines.typeset.newspaper import Filler, Newspaper
 UPCOMING_MEETING_WINDOW = timedelta(days=45)
 
 
-def list_offered_pieces(issue: Issue, now: datetime) -> list[Story]:
+def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
     """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
     past = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
     told = news.collect_stories(NewsPeriod(issue.place_path, issue.since, now, past))
     return [
-        *issue_composition.boost_section_leaders(told),
-        *_build_check_code_piece(now),
-        *_build_corrections_piece(issue),
+        *issue_composition.boost_top_stories_per_section(told),
+        *_build_check_code_news_story(now),
+        *_build_corrections_news_story(issue),
     ]
 
 
-def _find_last_sealed_day(now: datetime) -> Day | None:
+def _find_last_sealed_register_day(now: datetime) -> Day | None:
     """Return the latest sealed day of the register before today, or None."""
     return Day.objects.filter(date__lt=to_local_date(now)).order_by("-date").first()
 
 
-def _build_check_code_piece(now: datetime) -> Iterable[Story]:
+def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
     """Yield the newspaper story with the register's check code, which proves that no record was rewritten."""
-    sealed = _find_last_sealed_day(now)
+    sealed = _find_last_sealed_register_day(now)
     if sealed:
         yield Story(
             key=CHECK_CODE_KEY,
@@ -71,7 +71,7 @@ def _build_check_code_piece(now: datetime) -> Iterable[Story]:
         )
 
 
-def _build_corrections_piece(issue: Issue) -> Iterable[Story]:
+def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
     """Yield the newspaper story that prints the corrections made since the last issue."""
     rows = Correction.objects.filter(issue__place_path=issue.place_path, at__gt=issue.since).select_related("issue")
     lines = []
@@ -83,7 +83,7 @@ def _build_corrections_piece(issue: Issue) -> Iterable[Story]:
         yield Story(key="corrections", section=HELP, title="更正", text=text, weight=6, must=True)
 
 
-def get_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
+def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
     """Return the publicly visible photos of newspaper pieces, keyed by file UUID."""
     wanted = [piece.photo for piece in pieces if piece.photo]
     rows = gate.filter_visible(Attachment.objects.filter(uuid__in=wanted, content_type="image/jpeg"), ANONYMOUS, "read")
@@ -104,7 +104,7 @@ def get_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]:
 def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
     """Return the pieces that go into an issue, with the editors' changes applied."""
     edits = {slot.key: slot.edit for slot in slots}
-    pictures = get_piece_photos(pieces)
+    pictures = get_newspaper_piece_photos(pieces)
     homes = dict(
         Place.objects.filter(path__in={get_community_path(p.place_path) for p in pieces if p.place_path}).values_list(
             "path", "name"
@@ -119,7 +119,7 @@ def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[S
             found.append(
                 issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=pictures.get(piece.photo))
             )
-    return issue_composition.promote_lead_piece(found)
+    return issue_composition.choose_lead_story(found)
 
 
 def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:
@@ -159,7 +159,7 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     """Build an issue's masthead and footer for the typesetter."""
     own = issue.place.kind == Kind.STREET
     publisher = get_subdistrict_office() if own else get_community_committee(issue.place_path)
-    sealed = _find_last_sealed_day(now)
+    sealed = _find_last_sealed_register_day(now)
     look = find_print_theme(issue.place_path)
     return Newspaper(
         colour=look.main if look else Newspaper.colour,
@@ -178,7 +178,7 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
     )
 
 
-def list_column_fillers(issue: Issue, now: datetime) -> tuple[Filler, ...]:
+def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ...]:
     """Return short texts, true on the given day, that fill the space at the foot of columns."""
     phone = choose_duty_phone(issue.place, find_subdistrict())
     found = [Filler("有话想说？", f"打 {phone}，或者到窗口来。说的每一句都有回音。")]

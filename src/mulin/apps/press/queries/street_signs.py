@@ -98,7 +98,7 @@ def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[s
     return tuple(found[:MAX_ARROWS])
 
 
-def compute_current_arrows(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
+def compute_current_sign_arrows(known: WalkingMap, sign: Sign) -> tuple[Arrow, ...]:
     """Compute the arrows an existing sign would have if it were made today."""
     return compute_sign_arrows(known, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), sign.needs.split())
 
@@ -117,7 +117,7 @@ def list_outdated_signs(rows: QuerySet[Sign], now: datetime) -> list[OutdatedSig
     for sign in old:
         asked = f"{sign.heading} {sign.needs}"
         if sign.uuid not in found or found[sign.uuid][0] != asked:
-            found[sign.uuid] = asked, compute_current_arrows(known, sign)
+            found[sign.uuid] = asked, compute_current_sign_arrows(known, sign)
         if reasons := describe_outdated_arrows(sign.printed, found[sign.uuid][1]):
             wrongs.append(OutdatedSign(sign, reasons))
     return wrongs

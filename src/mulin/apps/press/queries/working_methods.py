@@ -25,36 +25,36 @@ FIGURE_CACHE_SECONDS = 3600
 RELATED_FIELDS = ("thread", "place")
 
 
-def get_figure_period(today: date) -> tuple[date, date]:
+def get_past_year_date_range(today: date) -> tuple[date, date]:
     """Return the 365 days up to yesterday, used for all working methods' statistics so that they compare."""
     return today - A_YEAR, today - A_DAY
 
 
-def list_published_methods(viewer: Viewer = ANONYMOUS) -> QuerySet[Method]:
+def list_published_working_methods(viewer: Viewer = ANONYMOUS) -> QuerySet[Method]:
     """Return all published working methods, oldest first."""
     return gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "list").order_by("pk")
 
 
-def order_methods_as_tree(methods: Iterable[Method]) -> list[tuple[int, Method]]:
+def order_working_methods_as_tree(methods: Iterable[Method]) -> list[tuple[int, Method]]:
     """Return working methods with their depth, each after the one it was copied from."""
     known = {str(row.pk): row for row in methods}
-    tree = rules.flatten_copy_tree({name: str(row.came_from_id or "") for name, row in known.items()})
+    tree = rules.flatten_working_method_tree({name: str(row.came_from_id or "") for name, row in known.items()})
     return [(depth, known[name]) for depth, name in tree]
 
 
-def group_methods_by_family(methods: Iterable[Method]) -> list[list[tuple[int, Method]]]:
+def group_working_methods_by_original(methods: Iterable[Method]) -> list[list[tuple[int, Method]]]:
     """Return one tree for each original working method and its copies."""
     found: list[list[tuple[int, Method]]] = []
-    for depth, row in order_methods_as_tree(methods):
+    for depth, row in order_working_methods_as_tree(methods):
         if not depth:
             found.append([])
         found[-1].append((depth, row))
     return found
 
 
-def list_related_methods(method: Method) -> list[tuple[int, Method]]:
+def list_related_working_methods(method: Method) -> list[tuple[int, Method]]:
     """Return the tree of published originals and copies that a working method belongs to."""
-    tree = order_methods_as_tree(list_published_methods())
+    tree = order_working_methods_as_tree(list_published_working_methods())
     if all(row.pk != method.pk for _depth, row in tree):
         return []
     start = end = next(place for place, (_depth, row) in enumerate(tree) if row.pk == method.pk)
@@ -76,9 +76,9 @@ class MethodFigure:
     until: date
 
 
-def _compute_cached_figure(figure: figures.QuotableFigure, place: str, today: date) -> int | None:
+def _compute_cached_yearly_statistic(figure: figures.QuotableFigure, place: str, today: date) -> int | None:
     """Compute a figure for a place over the last year, cached for an hour."""
-    since, until = get_figure_period(today)
+    since, until = get_past_year_date_range(today)
     key = f"mulin.method.{figure.key}.{place}.{until}"
     known: tuple[int | None] | None = cache.get(key)
     if known is None:
@@ -88,7 +88,9 @@ def _compute_cached_figure(figure: figures.QuotableFigure, place: str, today: da
     return known[0]
 
 
-def list_method_figures(method: Method, today: date, keys: Sequence[str] | None = None) -> list[MethodFigure]:
+def list_working_method_statistics(
+    method: Method, today: date, keys: Sequence[str] | None = None
+) -> list[MethodFigure]:
     """Return a working method's statistics: computed now if it is local, as imported if it is from outside."""
     if method.home:
         return [MethodFigure(one.key, one.name, one.value, date.fromisoformat(one.day)) for one in method.figures]
@@ -96,18 +98,20 @@ def list_method_figures(method: Method, today: date, keys: Sequence[str] | None 
     for key in method.card.figures if keys is None else keys:
         figure = figures.find_quotable_figure(key)
         if figure is not None:
-            number = _compute_cached_figure(figure, method.place_path, today)
+            number = _compute_cached_yearly_statistic(figure, method.place_path, today)
             found.append(
-                MethodFigure(key, figure.title, "" if number is None else str(number), get_figure_period(today)[1])
+                MethodFigure(
+                    key, figure.title, "" if number is None else str(number), get_past_year_date_range(today)[1]
+                )
             )
     return found
 
 
-def list_shown_figures(method: Method, today: date) -> list[MethodFigure]:
+def list_statistics_with_caveats(method: Method, today: date) -> list[MethodFigure]:
     """Return the statistics for a working method's page and PDF, with the further ones that qualify them."""
     chosen = filter(None, map(figures.find_quotable_figure, method.card.figures))
     keys = [*method.card.figures, *(one.key for figure in chosen for one in figure.caveats)]
-    return list_method_figures(method, today, list(dict.fromkeys(keys)))
+    return list_working_method_statistics(method, today, list(dict.fromkeys(keys)))
 
 
 @dataclass(frozen=True)
@@ -118,10 +122,10 @@ class ResultsTable:
     rows: list[tuple[Method, list[str | None]]]
 
 
-def build_results_table(methods: Sequence[Method], today: date) -> ResultsTable:
+def build_statistics_comparison_table(methods: Sequence[Method], today: date) -> ResultsTable:
     """Tabulate the same statistics for related working methods, with None where a place does not count one."""
     keys = list(dict.fromkeys(key for row in methods for key in row.card.figures))
-    by_card = [(row, {one.key: one for one in list_method_figures(row, today, keys)}) for row in methods]
+    by_card = [(row, {one.key: one for one in list_working_method_statistics(row, today, keys)}) for row in methods]
     titles = {one.key: one.title for _row, known in reversed(by_card) for one in known.values()}
     keys = [key for key in keys if key in titles]
     rows = [(row, [known[key].value if key in known else None for key in keys]) for row, known in by_card]
@@ -131,20 +135,25 @@ def build_results_table(methods: Sequence[Method], today: date) -> ResultsTable:
 def list_changes_from_original(method: Method) -> list[ComparisonRow]:
     """Return what a copied working method changed from its original; empty if it is no copy."""
     original = method.original
-    return [one for one in rules.compare_method_cards(original, method.card) if not one.same] if original else []
+    return (
+        [one for one in rules.compare_working_method_cards(original, method.card) if not one.same] if original else []
+    )
 
 
-def export_method_file(method: Method, today: date) -> bytes:
+def export_working_method_file(method: Method, today: date) -> bytes:
     """Export a working method and its published ancestors as a file for another installation."""
-    line, known = [method], {row.pk: row for row in list_published_methods()}
+    line, known = [method], {row.pk: row for row in list_published_working_methods()}
     while (above := known.get(line[-1].came_from_id or 0)) and len(line) < MAX_CARDS:
         line.append(above)
     with translation.override("zh-hans"):
-        sent = [_build_exported_method(row, after, today) for row, after in zip(line, [*line[1:], None], strict=True)]
-    return working_method_file.dump_method_file(sent, made=today)
+        sent = [
+            _build_exported_working_method(row, after, today)
+            for row, after in zip(line, [*line[1:], None], strict=True)
+        ]
+    return working_method_file.dump_working_method_file(sent, made=today)
 
 
-def _build_exported_method(row: Method, above: Method | None, today: date) -> ExportedMethod:
+def _build_exported_working_method(row: Method, above: Method | None, today: date) -> ExportedMethod:
     return ExportedMethod(
         uuid=str(row.uuid),
         revision=row.revision,
@@ -154,12 +163,12 @@ def _build_exported_method(row: Method, above: Method | None, today: date) -> Ex
         copied=row.original,
         figures=tuple(
             working_method_file.ExportedFigure(one.key, str(one.title), one.value, one.until.isoformat())
-            for one in list_method_figures(row, today)
+            for one in list_working_method_statistics(row, today)
         ),
     )
 
 
-def list_editable_methods(viewer: Viewer) -> QuerySet[Method]:
+def list_editable_working_methods(viewer: Viewer) -> QuerySet[Method]:
     """Return the working methods of the places the viewer writes for, most recently changed first."""
     rows = gate.filter_visible(Method.objects.select_related(*RELATED_FIELDS), viewer, "desk")
     return rows.order_by("-thread__changed_at")

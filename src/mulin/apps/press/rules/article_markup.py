@@ -50,7 +50,7 @@ def _parse_dates(text: str) -> list[date]:
         return []
 
 
-def _parse_figure_block(text: str, known: MarkupVocabulary) -> LiveFigure:
+def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigure:
     days = _parse_dates(text)
     named = max((title for title in known.figures if title in text), key=len, default="")
     if not named:
@@ -75,7 +75,7 @@ def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
     if photo:
         return Picture(int(photo[1]), text)
     if mark == FIGURE:
-        return _parse_figure_block(text, known)
+        return _parse_live_statistic_markup(text, known)
     if mark == HEADING or not text:
         return Heading(text or mark)
     if mark == QUOTE:

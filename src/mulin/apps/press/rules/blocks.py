@@ -84,10 +84,10 @@ BLOCK_TYPES: dict[str, type[Any]] = {
 BLOCK_TYPE_NAMES = {kind: name for name, kind in BLOCK_TYPES.items()}
 
 
-def dump_blocks(blocks: Iterable[Block]) -> str:
+def dump_article_blocks(blocks: Iterable[Block]) -> str:
     """Serialise article blocks as the canonical JSON that is stored and hashed.
 
-    >>> dump_blocks([Paragraph("灯亮了。"), Picture(1)])
+    >>> dump_article_blocks([Paragraph("灯亮了。"), Picture(1)])
     '[{"is":"paragraph","text":"灯亮了。"},{"caption":"","is":"photo","photo":1}]'
     """
     return canon.to_canonical_json([{"is": BLOCK_TYPE_NAMES[type(block)], **asdict(block)} for block in blocks])
@@ -98,10 +98,10 @@ def _convert_lists_to_tuples(value: Any) -> Any:
 
 
 @lru_cache(128)  # a list asks for the summary and for the photo of each
-def load_blocks(text: str) -> tuple[Block, ...]:
+def load_article_blocks(text: str) -> tuple[Block, ...]:
     """Parse stored JSON into article blocks.
 
-    >>> load_blocks(dump_blocks([Facts((("时间", "周三下午两点"),))]))
+    >>> load_article_blocks(dump_article_blocks([Facts((("时间", "周三下午两点"),))]))
     (Facts(rows=(('时间', '周三下午两点'),)),)
     """
     return tuple(
@@ -112,7 +112,7 @@ def load_blocks(text: str) -> tuple[Block, ...]:
     )
 
 
-def list_text_lines(blocks: Iterable[Block]) -> list[str]:
+def list_article_text_lines(blocks: Iterable[Block]) -> list[str]:
     """Return the plain text of article blocks line by line, for search, feeds and reading aloud."""
     found: list[str] = []
     for block in blocks:

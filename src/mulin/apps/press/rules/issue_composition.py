@@ -126,11 +126,11 @@ def apply_piece_edit(
     )
 
 
-def boost_section_leaders(pieces: Sequence[news.Story]) -> list[news.Story]:
+def boost_top_stories_per_section(pieces: Sequence[news.Story]) -> list[news.Story]:
     """Raise the priority of each newspaper section's top two stories, so that no section is crowded out.
 
     >>> letters = [news.Story(key=str(n), section="来信", title="谢谢", text=("好。",), weight=n) for n in (3, 5, 4)]
-    >>> [piece.weight for piece in boost_section_leaders(letters)]
+    >>> [piece.weight for piece in boost_top_stories_per_section(letters)]
     [3, 7, 7]
     """
     sections: dict[str, list[news.Story]] = {}
@@ -143,7 +143,7 @@ def boost_section_leaders(pieces: Sequence[news.Story]) -> list[news.Story]:
     ]
 
 
-def _is_wanted_by_editor(edit: PieceEdit) -> bool:
+def _is_story_prioritized_by_editor(edit: PieceEdit) -> bool:
     """Return whether an editor required, pinned, weighted or rewrote a piece."""
     return bool(edit.must or edit.page or edit.weight or edit.text)
 
@@ -169,7 +169,11 @@ def drop_duplicate_stories(
     articles = [piece for piece in there if piece.key.startswith("article:")]
     stories = [piece for piece in there if piece.key.startswith(("matter:", "meeting:"))]
     stories.sort(
-        key=lambda piece: (not _is_wanted_by_editor(edit[piece.key]), -max(len(piece.about), 1), -piece.weight)
+        key=lambda piece: (
+            not _is_story_prioritized_by_editor(edit[piece.key]),
+            -max(len(piece.about), 1),
+            -piece.weight,
+        )
     )
     tellers: dict[str, news.Story] = {}
     again, weights = {}, {piece.key: piece.weight for piece in pieces}
@@ -181,7 +185,7 @@ def drop_duplicate_stories(
             or next((one for one in long_enough if number in words[one.key] or piece.number in words[one.key]), None)
             for number in numbers
         ]
-        if (first := found[0]) and all(found) and not _is_wanted_by_editor(edit[piece.key]):
+        if (first := found[0]) and all(found) and not _is_story_prioritized_by_editor(edit[piece.key]):
             again[piece.key] = (edit[first.key].title or first.title).replace("\n", "")
             weights[first.key] = max(weights[first.key], piece.weight)
         else:
@@ -189,7 +193,7 @@ def drop_duplicate_stories(
     return [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in again], again
 
 
-def promote_lead_piece(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
+def choose_lead_story(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
     """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
     if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
         return list(pieces)
@@ -228,11 +232,11 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
     )
 
 
-def dump_pieces(pieces: Iterable[ComposedPiece]) -> str:
+def dump_newspaper_pieces(pieces: Iterable[ComposedPiece]) -> str:
     """Serialise an issue's pieces as canonical JSON.
 
     >>> piece = ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=PiecePhoto("f", "灯", "灯"))
-    >>> load_pieces(dump_pieces([piece])) == [piece]
+    >>> load_newspaper_pieces(dump_newspaper_pieces([piece])) == [piece]
     True
     """
     return canon.to_canonical_json([asdict(piece) for piece in pieces])
@@ -242,7 +246,7 @@ def _convert_lists_to_tuples(value: Any) -> Any:
     return tuple(map(_convert_lists_to_tuples, value)) if isinstance(value, list) else value
 
 
-def load_pieces(text: str) -> list[ComposedPiece]:
+def load_newspaper_pieces(text: str) -> list[ComposedPiece]:
     """Parse stored JSON into an issue's pieces."""
     found = []
     for said in json.loads(text or "[]"):

@@ -31,16 +31,16 @@ class Arrow:
     step_free: str = ""
 
 
-def dump_arrows(arrows: Sequence[Arrow]) -> str:
+def dump_sign_arrows(arrows: Sequence[Arrow]) -> str:
     """Serialise a sign's arrows as canonical JSON.
 
-    >>> load_arrows(dump_arrows([Arrow("f", "bus", "车站", "", 90, 3)]))[0].turn
+    >>> load_sign_arrows(dump_sign_arrows([Arrow("f", "bus", "车站", "", 90, 3)]))[0].turn
     90
     """
     return canon.to_canonical_json([asdict(arrow) for arrow in arrows])
 
 
-def load_arrows(text: str) -> tuple[Arrow, ...]:
+def load_sign_arrows(text: str) -> tuple[Arrow, ...]:
     """Parse stored JSON into a sign's arrows."""
     return tuple(Arrow(**raw) for raw in json.loads(text))
 

@@ -47,7 +47,7 @@ def _diff_phrases(before: str, after: str) -> DiffLine | None:
     return DiffLine(tuple(pieces))
 
 
-def _mark_whole_lines(kind: str, lines: Sequence[str]) -> Iterator[DiffLine]:
+def _build_whole_line_diffs(kind: str, lines: Sequence[str]) -> Iterator[DiffLine]:
     yield from (DiffLine((DiffSegment(kind, line),)) for line in lines)
 
 
@@ -62,7 +62,7 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
     found: list[DiffLine] = []
     for what, i, j, k, n in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         if what == "equal":
-            found += _mark_whole_lines("same", old[i:j])
+            found += _build_whole_line_diffs("same", old[i:j])
             continue
         paired = min(j - i, n - k)
         for offset in range(paired):
@@ -70,7 +70,13 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
             found += (
                 [line]
                 if line
-                else [*_mark_whole_lines("gone", [old[i + offset]]), *_mark_whole_lines("new", [new[k + offset]])]
+                else [
+                    *_build_whole_line_diffs("gone", [old[i + offset]]),
+                    *_build_whole_line_diffs("new", [new[k + offset]]),
+                ]
             )
-        found += [*_mark_whole_lines("gone", old[i + paired : j]), *_mark_whole_lines("new", new[k + paired : n])]
+        found += [
+            *_build_whole_line_diffs("gone", old[i + paired : j]),
+            *_build_whole_line_diffs("new", new[k + paired : n]),
+        ]
     return found

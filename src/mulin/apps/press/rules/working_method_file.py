@@ -13,7 +13,12 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.apps.press.rules.working_methods import MAX_FIGURES, MethodCard, list_card_errors, parse_method_card
+from mulin.apps.press.rules.working_methods import (
+    MAX_FIGURES,
+    MethodCard,
+    list_working_method_errors,
+    parse_working_method_card,
+)
 from mulin.core.refusals import Refusal, require
 
 FORMAT, VERSION = "mulin.method", 1
@@ -57,26 +62,26 @@ class ExportedMethod:
         }
 
 
-def dump_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
+def dump_working_method_file(cards: Sequence[ExportedMethod], *, made: date) -> bytes:
     """Serialise a working method, then its ancestors, as readable JSON with a check code."""
     body = {"format": FORMAT, "version": VERSION, "made": made.isoformat(), "cards": [one.to_dict() for one in cards]}
     whole = body | {"code": canon.compute_check_code(canon.to_canonical_json(body))}
     return (json.dumps(whole, ensure_ascii=False, indent=1) + "\n").encode()
 
 
-def parse_method_file(data: bytes) -> list[ExportedMethod]:
+def parse_working_method_file(data: bytes) -> list[ExportedMethod]:
     """Validate an exchange file and return its working methods, the exported one first."""
-    whole = _load_checked_json(data)
-    found = list(_list_file_errors(whole["cards"]))
+    whole = _load_json_verifying_check_code(data)
+    found = list(_list_import_file_errors(whole["cards"]))
     if found:
         more = (
             _("还有 %(n)s 处。") % {"n": len(found) - MAX_REPORTED_ERRORS} if len(found) > MAX_REPORTED_ERRORS else ""
         )
         raise Refusal(" ".join([_("这个文件不能用，什么也没有存。"), *found[:MAX_REPORTED_ERRORS], more]).strip())
-    return [_parse_exported_method(row) for row in whole["cards"]]
+    return [_parse_exported_working_method(row) for row in whole["cards"]]
 
 
-def _load_checked_json(data: bytes) -> dict[str, Any]:
+def _load_json_verifying_check_code(data: bytes) -> dict[str, Any]:
     require(len(data) <= MAX_FILE_BYTES, _("文件太大了，不像是一张工作法。"))
     try:
         whole = json.loads(data.decode("utf-8-sig"))
@@ -97,10 +102,10 @@ def _load_checked_json(data: bytes) -> dict[str, Any]:
     return dict(whole)
 
 
-def _list_file_errors(rows: Sequence[Any]) -> Iterator[str]:
+def _list_import_file_errors(rows: Sequence[Any]) -> Iterator[str]:
     """Yield the errors in an imported file's working methods, each with the method's position in the file."""
     for number, row in enumerate(rows, 1):
-        said = list(_list_row_errors(row))
+        said = list(_list_imported_working_method_errors(row))
         yield from (_("第 %(n)s 张：%(what)s") % {"n": number, "what": what} for what in said)
         if said and not _has_uuid_fields(row):
             return
@@ -115,7 +120,7 @@ def _has_uuid_fields(row: Any) -> bool:
     return isinstance(row, dict) and isinstance(row.get("uuid"), str) and isinstance(row.get("came_from"), str)
 
 
-def _list_row_errors(row: Any) -> Iterator[str]:
+def _list_imported_working_method_errors(row: Any) -> Iterator[str]:
     if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
         yield _("没有编号。")
         return
@@ -126,8 +131,12 @@ def _list_row_errors(row: Any) -> Iterator[str]:
         yield _("没有写是哪里的。")
     copied = row.get("copied")
     for card in [row.get("card")] + ([copied] if copied is not None else []):
-        yield from list_card_errors(parse_method_card(card)) if _is_method_card(card) else [_("缺了几栏。")]
-    if not _is_figure_list(row.get("figures")):
+        yield from (
+            list_working_method_errors(parse_working_method_card(card))
+            if _is_working_method_card(card)
+            else [_("缺了几栏。")]
+        )
+    if not _is_valid_statistics_list(row.get("figures")):
         yield _("数字看不懂。")
 
 
@@ -138,7 +147,7 @@ def _is_uuid(text: str) -> bool:
         return False
 
 
-def _is_method_card(card: Any) -> bool:
+def _is_working_method_card(card: Any) -> bool:
     return (
         isinstance(card, Mapping)
         and all(isinstance(card.get(name), str) for name in _TEXTS)
@@ -150,7 +159,7 @@ def _is_string_list(texts: Any) -> bool:
     return isinstance(texts, list) and all(isinstance(text, str) for text in texts)
 
 
-def _is_figure_list(figures: Any) -> bool:
+def _is_valid_statistics_list(figures: Any) -> bool:
     names = {"key", "name", "value", "day"}
     return (
         isinstance(figures, list)
@@ -168,13 +177,13 @@ def _is_iso_date(text: str) -> bool:
         return False
 
 
-def _parse_exported_method(row: Mapping[str, Any]) -> ExportedMethod:
+def _parse_exported_working_method(row: Mapping[str, Any]) -> ExportedMethod:
     return ExportedMethod(
         uuid=row["uuid"],
         revision=row["revision"],
         came_from=row["came_from"],
         home=row["home"],
-        card=parse_method_card(row["card"]),
-        copied=parse_method_card(row["copied"]) if row["copied"] else None,
+        card=parse_working_method_card(row["card"]),
+        copied=parse_working_method_card(row["copied"]) if row["copied"] else None,
         figures=tuple(ExportedFigure(**one) for one in row["figures"]),
     )

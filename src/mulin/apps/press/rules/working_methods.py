@@ -50,11 +50,11 @@ class MethodCard:
         return {name: list(value) if isinstance(value, tuple) else value for name, value in asdict(self).items()}
 
 
-def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
+def parse_working_method_card(plain: Mapping[str, Any]) -> MethodCard:
     """Build a working method's content (card) from its stored dictionary.
 
     >>> card = MethodCard("三会", "没有人听", ("谈", "议", "评"), "书记", "不花钱", "办成了")
-    >>> parse_method_card(card.to_dict()) == card
+    >>> parse_working_method_card(card.to_dict()) == card
     True
     """
     names = {field.name for field in fields(MethodCard)}
@@ -64,7 +64,7 @@ def parse_method_card(plain: Mapping[str, Any]) -> MethodCard:
     return MethodCard(**found)
 
 
-def list_card_errors(card: MethodCard) -> Iterator[str]:
+def list_working_method_errors(card: MethodCard) -> Iterator[str]:
     """Yield a sentence for each validation error in a working method's content."""
     for name, (title, longest) in PARTS.items():
         text = getattr(card, name)
@@ -83,8 +83,8 @@ def list_card_errors(card: MethodCard) -> Iterator[str]:
         yield _("数字最多选 %(most)s 个，每个一次。") % {"most": MAX_FIGURES}
 
 
-def require_valid_card(card: MethodCard) -> None:
-    found = list(list_card_errors(card))
+def require_valid_working_method(card: MethodCard) -> None:
+    found = list(list_working_method_errors(card))
     require(not found, " ".join(found))
 
 
@@ -97,14 +97,14 @@ _TRANSITIONS = {
 }
 
 
-def compute_next_method_state(state: str, verb: str) -> str:
+def compute_next_working_method_state(state: str, verb: str) -> str:
     """Return a working method's state after an event, refusing a transition that is not allowed.
 
-    >>> compute_next_method_state("", "method_written")
+    >>> compute_next_working_method_state("", "method_written")
     'draft'
-    >>> compute_next_method_state("draft", "method_shown")
+    >>> compute_next_working_method_state("draft", "method_shown")
     'shown'
-    >>> compute_next_method_state("shown", "method_withdrawn")
+    >>> compute_next_working_method_state("shown", "method_withdrawn")
     'withdrawn'
     """
     require(state in _TRANSITIONS[verb], gettext_lazy("这张工作法现在不能这样做，请刷新看看。"))
@@ -124,7 +124,7 @@ class ComparisonRow(NamedTuple):
         return self.before == self.after
 
 
-def _pair_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
+def _pair_original_and_copied_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[ComparisonRow]:
     """Pair a copied working method's steps with the original's, by new number or, if removed, the old."""
     for _what, begin, end, start, stop in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         for before, after in zip_longest(range(begin, end), range(start, stop)):
@@ -132,24 +132,24 @@ def _pair_steps(old: tuple[str, ...], new: tuple[str, ...]) -> Iterator[Comparis
             yield ComparisonRow(title, "" if before is None else old[before], "" if after is None else new[after])
 
 
-def compare_method_cards(original: MethodCard, copy: MethodCard) -> list[ComparisonRow]:
+def compare_working_method_cards(original: MethodCard, copy: MethodCard) -> list[ComparisonRow]:
     """Compare the steps, people and cost of a working method and its copy; other parts are always local.
 
     >>> first = MethodCard("三会", "没有人听", ("贴通知", "谈", "评"), "书记", "不花钱", "办成了")
     >>> second = MethodCard("三会", "没有人听", ("贴通知", "上门请", "谈"), "书记", "茶水", "办成了")
-    >>> [tuple(one) for one in compare_method_cards(first, second) if not one.same]
+    >>> [tuple(one) for one in compare_working_method_cards(first, second) if not one.same]
     [('第 2 步', '', '上门请'), ('原第 3 步', '评', ''), ('花多少钱和时间', '不花钱', '茶水')]
     """
     takes = [
         ComparisonRow(str(PARTS[name][0]), getattr(original, name), getattr(copy, name)) for name in ("people", "cost")
     ]
-    return [*_pair_steps(original.steps, copy.steps), *takes]
+    return [*_pair_original_and_copied_steps(original.steps, copy.steps), *takes]
 
 
-def list_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
+def list_working_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
     """Return the chain of working methods that one was copied from, the earliest first and itself last.
 
-    >>> list_method_ancestry("c", {"a": "", "b": "a", "c": "b"})
+    >>> list_working_method_ancestry("c", {"a": "", "b": "a", "c": "b"})
     ['a', 'b', 'c']
     """
     found = [of]
@@ -158,10 +158,10 @@ def list_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
     return found
 
 
-def flatten_copy_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
+def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
     """Return each working method's key and tree depth, copies after their original, else in the given order.
 
-    >>> flatten_copy_tree({"a": "", "b": "", "c": "a", "d": "c"})
+    >>> flatten_working_method_tree({"a": "", "b": "", "c": "a", "d": "c"})
     [(0, 'a'), (1, 'c'), (2, 'd'), (0, 'b')]
     """
     below: dict[str, list[str]] = {}

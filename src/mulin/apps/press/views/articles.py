@@ -18,14 +18,14 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Article, Kind, State
 from mulin.apps.press.queries import article_display
 from mulin.apps.press.queries.articles import list_published_articles
-from mulin.apps.press.rules.blocks import Picture, list_text_lines
+from mulin.apps.press.rules.blocks import Picture, list_article_text_lines
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, get_community_title, get_duty_phone, list_communities
 from mulin.core.records.days import to_local_date
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import describe_character
@@ -52,7 +52,7 @@ def _require_known_place(place: str) -> bool:
 
 def summarize_article(article: Article) -> str:
     """Return an article's teaser for lists: its subtitle, or else the start of its text."""
-    said = " ".join(list_text_lines(article.parts))
+    said = " ".join(list_article_text_lines(article.parts))
     first = SENTENCE.match(said)
     return article.deck or (first[0] if first else Truncator(said).chars(60))
 
@@ -73,9 +73,9 @@ def list_public_articles(request: Request) -> HttpResponse:
     rows = list_published_articles(
         asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else STORY_KINDS, above=True
     )
-    sections = article_display.list_top_sections(rows)
+    sections = article_display.list_largest_article_sections(rows)
     shown = Paginator(rows.filter(section=section) if section else rows, ROWS).get_page(request.GET.get("page"))
-    photos = article_display.get_first_photos(list(shown))
+    photos = article_display.get_first_photo_per_article(list(shown))
     told = [(row, summarize_article(row), photos.get(row.pk)) for row in shown]
     pinned = (
         list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
@@ -110,7 +110,7 @@ def show_notice_board(request: Request) -> HttpResponse:
             for row in shown
         ],
         "communities": list_communities(),
-        "day": find_latest_sealed_day(),
+        "day": find_latest_day_with_checksum(),
         "now": now,
     }
     return render(request, "press/board.html", context)
@@ -127,13 +127,13 @@ def show_article(request: Request, number: str) -> HttpResponse:
     row, now = _get_public_article_or_404(request, number), timezone.now()
     if row.state == State.WITHDRAWN:
         return render(request, "press/withdrawn.html", {"article": row}, status=GONE)
-    shown = article_display.build_display_blocks(row)
+    shown = article_display.build_article_display_blocks(row)
     context = {
         "article": row,
         "parts": shown,
         "corrections": article_display.list_article_corrections(row),
         "expired": row.expire_at and row.expire_at <= now,
-        "rare": list_rare_characters([row.title, row.deck, row.byline, *list_text_lines(row.parts)]),
+        "rare": list_rare_characters([row.title, row.deck, row.byline, *list_article_text_lines(row.parts)]),
         "more": article_display.list_related_articles(row, now),
         "summary": summarize_article(row),
         "photo": next((part.photo for part in shown if part.photo), None),
@@ -147,8 +147,8 @@ def download_article_poster(request: Request, number: str) -> HttpResponse:
     row = _get_public_article_or_404(request, number)
     if row.state == State.WITHDRAWN or row.publish_at is None:
         raise Http404
-    day = find_latest_sealed_day()
-    said = [text for block in row.parts if not isinstance(block, Picture) for text in list_text_lines([block])]
+    day = find_latest_day_with_checksum()
+    said = [text for block in row.parts if not isinstance(block, Picture) for text in list_article_text_lines([block])]
     piece = typeset.Notice(
         community=row.place.title,
         title=row.title,
@@ -185,7 +185,7 @@ def serve_article_feed(request: Request) -> HttpResponse:
         made.add_item(
             title=row.title,
             link=link,
-            description="\n".join(list_text_lines(row.parts)),
+            description="\n".join(list_article_text_lines(row.parts)),
             unique_id=f"urn:uuid:{row.uuid}",
             pubdate=row.publish_at,
             updateddate=row.thread.changed_at,

@@ -25,7 +25,7 @@ HOUR = 3600
 SVG, CSS = "image/svg+xml", "text/css; charset=utf-8"
 LOGO_VARIANTS: dict[str, Callable[[identity.Face], str]] = {
     "favicon": identity.favicon,
-    "mark": lambda face: lockups.draw_mark_only_logo(face).svg(),
+    "mark": lambda face: lockups.draw_logo_without_text(face).svg(),
     "lying": lambda face: lockups.lying(face, load_logo_fonts()).svg(),
     "lying-reversed": lambda face: lockups.lying(face, load_logo_fonts(), "reversed").svg(),
     "standing": lambda face: lockups.draw_vertical_logo(face, load_logo_fonts()).svg(),

@@ -18,36 +18,38 @@ from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 
-def get_method_or_404(request: Request, number: str, purpose: str = "read") -> Method:
+def get_working_method_or_404(request: Request, number: str, purpose: str = "read") -> Method:
     """Return the working method with a number, raising 404 unless the viewer may see it."""
     rows = Method.objects.select_related("thread", "place", "came_from__thread", "came_from__place")
     return gate.get_visible_or_404(rows, request.viewer, purpose, thread__number=number)
 
 
 @declare_page_access(everybody=True)
-def list_public_methods(request: Request) -> HttpResponse:
+def list_public_working_methods(request: Request) -> HttpResponse:
     """List the published working methods, each under the one it was copied from."""
     viewer = request.viewer
     context = {
-        "families": queries.group_methods_by_family(queries.list_published_methods()),
+        "families": queries.group_working_methods_by_original(queries.list_published_working_methods()),
         "may_write": viewer.can_somewhere(WRITE),
     }
     return render(request, "press/methods.html", context)
 
 
 @declare_page_access(everybody=True)
-def show_method(request: Request, number: str) -> HttpResponse:
+def show_working_method(request: Request, number: str) -> HttpResponse:
     """Show a working method with its figures, its original and its copies."""
-    viewer, row, today = request.viewer, get_method_or_404(request, number), to_local_date(timezone.now())
-    tree = queries.list_related_methods(row)
+    viewer, row, today = request.viewer, get_working_method_or_404(request, number), to_local_date(timezone.now())
+    tree = queries.list_related_working_methods(row)
     context = {
         "method": row,
         "card": row.card,
-        "told": queries.list_shown_figures(row, today),
-        "days": queries.get_figure_period(today),
+        "told": queries.list_statistics_with_caveats(row, today),
+        "days": queries.get_past_year_date_range(today),
         "beside": queries.list_changes_from_original(row),
         "tree": tree,
-        "results": queries.build_results_table([one for _depth, one in tree], today) if len(tree) > 1 else None,
+        "results": queries.build_statistics_comparison_table([one for _depth, one in tree], today)
+        if len(tree) > 1
+        else None,
         "take": TargetPlaceForm(places=list_permitted_places(viewer, WRITE)) if viewer.can_somewhere(WRITE) else None,
         "may_write": gate.has_permission(viewer, WRITE, row),
     }
@@ -55,17 +57,19 @@ def show_method(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def download_method_pdf(request: Request, number: str) -> HttpResponse:
+def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
     """Serve a working method as a PDF."""
-    row, today = get_method_or_404(request, number), to_local_date(timezone.now())
-    return working_method_paper.render_method_pdf(request, row, queries.list_shown_figures(row, today), today=today)
+    row, today = get_working_method_or_404(request, number), to_local_date(timezone.now())
+    return working_method_paper.render_working_method_pdf(
+        request, row, queries.list_statistics_with_caveats(row, today), today=today
+    )
 
 
 @declare_page_access(everybody=True)
-def download_method_file(request: Request, number: str) -> HttpResponse:
+def download_working_method_file(request: Request, number: str) -> HttpResponse:
     """Serve a working method and its ancestors as a JSON file for another installation."""
-    row = get_method_or_404(request, number, "list")
+    row = get_working_method_or_404(request, number, "list")
     response = HttpResponse(
-        queries.export_method_file(row, to_local_date(timezone.now())), content_type="application/json"
+        queries.export_working_method_file(row, to_local_date(timezone.now())), content_type="application/json"
     )
     return mark_as_download(response, f"method-{number}.json", discloses=NOBODY)

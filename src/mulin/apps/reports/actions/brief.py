@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.queries.brief import compute_brief_evidence, list_cited_entries
+from mulin.apps.reports.queries.brief import compute_brief_evidence, list_cited_register_entries
 from mulin.apps.reports.rules import brief as rules
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
@@ -136,7 +136,7 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         chain = Chain.objects.filter(name=REGISTER).first()
         brief.head = chain.head if chain else canon.GENESIS
         brief.figures = canon.to_canonical_json(
-            {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_entries(brief)}
+            {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_register_entries(brief)}
         )
         brief.state, brief.published_at = Brief.State.PUBLISHED, now
         brief.save(update_fields=["head", "figures", "state", "published_at"])

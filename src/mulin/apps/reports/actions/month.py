@@ -15,7 +15,7 @@ from mulin.core.gate import Viewer
 from mulin.core.refusals import Changed, Refusal
 
 
-def save_month_note(
+def save_monthly_report_comment(
     *, month: Month, section: str, text: str, version: int, within: str, by: Viewer, now: datetime
 ) -> MonthNote:
     """Create or update the comment on a report section; `version` is the one the form loaded, 0 for none."""

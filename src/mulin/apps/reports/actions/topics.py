@@ -29,7 +29,7 @@ CLUSTERED_PERIOD = timedelta(days=365)
 _NAMED = (Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND)
 
 
-def get_speaker_key(voice: Voice) -> str:
+def get_distinct_reporter_key(voice: Voice) -> str:
     """Return a key for counting distinct reporters; all anonymous reports (voices) of a place count as one."""
     if voice.speaker_id:
         return f"person {voice.speaker_id}"
@@ -62,7 +62,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
     voices = [voice for voice in rows.iterator() if not voice.only_aloud]
     called = dict(Place.objects.filter(kind__in=_NAMED).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in called.items()}) if called else None
-    said = [Message(voice.words.text, get_speaker_key(voice), voice.heard_at) for voice in voices]
+    said = [Message(voice.words.text, get_distinct_reporter_key(voice), voice.heard_at) for voice in voices]
     return topics(said, now=now, gazetteer=gazetteer, fewest=MIN_PEOPLE, most=MAX_TOPICS), voices, called
 
 
@@ -74,11 +74,13 @@ def rebuild_hot_topics(work: JobRun) -> None:
     with work.step():
         Topic.objects.all().delete()
         for rank, group in enumerate(groups, 1):
-            _save_topic(rank, group, [voices[at] for at in group.members], called, now)
+            _save_hot_topic(rank, group, [voices[at] for at in group.members], called, now)
         work.report_counters(topics=len(groups), voices=len(voices))
 
 
-def _save_topic(rank: int, group: TopicCluster, voices: Sequence[Voice], called: dict[str, str], now: datetime) -> None:
+def _save_hot_topic(
+    rank: int, group: TopicCluster, voices: Sequence[Voice], called: dict[str, str], now: datetime
+) -> None:
     path = compute_common_place_path([voice.place_path for voice in voices])
     row = Topic.objects.create(
         rank=rank,
@@ -100,6 +102,6 @@ def _get_job_result_link(job: Job) -> tuple[str, Text]:  # noqa: ARG001
     return reverse("reports:topics"), _("查看热点问题")
 
 
-def register_topics_job() -> None:
+def register_hot_topics_job() -> None:
     tells = {"topics": _("热点问题数"), "voices": _("分析的诉求数")}
     jobs.register(JOB_NAME, rebuild_hot_topics, title=_("分析热点问题"), tells=tells, leads_to=_get_job_result_link)

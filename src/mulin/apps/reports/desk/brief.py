@@ -120,7 +120,7 @@ def _build_brief_timeline(one: Brief) -> list[TimelineItem]:
     return items[::-1]
 
 
-def _build_brief_page(one: Brief) -> Record:
+def _build_brief_staff_page(one: Brief) -> Record:
     return Record(
         title=one.title,
         number=one.thread.number,
@@ -204,7 +204,7 @@ def show_staff_brief(request: Request, number: str) -> HttpResponse:
             Link(_("打印"), reverse("reports:brief_pdf", args=[number]), "printer"),
         ]
         next_step = "answer"
-    return serve_record(request, _build_brief_page(one), actions, next_step=next_step, links=links)
+    return serve_record(request, _build_brief_staff_page(one), actions, next_step=next_step, links=links)
 
 
 @declare_page_access(verb=brief_actions.WRITE, post=True)
@@ -213,4 +213,4 @@ def serve_legacy_brief_action(request: Request, number: str, what: str) -> HttpR
     one = get_editable_brief_or_404(request, number)
     if what not in {"drop", "publish"}:
         raise Http404
-    return serve_action(request, _build_brief_page(one), _build_brief_actions(request, one)[what])
+    return serve_action(request, _build_brief_staff_page(one), _build_brief_actions(request, one)[what])

@@ -53,7 +53,7 @@ def build_overview_link(viewer: Viewer) -> Link:
     return Link(pgettext_lazy("menu", "社区概览"), reverse("reports:community"))
 
 
-def _build_filters(request: Request, figure: FigureQuery) -> list[Filter]:
+def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Filter]:
     held = Round.objects.filter(unit=OuterRef("pk"))
     owned = Commitment.objects.filter(owner=OuterRef("pk"))
     # The same on every tab, so that a chosen unit stays a valid choice.
@@ -70,7 +70,7 @@ def _build_filters(request: Request, figure: FigureQuery) -> list[Filter]:
     ]
 
 
-def _build_pin_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
+def _build_building_and_overdue_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
     """Return the building and overdue filters; a requested building stays valid even without open matters."""
     wanted = Q(pk__in=rows.order_by().values("place")) | Q(path__in=request.GET.getlist("building"))
     houses = Place.objects.filter(wanted, request.viewer.build_scope_filter(COMMUNITY, "path"), kind=Kind.BUILDING)
@@ -83,7 +83,7 @@ def _build_pin_filters(request: Request, rows: QuerySet[Any]) -> list[Filter]:
 
 
 @declare_page_access(verb=COMMUNITY)
-def list_figure_rows(request: Request, what: str) -> HttpResponse:
+def list_records_behind_statistic(request: Request, what: str) -> HttpResponse:
     """List the commitments, handling rounds or map-pinned matters that an overview statistic counts."""
     viewer = request.viewer
     day, names = next(((day, names) for day, names in TABS if what in names), ("", {}))
@@ -106,8 +106,8 @@ def list_figure_rows(request: Request, what: str) -> HttpResponse:
         columns=kind.columns,
         views=tabs if len(tabs) > 1 else (),
         filters=[
-            *_build_filters(request, figure),
-            *(_build_pin_filters(request, rows) if what == "pinned" else ()),
+            *_build_drill_down_filters(request, figure),
+            *(_build_building_and_overdue_filters(request, rows) if what == "pinned" else ()),
             DateFilter(day, figure.day),
         ],
         export=Export(NOBODY),

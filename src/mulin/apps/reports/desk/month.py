@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.reports import month_docx
 from mulin.apps.reports import month_summary as summary
-from mulin.apps.reports.actions.month import save_month_note
+from mulin.apps.reports.actions.month import save_monthly_report_comment
 from mulin.apps.reports.by_community import render_community_comparison_rows, render_community_rows
 from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
@@ -28,7 +28,7 @@ from mulin.apps.reports.queries.month_report import (
     ReportLine,
     build_month_report,
     get_figure_label,
-    list_visible_sections,
+    list_visible_report_sections,
 )
 from mulin.apps.reports.queries.overview import COMMUNITY
 from mulin.apps.voice.models import Channel, Voice
@@ -51,7 +51,7 @@ from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, s
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def parse_report_scope(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
+def parse_report_month_and_place(request: Request, text: str) -> tuple[Month, Place, list[Place]]:
     """Return the requested month and place and all communities; the place defaults to the widest permitted."""
     viewer = request.viewer
     number = parse_month(text)
@@ -68,11 +68,11 @@ def parse_report_scope(request: Request, text: str) -> tuple[Month, Place, list[
 
 
 def _build_requested_report(request: Request, text: str) -> tuple[MonthReport, Place]:
-    month, place, places = parse_report_scope(request, text)
+    month, place, places = parse_report_month_and_place(request, text)
     return build_month_report(month, places, request.viewer, now=timezone.now()), place
 
 
-def _render_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
+def _render_report_section_rows(lines: list[ReportLine], month: Month) -> SafeString:
     """Render a section's table rows: each figure beside last month's and last year's."""
     months = (month, *month.compared)
     rows = [
@@ -97,7 +97,7 @@ def build_month_report_link(month: Month, place: Place) -> Link:
 
 def _serve_section_comment_form(request: Request, month: Month, place: Place) -> HttpResponse:
     section = request.POST.get("section") or request.GET.get("section", "")
-    if section not in list_visible_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
+    if section not in list_visible_report_sections(request.viewer) or get_requested_action(request) not in {"", "note"}:
         raise Http404
     note = MonthNote.objects.filter(month=month.number, place_path=month.place, section=section).first()
     initial = {"section": section, "version": note.version if note else 0, "text": note.text if note else ""}
@@ -107,7 +107,9 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
         text, version = form.cleaned_data["text"], form.cleaned_data["version"] or 0
         by, now = request.viewer, timezone.now()
         try:
-            save_month_note(month=month, section=section, text=text, version=version, within=place.path, by=by, now=now)
+            save_monthly_report_comment(
+                month=month, section=section, text=text, version=version, within=place.path, by=by, now=now
+            )
         except Changed:
             # A colleague saved meanwhile. Give the form the current version, so that saving again succeeds.
             update_form_version(form, initial["version"], "version")
@@ -134,7 +136,7 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
 @declare_page_access(verb=COMMUNITY, post=True)
 def show_month_report(request: Request, text: str) -> HttpResponse:
     """Show the monthly report, or the form for the comment on one section."""
-    one, place, places = parse_report_scope(request, text)
+    one, place, places = parse_report_month_and_place(request, text)
     viewer = request.viewer
     if request.method == "POST" or get_requested_action(request):
         return _serve_section_comment_form(request, one, place)
@@ -155,7 +157,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
             )
             for picture in summary.build_summary_charts(found)
         ],
-        "sections": [(part, _render_section_rows(part.lines, one)) for part in found.sections],
+        "sections": [(part, _render_report_section_rows(part.lines, one)) for part in found.sections],
         "heads": summary.get_comparison_headings(),
         "shares": [
             (*row, *named)
@@ -174,13 +176,13 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
 
 @declare_page_access(verb=COMMUNITY)
-def list_month_figure_rows(request: Request, text: str, what: str) -> HttpResponse:
+def list_records_behind_monthly_figure(request: Request, text: str, what: str) -> HttpResponse:
     """List the rows counted by one figure of the monthly report."""
-    one, place, _places = parse_report_scope(request, text)
+    one, place, _places = parse_report_month_and_place(request, text)
     if what not in figures.FIGURE_TYPES:
         raise Http404
     key, now = request.GET.get("key", "")[:40].replace("\x00", ""), timezone.now()
-    found = figures.list_counted_rows(what, one, key, now=now)
+    found = figures.list_records_counted_in_month(what, one, key, now=now)
     if found.model is Voice:  # a petition is hidden from whoever stands aside from it
         found = gate.filter_visible(found, request.viewer, "list")
     kind = ROW_KINDS[found.model]

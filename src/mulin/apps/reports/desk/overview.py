@@ -47,14 +47,16 @@ def _parse_month_span(request: Request, default: int) -> int:
     return next((span for span in SPANS if str(span) == request.GET.get("span")), default)
 
 
-def _list_visible_topics(viewer: Viewer, place: str = "") -> list[Topic]:
+def _list_visible_hot_topics(viewer: Viewer, place: str = "") -> list[Topic]:
     if not viewer.can_somewhere(STEER):
         return []
     rows = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return list((rows.filter(place_path__below=place) if place else rows)[:TOPICS])
 
 
-def _list_overview_groups(found: Overview, places: Sequence[Place], home: Place | None) -> list[tuple[str, Text]]:
+def _list_communities_or_categories(
+    found: Overview, places: Sequence[Place], home: Place | None
+) -> list[tuple[str, Text]]:
     """Return all communities, or the categories used in one community, most overdue matters first."""
     if home is None:
         groups: list[tuple[str, Text]] = [(place.path, place.title) for place in places]
@@ -87,11 +89,13 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     total = gettext_lazy("合计") if home else pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
-        return list_overview_export_rows(found, head, [*_list_overview_groups(found, places, home), (TOTAL, total)])
+        return list_overview_export_rows(
+            found, head, [*_list_communities_or_categories(found, places, home), (TOTAL, total)]
+        )
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file
-    panels, topics = OverviewPanels(found, path, now), _list_visible_topics(viewer, path)
+    panels, topics = OverviewPanels(found, path, now), _list_visible_hot_topics(viewer, path)
     drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
     community = reverse("reports:community")
     running, late = panels.heads[1:3]
@@ -133,7 +137,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
                 shorten_community_name(str(name)),
                 f"{community}?{urlencode({'place': group, 'span': str(span)})}",
             )
-            for group, name in _list_overview_groups(found, places, home)
+            for group, name in _list_communities_or_categories(found, places, home)
         ],
         "total": panels.build_group_row(TOTAL, total),
         "late_units": panels.build_overdue_unit_rows(),
@@ -171,9 +175,9 @@ def _list_export_figures(viewer: Viewer, found: Overview, now: datetime) -> Iter
     yield from (("voices", "waiting", path, "", found.counts["waiting", path]) for path in paths)
     yield from (("voices", "heard", "", code, n) for code, n in found.count_channels())
     yield from (("voices", "heard", path, "", found.counts["heard", path]) for path in paths)
-    for topic in _list_visible_topics(viewer):
+    for topic in _list_visible_hot_topics(viewer):
         yield "topics", topic.public_title, topic.place_path, str(topic.uuid), topic.people
-    for which, rate in rates.compute_rates(
+    for which, rate in rates.compute_performance_rates(
         build_recent_months_scope(now, len(found.period.months)), now=now, least=found.least
     ).list_rates_with_kinds():
         for part, n in (("good", rate.good), ("all", rate.n), ("silent", rate.silent)):

@@ -66,7 +66,7 @@ def _build_day_column(label: Any, lookup: str) -> Column:
     return Column(label, lambda row: (at := resolve_attribute_path(row, lookup)) and to_local_date(at), sort=lookup)
 
 
-def _build_delivery_cell(row: Commitment) -> Cell:
+def _build_completion_date_cell(row: Commitment) -> Cell:
     if row.delivered_at is None:
         return Cell(_("已取消") if row.dropped_at else _("未办结"), style="soft")
     day = to_local_date(row.delivered_at)
@@ -78,7 +78,7 @@ def _build_status_cell(row: Matter) -> Cell:
     return Cell(status.label, style=status.style)
 
 
-def _build_result_cell(row: Round) -> Cell:
+def _build_round_result_cell(row: Round) -> Cell:
     return Cell(
         RESULTS[RoundResult(row.result)], style="tag tag--solved" if row.result == RoundResult.SOLVED else "tag"
     )
@@ -115,7 +115,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             Column(UNIT, "owner__title", sort="owner__name"),
             _build_day_column(_("承诺日期"), "promised_at"),
             Column(_("办理时限"), "due_on", sort="due_on"),
-            Column(_("办结日期"), _build_delivery_cell, sort="delivered_at"),
+            Column(_("办结日期"), _build_completion_date_cell, sort="delivered_at"),
         ],
     ),
     Round: RowListSpec(
@@ -126,7 +126,7 @@ ROW_KINDS: dict[type[Model], RowListSpec] = {
             _build_community_column("place_path"),
             Column(UNIT, "unit__title", sort="unit__name"),
             Column(_("轮次"), "number", sort="number", numeric=True),
-            Column(_("回访结果"), _build_result_cell, sort="result"),
+            Column(_("回访结果"), _build_round_result_cell, sort="result"),
             _build_day_column(_("开始日期"), "started_at"),
             _build_day_column(_("结束日期"), "ended_at"),
         ],

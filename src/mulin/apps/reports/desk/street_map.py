@@ -10,7 +10,7 @@ from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import npgettext
 
-from mulin.apps.reports.desk.month import parse_report_scope
+from mulin.apps.reports.desk.month import parse_report_month_and_place
 from mulin.apps.reports.map_svg import render_map_svg
 from mulin.apps.reports.models import Topic
 from mulin.apps.reports.queries.month import get_month_figures
@@ -32,7 +32,7 @@ def show_street_map(request: Request) -> HttpResponse:
     wanted = request.GET.get("month", "")
     now = timezone.now()
     text = wanted if parse_month(wanted) else f"{to_local_date(now):%Y-%m}"
-    month, _place, places = parse_report_scope(request, text)
+    month, _place, places = parse_report_month_and_place(request, text)
     category = request.GET.get("category", "")
     category = category if category in categories.get_current_category_names() else ""
     found = get_month_figures(month, now=now)

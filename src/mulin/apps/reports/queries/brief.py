@@ -11,7 +11,7 @@ from django.db.models import Count, F, Max, Min, Q, QuerySet
 from django.db.models.functions import TruncDate, TruncMonth
 
 from mulin.apps.reports.models import Brief
-from mulin.apps.reports.rules.brief import COUNTS, ComparedFigure, compare_with_published
+from mulin.apps.reports.rules.brief import COUNTS, ComparedFigure, compare_figures_with_published
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice, VoiceLink
 from mulin.apps.voice.queries import categories, rates
 from mulin.apps.voice.queries.rates import RateSet
@@ -57,7 +57,7 @@ def list_brief_voices(brief: Brief) -> QuerySet[Voice]:
     return rows.exclude(state__in=Voice.GONE).distinct()
 
 
-def list_cited_entries(brief: Brief) -> list[list[str | int]]:
+def list_cited_register_entries(brief: Brief) -> list[list[str | int]]:
     """Return [reference number, sequence number, hash] of the latest entry of each matter in a brief."""
     last = Entry.objects.filter(thread__matter__briefs=brief).order_by().values("thread").annotate(last=Max("seq"))
     rows = Entry.objects.filter(seq__in=last.values("last")).order_by("seq")
@@ -68,7 +68,7 @@ def _list_brief_commitments(brief: Brief) -> QuerySet[Commitment]:
     return Commitment.objects.filter(matter__briefs=brief).annotate(delivered_on=TruncDate("delivered_at"))
 
 
-def _list_brief_rounds(brief: Brief) -> QuerySet[Round]:
+def _list_brief_handling_rounds(brief: Brief) -> QuerySet[Round]:
     return Round.objects.filter(matter__briefs=brief).exclude(result=RoundResult.MERGED)
 
 
@@ -139,7 +139,9 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     promises = list(
         _list_brief_commitments(brief).select_related("owner", "matter__thread").order_by("promised_at", "pk")
     )
-    rounds = list(_list_brief_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk"))
+    rounds = list(
+        _list_brief_handling_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk")
+    )
     results = Counter(row.result for row in rounds)
     figures = {
         "matters": len(matters),
@@ -161,13 +163,13 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     return BriefEvidence(
         matters=matters,
         figures=figures,
-        compared=compare_with_published(brief.counted.get("figures", {}), figures),
+        compared=compare_figures_with_published(brief.counted.get("figures", {}), figures),
         places=sorted(
             ((path, get_community_title(path), n) for path, n in at.items()), key=lambda one: (-one[2], one[0])
         ),
         categories=[(code, categories.get_category_name(code), n) for code, n in about.most_common()],
-        three=rates.compute_rates_of_rounds(
-            _list_brief_rounds(brief), now=now, least=rates.get_minimum_sample_on(to_local_date(now))
+        three=rates.compute_rates_of_matter_rounds(
+            _list_brief_handling_rounds(brief), now=now, least=rates.get_minimum_sample_size(to_local_date(now))
         ),
         first=first,
         months=_count_voices_by_month(brief),
@@ -219,13 +221,13 @@ def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: lis
     return sorted(events, key=lambda event: event.day)[:EVENTS]
 
 
-def list_brief_rate_rounds(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
+def list_rounds_behind_brief_rate(brief: Brief, which: RateKind, part: str, *, now: datetime) -> QuerySet[Round]:
     """Return the rounds of handling a matter that are counted in one part of a rate in a proposal (brief)."""
-    found = _list_brief_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
+    found = _list_brief_handling_rounds(brief).filter(rates.build_rate_conditions(which, now)[part])
     return found.select_related("matter__thread", "unit").order_by("started_at", "pk")
 
 
-def list_brief_figure_rows(
+def list_records_behind_brief_figure(
     brief: Brief, what: str, *, place: str = "", category: str = "", month: int = 0
 ) -> QuerySet[Any]:
     """Return the matters, reports, commitments or handling rounds behind one figure of a proposal (brief).
@@ -253,7 +255,7 @@ def list_brief_figure_rows(
         return promises.select_related("matter__thread", "owner").order_by("promised_at", "pk")
     if what in COUNTS:
         return (
-            _list_brief_rounds(brief)
+            _list_brief_handling_rounds(brief)
             .filter(RESULTS[what])
             .select_related("matter__thread", "unit")
             .order_by("started_at")

@@ -92,7 +92,7 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
                     % {"n": n["nameless"]},
                     "nameless",
                 ),
-                *_build_first_voice_clause(found),
+                *_build_earliest_voice_date_clause(found),
             ],
         ),
         _build_sentence(
@@ -146,7 +146,7 @@ def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
     return Sentence(str(lead.n), lead, tuple(clause for clause in rest if clause.n or clause.changed))
 
 
-def _build_first_voice_clause(found: BriefEvidence) -> list[Clause]:
+def _build_earliest_voice_date_clause(found: BriefEvidence) -> list[Clause]:
     if found.first is None:
         return []
     day = dateformat.format(to_local_date(found.first), _("Y年n月j日"))

@@ -29,15 +29,15 @@ class FigureQuery(NamedTuple):
     unit: str
 
 
-def _build_matter_figure(rows: QuerySet[Matter]) -> FigureQuery:
+def _build_matter_count_query(rows: QuerySet[Matter]) -> FigureQuery:
     return FigureQuery(rows, "opened_at__date", "place_path", "category", "holder")
 
 
-def _build_commitment_figure(condition: Q, day: str) -> FigureQuery:
+def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
     return FigureQuery(Commitment.objects.filter(condition), day, "matter__place_path", "matter__category", "owner")
 
 
-def _build_round_figure(*results: str) -> FigureQuery:
+def _build_handling_round_count_query(*results: str) -> FigureQuery:
     rows = Round.objects.filter(result__in=[*map(str, results)])
     return FigureQuery(rows, "ended_at__date", "place_path", "matter__category", "unit")
 
@@ -53,14 +53,18 @@ def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
     given_up = Q(delivered_at=None, dropped_at__date__gt=F("due_on"))
     live = Matter.objects.filter(phase__in=[*LIVE], thread__public=True)
     return {
-        "opened": _build_matter_figure(Matter.objects.exclude(phase=Phase.MERGED)),
-        "pinned": _build_matter_figure(live.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES)),
-        "delivered": _build_commitment_figure(delivered, "delivered_at__date"),
-        "due": _build_commitment_figure(delivered | overdue | given_up, "due_on"),
-        "on-time": _build_commitment_figure(ON_TIME, "due_on"),
-        "missed": _build_commitment_figure(Q(delivered_at__date__gt=F("due_on")) | overdue | given_up, "due_on"),
-        "judged": _build_round_figure(*JUDGED),
-        "solved": _build_round_figure(RoundResult.SOLVED),
-        "not-solved": _build_round_figure(*(result for result in JUDGED if result is not RoundResult.SOLVED)),
-        "unjudged": _build_round_figure(RoundResult.UNJUDGED),
+        "opened": _build_matter_count_query(Matter.objects.exclude(phase=Phase.MERGED)),
+        "pinned": _build_matter_count_query(
+            live.filter(place__kind=Kind.BUILDING).exclude(category__in=PRIVATE_CATEGORIES)
+        ),
+        "delivered": _build_commitment_count_query(delivered, "delivered_at__date"),
+        "due": _build_commitment_count_query(delivered | overdue | given_up, "due_on"),
+        "on-time": _build_commitment_count_query(ON_TIME, "due_on"),
+        "missed": _build_commitment_count_query(Q(delivered_at__date__gt=F("due_on")) | overdue | given_up, "due_on"),
+        "judged": _build_handling_round_count_query(*JUDGED),
+        "solved": _build_handling_round_count_query(RoundResult.SOLVED),
+        "not-solved": _build_handling_round_count_query(
+            *(result for result in JUDGED if result is not RoundResult.SOLVED)
+        ),
+        "unjudged": _build_handling_round_count_query(RoundResult.UNJUDGED),
     }

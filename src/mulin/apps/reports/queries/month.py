@@ -39,31 +39,33 @@ class FigureType(NamedTuple):
         return F(self.by) if isinstance(self.by, str) else self.by(month)
 
 
-def _match_within_month(column: str, month: Month) -> Q:
+def _build_within_month_filter(column: str, month: Month) -> Q:
     return Q(**{f"{column}__gte": month.start, f"{column}__lt": month.end})
 
 
-def match_voices_in_month(month: Month) -> Q:
+def build_voices_in_month_filter(month: Month) -> Q:
     """Return the filter for the residents' reports (voices) that count in a month.
 
     A paper report entered after its month has ended counts in the month of entry; an import from another
     system keeps its own dates.
     """
     imported = Q(channel=Channel.IMPORT)
-    counted = (imported & _match_within_month("heard_at", month)) | (
-        ~imported & _match_within_month("recorded_at", month)
+    counted = (imported & _build_within_month_filter("heard_at", month)) | (
+        ~imported & _build_within_month_filter("recorded_at", month)
     )
     return counted & ~Q(state=Voice.State.MISTAKE)
 
 
 def _list_month_voices(month: Month, _now: datetime) -> QuerySet[Voice]:
-    return Voice.objects.filter(match_voices_in_month(month)).annotate(heard_in=as_of.select_voice_place_at(month.end))
+    return Voice.objects.filter(build_voices_in_month_filter(month)).annotate(
+        heard_in=as_of.select_past_voice_place(month.end)
+    )
 
 
 def _build_ended_rounds_query(*results: str) -> Callable[[Month, datetime], QuerySet[Any]]:
     return lambda month, _now: (
         Round.objects.filter(end_month=month.number)
-        .annotate(stood=as_of.select_round_result_at(month.end))
+        .annotate(stood=as_of.select_past_round_result(month.end))
         .filter(stood__in=[*map(str, results)])
     )
 
@@ -71,7 +73,7 @@ def _build_ended_rounds_query(*results: str) -> Callable[[Month, datetime], Quer
 def _list_overdue_matters(month: Month, now: datetime) -> QuerySet[Matter]:
     """Return the matters overdue now or, for a past month, overdue at its end."""
     if month.end <= now:
-        return Matter.objects.filter(thread__in=[*as_of.find_overdue_matters_at(month.end)])
+        return Matter.objects.filter(thread__in=[*as_of.find_matters_overdue_at_time(month.end)])
     return Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now)
 
 
@@ -82,23 +84,25 @@ FIGURE_TYPES = {
             Q(links__undone_at=None) | Q(links__undone_at__gte=m.end), links__at__lt=m.end
         ),
         "heard_in",
-        lambda m: as_of.select_category_at(m.end, "links__matter"),
+        lambda m: as_of.select_past_matter_category(m.end, "links__matter"),
         "heard_at",
     ),
     "opened": FigureType(
-        lambda m, _now: Matter.objects.filter(~as_of.match_merged_before(m.end), _match_within_month("opened_at", m)),
+        lambda m, _now: Matter.objects.filter(
+            ~as_of.match_matters_merged_before(m.end), _build_within_month_filter("opened_at", m)
+        ),
         "place_path",
-        lambda m: as_of.select_category_at(m.end),
+        lambda m: as_of.select_past_matter_category(m.end),
         "opened_at",
     ),
     "promised": FigureType(
-        lambda m, _now: Commitment.objects.filter(_match_within_month("promised_at", m)),
+        lambda m, _now: Commitment.objects.filter(_build_within_month_filter("promised_at", m)),
         "matter__place_path",
         "",
         "promised_at",
     ),
     "delivered": FigureType(
-        lambda m, _now: Commitment.objects.filter(_match_within_month("delivered_at", m)),
+        lambda m, _now: Commitment.objects.filter(_build_within_month_filter("delivered_at", m)),
         "matter__place_path",
         "",
         "delivered_at",
@@ -107,7 +111,7 @@ FIGURE_TYPES = {
     "not_solved": FigureType(_build_ended_rounds_query(*NOT_SOLVED), "place_path", "", "ended_at"),
     "unjudged": FigureType(_build_ended_rounds_query(RoundResult.UNJUDGED), "place_path", "", "ended_at"),
     "reopened": FigureType(
-        lambda m, _now: Round.objects.filter(_match_within_month("started_at", m), number__gt=1).exclude(
+        lambda m, _now: Round.objects.filter(_build_within_month_filter("started_at", m), number__gt=1).exclude(
             result=RoundResult.MERGED, ended_at__lt=m.end
         ),
         "place_path",
@@ -116,17 +120,20 @@ FIGURE_TYPES = {
     ),
     "late": FigureType(_list_overdue_matters, "place_path", "", "due_at"),
     "raised": FigureType(
-        lambda m, _now: Entry.objects.filter(_match_within_month("at", m), verb="late_told"),
+        lambda m, _now: Entry.objects.filter(_build_within_month_filter("at", m), verb="late_told"),
         "thread__place_path",
         "",
         "at",
     ),
     "urged": FigureType(
-        lambda m, _now: Entry.objects.filter(_match_within_month("at", m), verb="urged"), "thread__place_path", "", "at"
+        lambda m, _now: Entry.objects.filter(_build_within_month_filter("at", m), verb="urged"),
+        "thread__place_path",
+        "",
+        "at",
     ),
     "watched": FigureType(
         lambda m, _now: Matter.objects.filter(
-            thread__in=Entry.objects.filter(_match_within_month("at", m), verb="watched").values("thread")
+            thread__in=Entry.objects.filter(_build_within_month_filter("at", m), verb="watched").values("thread")
         ),
         "place_path",
         "",
@@ -134,14 +141,14 @@ FIGURE_TYPES = {
     ),
     "decided": FigureType(
         lambda m, _now: AgendaItem.objects.filter(
-            _match_within_month("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
+            _build_within_month_filter("meeting__starts_at", m), meeting__state__in=HELD_STATES, postponed=False
         ).exclude(disposition=""),
         "meeting__place_path",
         "",
         "meeting__starts_at",
     ),
     "meetings": FigureType(
-        lambda m, _now: Meeting.objects.filter(_match_within_month("starts_at", m), state__in=HELD_STATES),
+        lambda m, _now: Meeting.objects.filter(_build_within_month_filter("starts_at", m), state__in=HELD_STATES),
         "place_path",
         "",
         "starts_at",
@@ -149,15 +156,15 @@ FIGURE_TYPES = {
 }
 
 
-def _list_rows_in_place(kind: FigureType, month: Month, now: datetime) -> QuerySet[Any]:
+def _list_counted_records_in_place(kind: FigureType, month: Month, now: datetime) -> QuerySet[Any]:
     found: QuerySet[Any] = kind.rows(month, now)
     return found.filter(**{f"{kind.path}__below": month.place}) if month.place else found
 
 
-def list_counted_rows(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
+def list_records_counted_in_month(what: str, month: Month, key: str, *, now: datetime) -> QuerySet[Any]:
     """Return the rows that a monthly figure counts, newest first; overdue matters come longest overdue first."""
     kind = FIGURE_TYPES[what]
-    found = _list_rows_in_place(kind, month, now)
+    found = _list_counted_records_in_place(kind, month, now)
     if key and kind.by:
         found = found.annotate(key=kind.build_breakdown_key(month)).filter(key=key)
     found = found.model._default_manager.filter(pk__in=found.values("pk"))  # noqa: SLF001 - each once
@@ -210,7 +217,7 @@ def count_month_figures(months: Sequence[Month], wanted: Iterable[str], now: dat
                 "home": select_community_path(kind.path),
                 "key": kind.build_breakdown_key(month) if kind.by else build_text_literal(""),
             }
-            found = _list_rows_in_place(kind, month, now).order_by().annotate(**named).values_list(*named)
+            found = _list_counted_records_in_place(kind, month, now).order_by().annotate(**named).values_list(*named)
             parts.append(found.annotate(n=Count("pk", distinct=what == "about")))
     counted = {month.number: MonthFigures() for month in months}
     for number, what, home, key, n in parts[0].union(*parts[1:], all=True) if parts[1:] else parts[0]:

@@ -77,12 +77,12 @@ COMMUNITY_TABLE_FIGURES = (
 
 
 @lru_cache(4096)
-def _encode_row_filter(place: str, key: str) -> str:
+def _encode_drill_down_query_string(place: str, key: str) -> str:
     return urlencode({"place": place, "key": key})
 
 
 @lru_cache(64)
-def _build_rows_base_url(month: str) -> str:
+def _build_drill_down_base_url(month: str) -> str:
     return reverse("reports:month", args=[month]) + "rows/"
 
 
@@ -101,7 +101,7 @@ class ReportLine:
     @property
     def narrow(self) -> str:
         """Return the query string that selects the rows this figure counts."""
-        return _encode_row_filter(self.place, self.key)
+        return _encode_drill_down_query_string(self.place, self.key)
 
     @property
     def named(self) -> str:
@@ -110,7 +110,7 @@ class ReportLine:
 
     def build_rows_url(self, month: Month) -> str:
         """Return the URL of the rows that this figure counts in a month."""
-        return f"{_build_rows_base_url(month.text)}{self.what}/?{self.narrow}"
+        return f"{_build_drill_down_base_url(month.text)}{self.what}/?{self.narrow}"
 
 
 @dataclass(frozen=True)
@@ -170,7 +170,7 @@ def get_figure_label(what: str, month: Month, now: datetime) -> str:
     return str(NAMES["late_then" if what == "late" and month.end <= now else what])
 
 
-def _build_report_line(
+def _build_monthly_report_line(
     counted: list[MonthFigures], label: str, what: str, place: str, *, key: str = "", by: str = ""
 ) -> ReportLine:
     n = [found.get_count(what, place=place, key=key) for found in counted]
@@ -179,9 +179,13 @@ def _build_report_line(
     return ReportLine(label, n[0], what, place, key, by, compared)
 
 
-def _build_section_lines(counted: list[MonthFigures], month: Month, now: datetime) -> dict[str, list[ReportLine]]:
+def _build_report_lines_by_section(
+    counted: list[MonthFigures], month: Month, now: datetime
+) -> dict[str, list[ReportLine]]:
     def build_total_lines(*names: str) -> list[ReportLine]:
-        return [_build_report_line(counted, get_figure_label(one, month, now), one, month.place) for one in names]
+        return [
+            _build_monthly_report_line(counted, get_figure_label(one, month, now), one, month.place) for one in names
+        ]
 
     def list_breakdown_keys(what: str) -> list[str]:
         """Return a figure's breakdown keys, including those that occur only in the compared months."""
@@ -189,7 +193,7 @@ def _build_section_lines(counted: list[MonthFigures], month: Month, now: datetim
 
     def build_breakdown_lines(what: str, by: str, names: dict[str, str]) -> list[ReportLine]:
         return [
-            _build_report_line(counted, names.get(key, key), what, month.place, key=key, by=by)
+            _build_monthly_report_line(counted, names.get(key, key), what, month.place, key=key, by=by)
             for key in list_breakdown_keys(what)
         ]
 
@@ -225,7 +229,7 @@ def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
     """
     urged = Entry.objects.filter(thread=OuterRef("thread"), verb="urged", at__lt=asked.end).values("thread")
     found = (
-        month.list_counted_rows("late", asked, "", now=now)
+        month.list_records_counted_in_month("late", asked, "", now=now)
         .select_related("thread", "holder")
         .defer("description")
         .annotate(
@@ -233,7 +237,7 @@ def _list_overdue_with_follow_up(asked: Month, now: datetime) -> list[Matter]:
             watched=reminders.match_supervised_matter(asked.end),
         )
     )
-    return list(found) if asked.end > now else as_of.restore_overdue_state(found, asked.end)
+    return list(found) if asked.end > now else as_of.rewind_overdue_matters_in_memory(found, asked.end)
 
 
 def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
@@ -245,12 +249,12 @@ def _group_overdue_by_unit(late: list[Matter]) -> list[OverdueUnit]:
     )
 
 
-def list_visible_sections(viewer: Viewer) -> list[str]:
+def list_visible_report_sections(viewer: Viewer) -> list[str]:
     """Return the report sections that the viewer may read and comment on; hot topics are restricted."""
     return [code for code in SECTIONS if code != "topics" or viewer.can_somewhere("matter.steer")]
 
 
-def _list_report_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
+def _list_report_hot_topics(viewer: Viewer, place: str) -> QuerySet[Topic]:
     found = gate.filter_visible(annotate_public_title(Topic.objects.order_by("rank")), viewer, "list")
     return (found.filter(place_path__below=place) if place else found)[:TOPICS]
 
@@ -259,31 +263,33 @@ def _count_figures_and_rates(asked: Month, now: datetime) -> tuple[list[MonthFig
     """Return the figures and rates of a month and its comparison months, and its decided agenda items."""
     months = [asked, *asked.compared]
     narrows = [RateScope((one.number,), place=one.place, until=one.end if one.end <= now else None) for one in months]
-    as_of.find_overdue_matters_at_each([one.end for one in months if one.end <= now])  # else each month asks for itself
+    as_of.find_matters_overdue_at_times(
+        [one.end for one in months if one.end <= now]
+    )  # else each month asks for itself
     counted = month.count_month_figures(months, month.FIGURE_TYPES, now)
-    decided = month.list_counted_rows("decided", asked, "", now=now).select_related("meeting__thread")
+    decided = month.list_records_counted_in_month("decided", asked, "", now=now).select_related("meeting__thread")
     return (
         counted,
-        rates.compute_rates_for_scopes(narrows, now=now, least=rates.get_minimum_sample_on(to_local_date(now))),
+        rates.compute_rates_for_scopes(narrows, now=now, least=rates.get_minimum_sample_size(to_local_date(now))),
         list(decided[:DECIDED])[::-1] if counted[0].get_count("decided") else [],
     )
 
 
 def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now: datetime) -> MonthReport:
     """Build the monthly report in a fixed number of queries."""
-    with register_queries.pin_register_head(register_queries.get_register_head()):
+    with register_queries.pin_latest_register_hash(register_queries.get_latest_register_hash()):
         counted, three, decided = get_cached_count(
             lambda: _count_figures_and_rates(asked, now), "report", asked, now=now
         )
         late = _list_overdue_with_follow_up(asked, now)
-        lines = _build_section_lines(counted, asked, now)
+        lines = _build_report_lines_by_section(counted, asked, now)
     notes = {row.section: row for row in MonthNote.objects.filter(month=asked.number, place_path=asked.place)}
     heads = [get_figure_label(one, asked, now) for one in COMMUNITY_TABLE_FIGURES]
     across = [
         (
             place.title,
             [
-                _build_report_line(counted, head, one, place.path)
+                _build_monthly_report_line(counted, head, one, place.path)
                 for head, one in zip(heads, COMMUNITY_TABLE_FIGURES, strict=True)
             ],
         )
@@ -294,12 +300,12 @@ def build_month_report(asked: Month, places: list[Place], viewer: Viewer, *, now
         month=asked,
         sections=[
             ReportSection(code, str(TITLES[code]), lines[code], notes.get(code))
-            for code in list_visible_sections(viewer)
+            for code in list_visible_report_sections(viewer)
         ],
         across=across,
         three=three[0],
         late=late[:LATE],
-        topics=[] if asked.end <= now else list(_list_report_topics(viewer, asked.place)),
+        topics=[] if asked.end <= now else list(_list_report_hot_topics(viewer, asked.place)),
         made_at=now,
         communities=places,
         heads=heads,

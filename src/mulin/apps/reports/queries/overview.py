@@ -10,14 +10,14 @@ from typing import Any, NamedTuple
 from django.db.models import Case, Count, F, IntegerField, Min, Q, QuerySet, When
 
 from mulin.apps.reports.queries.figures import ON_TIME, FigureQuery, build_overview_figure_queries
-from mulin.apps.reports.queries.month import match_voices_in_month
+from mulin.apps.reports.queries.month import build_voices_in_month_filter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
 from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import Rate, list_months_back
+from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
@@ -38,7 +38,10 @@ class Period:
     def ending_this_month(cls, now: datetime, count: int) -> Period:
         """Return the period of `count` months that ends with the current month."""
         return cls(
-            tuple(Month(number) for number in reversed(list_months_back(int(f"{to_local_date(now):%Y%m}"), count)))
+            tuple(
+                Month(number)
+                for number in reversed(list_months_backwards_from(int(f"{to_local_date(now):%Y%m}"), count))
+            )
         )
 
     @property
@@ -128,7 +131,7 @@ class _OverviewCounter:
         self.found = Overview(
             Period.ending_this_month(now, TREND_MONTHS),
             Period.ending_this_month(now, span),
-            rates.get_minimum_sample_on(today),
+            rates.get_minimum_sample_size(today),
         )
 
     def build_place_filter(self, path: str = "place_path") -> Q:
@@ -192,9 +195,9 @@ class _OverviewCounter:
 
     def count_voices(self) -> None:
         month, waits = self.found.year.months[-1], Q(state=Voice.State.WAITING)
-        rows = Voice.objects.filter(self.build_place_filter(), waits | match_voices_in_month(month)).order_by()
+        rows = Voice.objects.filter(self.build_place_filter(), waits | build_voices_in_month_filter(month)).order_by()
         counted = rows.values_list(select_community_path(), "channel").annotate(
-            waiting=Count("pk", filter=waits), heard=Count("pk", filter=match_voices_in_month(month))
+            waiting=Count("pk", filter=waits), heard=Count("pk", filter=build_voices_in_month_filter(month))
         )
         for home, channel, waiting, heard in counted:
             self.found.add_count("waiting", home, waiting)

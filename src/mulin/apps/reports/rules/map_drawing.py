@@ -160,7 +160,9 @@ def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapComm
     return drawn, project_point(west, south)[1] + EDGE
 
 
-def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int) -> DrawnArea:
+def _lay_out_community_on_map(
+    one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box], most: int, height: int
+) -> DrawnArea:
     room = max(x for x, _y in ring) - min(x for x, _y in ring)
     lines = wrap_place_name(shorten_community_name(one.name), room - 8)
     half = max(estimate_text_width(text) for text in (*lines, str(one.n))) // 2 + 4
@@ -188,7 +190,7 @@ def _lay_out_area(one: MapCommunity, ring: Sequence[Spot], taken: Sequence[Box],
     )
 
 
-def _position_topic_mark(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
+def _position_hot_topic_marker(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
     """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
     cx, cy = (box[0] + box[2]) // 2, (box[1] + box[3]) // 2
@@ -216,11 +218,11 @@ def lay_out_community_map(shown: Sequence[MapCommunity], marks: Sequence[tuple[i
     most = max((one.n for one, _ring in rings), default=0) or 1
     areas: list[DrawnArea] = []
     for one, ring in rings:
-        areas.append(_lay_out_area(one, ring, [area.box for area in areas], most, height))
+        areas.append(_lay_out_community_on_map(one, ring, [area.box for area in areas], most, height))
     taken = [area.box for area in areas]
     found = []
     for number, path in marks:
         home = next((area for area in areas if path.startswith(area.path)), None)
         if home is not None:
-            found.append(_position_topic_mark(number, home.box, taken, height))
+            found.append(_position_hot_topic_marker(number, home.box, taken, height))
     return MapLayout(areas, found, height)

@@ -9,8 +9,8 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.stations import allocate_barcodes, station_transaction
-from mulin.apps.sharing.actions.waiting_list import assign_copies_of_items
+from mulin.apps.sharing.actions.stations import allocate_barcodes, open_lending_register_transaction
+from mulin.apps.sharing.actions.waiting_list import assign_copies_to_waiting_readers
 from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import is_taken
 from mulin.apps.sharing.queries.stations import require_station_keeper
@@ -66,7 +66,7 @@ def create_book_box(
     return box
 
 
-def pack_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bool = False) -> list[Copy]:
+def pack_book_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bool = False) -> list[Copy]:
     """Put books into a box, or with `out` take them out; return the copies that cannot go in."""
     with transaction.atomic():
         box, keys = _lock_unsent_box(box, by, now), [copy.pk for copy in copies]
@@ -89,14 +89,14 @@ def set_box_destination(*, box: Box, target: Station, by: Viewer, now: datetime)
         box.save(update_fields=["target"])
 
 
-def send_or_receive_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
+def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: datetime) -> tuple[Box, int]:
     """Handle the scan of a book box: dispatch it if scanned at its current station, else record its arrival.
 
     Return the box and its number of books. Books that are lent or held for somebody stay behind. Scanning
     twice at one station moves nothing.
     """
     require_station_keeper(by, station, now)
-    with station_transaction(station.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(station.place_path, by=by, now=now) as acts:
         box = _lock_box(box)
         leaves = box.station == station and box.target != station
         if leaves and (box.sent_at or box.target is None):
@@ -112,6 +112,6 @@ def send_or_receive_box(*, box: Box, station: Station, by: Viewer, now: datetime
             count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
             box.station, box.target, box.sent_at = station, None, None
         box.save()
-        assign_copies_of_items(box.copies.values_list("item", flat=True), now)
+        assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
         acts.add_entry("box_sent" if leaves else "box_arrived", count=count, **facts)
     return box, count

@@ -13,9 +13,9 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.sharing.actions.stations import allocate_barcodes, station_transaction
+from mulin.apps.sharing.actions.stations import allocate_barcodes, open_lending_register_transaction
 from mulin.apps.sharing.actions.waiting_list import (
-    assign_copies_of_items,
+    assign_copies_to_waiting_readers,
     assign_free_copies,
     lock_item,
     recheck_item_reservations,
@@ -23,7 +23,7 @@ from mulin.apps.sharing.actions.waiting_list import (
 from mulin.apps.sharing.models import OPEN_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries.catalogue import ITEM, build_item_search_text
 from mulin.apps.sharing.queries.stations import list_managed_stations, require_station_keeper
-from mulin.apps.sharing.rules.call_numbers import compute_shelf_key
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_sort_key
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import build_name_key
@@ -58,7 +58,7 @@ class ItemDetails:
 
     def build_field_values(self, key: str) -> dict[str, object]:
         """Return the details as field values for an `Item` row."""
-        return {**vars(self), "key": key, "shelf": compute_shelf_key(self.call_number)}
+        return {**vars(self), "key": key, "shelf": compute_shelf_sort_key(self.call_number)}
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ def get_item_details(item: Item) -> ItemDetails:
     return ItemDetails(**{name: getattr(item, name) for name in ItemDetails.__dataclass_fields__})
 
 
-def add_copies(
+def add_copies_to_catalogue(
     *, lines: Sequence[NewCopy], by: Viewer, now: datetime, imported: bool = False
 ) -> tuple[list[Item], list[Copy]]:
     """Add copies to the catalogue; return the newly created items and the copies."""
@@ -115,7 +115,7 @@ def add_copies(
         ]
         Copy.objects.bulk_create(copies, BATCH)
         # A new copy may be the one that a reader is waiting for.
-        assign_copies_of_items((item.pk for item in items.values()), now)
+        assign_copies_to_waiting_readers((item.pk for item in items.values()), now)
     return new, copies
 
 
@@ -139,14 +139,14 @@ def add_catalogue_item(
         1 <= count <= MOST_COPIES and (count == 1 or not barcode), _("一个条码只能登记一件。有好几件，条码请空着。")
     )
     require((facts.kind == ItemKind.ROOM) == bool(facts.facility), _("登记场地要选地图上的一处；别的东西不用选。"))
-    with station_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
+    with open_lending_register_transaction(station.place_path, by=by, now=now) if picture else transaction.atomic():
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Copy.objects.get(uuid=earlier)
         if facts.facility:
             require(facts.facility.place_path.startswith(station.place_path), _("只能登记本社区的场地。"))
             listed = Item.objects.filter(Q(facility=facts.facility) | Q(key=facts.compute_key(station)))
             require(count == 1 and not listed.exists(), _("一处场地只登记一次。"))
-        copy = add_copies(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
+        copy = add_copies_to_catalogue(lines=[NewCopy(facts, station, barcode)] * count, by=by, now=now)[1][0]
         if picture:
             _replace_item_picture(copy.item, picture, by, now)
         idempotency.store_form_token_result(key, str(copy.uuid))
@@ -154,7 +154,7 @@ def add_catalogue_item(
 
 
 def _replace_item_picture(item: Item, photo: bytes, by: Viewer, now: datetime) -> None:
-    with station_transaction(item.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(item.place_path, by=by, now=now) as acts:
         before = item.picture
         item.picture = attachments.create_attachment(
             acts.thread, photo, role="item", audience=Attachment.PUBLIC, now=now
@@ -170,7 +170,7 @@ def update_catalogue_item(*, item: Item, facts: ItemDetails, by: Viewer, now: da
     """Correct an item's details; any keeper of a station that owns a copy may do so."""
     if not item.copies.filter(home__in=list_managed_stations(by, to_local_date(now)).values("pk")).exists():
         raise Http404
-    with station_transaction(item.place_path, by=by, now=now):
+    with open_lending_register_transaction(item.place_path, by=by, now=now):
         item = lock_item(item.pk)
         Item.objects.filter(pk=item.pk).update(**facts.build_field_values(facts.compute_key(item.station)))
         search.refresh_search_index(ITEM, [item.pk])
@@ -178,7 +178,7 @@ def update_catalogue_item(*, item: Item, facts: ItemDetails, by: Viewer, now: da
             _replace_item_picture(item, picture, by, now)
 
 
-def update_copy(*, copy: Copy, state: str, barcode: str, by: Viewer, now: datetime) -> None:
+def update_copy_state_and_barcode(*, copy: Copy, state: str, barcode: str, by: Viewer, now: datetime) -> None:
     """Set a copy's state and barcode; without a barcode the copy gets a new label."""
     require_station_keeper(by, copy.home, now)
     with transaction.atomic():

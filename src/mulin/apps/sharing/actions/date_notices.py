@@ -27,7 +27,7 @@ PARTLY = "有几天排不开，请看“我借的”，或者打电话问。"
 BY_KEEPER = "不是您的意思的话，请打电话问一问。"
 
 
-def _describe_hand_over_days(loan: Loan) -> str:
+def _describe_pickup_and_return_days(loan: Loan) -> str:
     """Return when to collect and return a thing if its station is shut on the first or last day."""
     if loan.fetch_on is None or not loan.has_other_days:
         return ""
@@ -39,12 +39,12 @@ def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None
         return None
     key, slot = loan.uuid.hex[:12], Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
-        return DateChange(key, None, slot, _describe_hand_over_days(loan) + remark)
+        return DateChange(key, None, slot, _describe_pickup_and_return_days(loan) + remark)
     why = f"没借到：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER
     return DateChange(key, slot, None, why)
 
 
-def notify_reserved_days(
+def notify_reservation_date_outcomes(
     loan: Loan, about: str, now: datetime, *, by: Viewer, agreed: bool, partly: bool = False
 ) -> bool:
     """Tell the borrower which requested dates were just declined or cancelled and, with `agreed`, approved.

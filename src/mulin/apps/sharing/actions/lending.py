@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions import notices, reminders
-from mulin.apps.sharing.actions.stations import station_transaction
+from mulin.apps.sharing.actions.stations import open_lending_register_transaction
 from mulin.apps.sharing.actions.waiting_list import (
     assign_free_copies,
     build_loan_request,
@@ -21,9 +21,9 @@ from mulin.apps.sharing.actions.waiting_list import (
 )
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans
-from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date
+from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date_around_reservations
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
-from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_span
+from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_loan_period
 from mulin.core.gate import Viewer
 from mulin.core.notifications.deadlines import get_last_day_of_deadline
 from mulin.core.people.models import Person
@@ -88,9 +88,9 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
 
 def _end_loan(loan: Loan, now: datetime) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
-    if loan.item.kind == ItemKind.ROOM and get_requested_span(loan)[0] > now:
+    if loan.item.kind == ItemKind.ROOM and get_requested_loan_period(loan)[0] > now:
         loan.state, loan.copy, loan.out_at = State.READY, None, None
-        loan.due_on = get_last_day_of_deadline(get_requested_span(loan)[1])
+        loan.due_on = get_last_day_of_deadline(get_requested_loan_period(loan)[1])
         loan.save()
     else:
         close_loan(loan, State.BACK, now)
@@ -147,7 +147,7 @@ def lend_copy(
             and current_loan.person_id == person.pk
             and not _find_due_reservation(copy.item, person, open_loans, now)
         ):
-            objections = _try_renewal(current_loan, now, override=override)
+            objections = _try_loan_renewal(current_loan, now, override=override)
             return LendResult(None if objections else current_loan, already_borrowed=True, objections=objections)
         if (
             current_loan
@@ -192,8 +192,12 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
         end_of_day(tomorrow), start_of_day(OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow)
     )
     return min(
-        (loan for loan in approved if get_requested_span(loan)[0] < latest_start and now < get_requested_span(loan)[1]),
-        key=get_requested_span,
+        (
+            loan
+            for loan in approved
+            if get_requested_loan_period(loan)[0] < latest_start and now < get_requested_loan_period(loan)[1]
+        ),
+        key=get_requested_loan_period,
         default=None,
     )
 
@@ -212,7 +216,7 @@ def _handle_simultaneous_scan(
     return LendResult(loan)
 
 
-def _list_lending_objections(
+def _list_reasons_against_lending(
     copy: Copy, person: Person, terms: LendingTerms, open_loans: list[Loan], *, has_reservation: bool
 ) -> list[str]:
     """Return the reasons against lending a copy that a keeper may override."""
@@ -257,7 +261,7 @@ def _check_out_copy(
         return LendResult(objections=[_("场地要先约好日子，再来拿钥匙。")], cannot_override=True)
     objections = [
         *filter(None, [age_objection]),
-        *_list_lending_objections(copy, person, terms, open_loans, has_reservation=reservation is not None),
+        *_list_reasons_against_lending(copy, person, terms, open_loans, has_reservation=reservation is not None),
     ]
     existing_request = (
         next(iter(_list_borrower_requests(item, person, open_loans)), None) if item.is_book else reservation
@@ -265,12 +269,14 @@ def _check_out_copy(
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
     last_day = (
-        get_last_day_of_deadline(get_requested_span(reservation)[1]) if reservation else terms.compute_last_day(today)
+        get_last_day_of_deadline(get_requested_loan_period(reservation)[1])
+        if reservation
+        else terms.compute_last_day(today)
     )
     due_on = compute_due_date(station, last_day, now)
     # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.
     if item.kind in (ItemKind.TOOL, ItemKind.VEHICLE):
-        if not (fitted_dates := fit_due_date(item, station, other_loans, last_day, now)):
+        if not (fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now)):
             objections.append(_("今天已经答应借给别人了。"))
         due_on, last_day = fitted_dates or ((due_on, last_day) if reservation else (today, today))
         loan.starts_at, loan.ends_at = now, end_of_day(last_day)
@@ -290,7 +296,7 @@ def _check_out_copy(
     return LendResult(loan)
 
 
-def _try_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
+def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
     item, today = loan.item, to_local_date(now)
     terms = get_lending_terms(item, loan.station, today)
@@ -310,7 +316,7 @@ def _try_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
     ):
         objections.append(_("有读者在等这本书。"))
     if not item.is_book:
-        fitted_dates = fit_due_date(item, loan.station, other_loans, last_day, now)
+        fitted_dates = fit_due_date_around_reservations(item, loan.station, other_loans, last_day, now)
         if fitted_dates and fitted_dates[0] > loan.due_on:
             due_on, last_day = fitted_dates
         else:
@@ -331,7 +337,7 @@ def renew_loan(*, loan: Loan, by: Viewer, now: datetime, override: bool = False)
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=not override)
         require(loan.state == State.OUT, _("现在没有借着，不用续借。"))
-        objections = _try_renewal(loan, now, override=override)
+        objections = _try_loan_renewal(loan, now, override=override)
         require(not objections, " ".join(objections))
     return loan
 
@@ -362,7 +368,7 @@ def record_return_condition(
     *, loan: Loan, by: Viewer, now: datetime, condition_note: str = "", photo: bytes = b"", broken: bool = False
 ) -> None:
     """Return a copy if it is still out and record its condition; a `broken` copy is no longer lent."""
-    with station_transaction(loan.station.place_path, by=by, now=now) as entries:
+    with open_lending_register_transaction(loan.station.place_path, by=by, now=now) as entries:
         loan = lock_loan(loan, by, now)
         require(loan.copy and loan.state in (State.OUT, State.BACK), _("这一件还没有交出去。"))
         assert loan.copy  # noqa: S101 - checked above; narrows the type

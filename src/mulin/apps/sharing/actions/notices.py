@@ -9,7 +9,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import override
 
-from mulin.apps.sharing.actions.date_notices import notify_reserved_days
+from mulin.apps.sharing.actions.date_notices import notify_reservation_date_outcomes
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
@@ -35,7 +35,7 @@ def format_loan_reference(loan: Loan) -> str:
 
 def withdraw_loan_notices(loan: Loan, now: datetime) -> None:
     """Withdraw the unsent messages about a loan request, which are no longer true."""
-    private_notices.withdraw_pending_notes([format_loan_reference(loan)], now=now)
+    private_notices.cancel_pending_private_notices([format_loan_reference(loan)], now=now)
 
 
 def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewer = SYSTEM) -> None:
@@ -44,7 +44,7 @@ def notify_borrower(loan: Loan, text: str | Promise, now: datetime, *, by: Viewe
         return
     agreed = text is AGREED or text is PARTLY
     of_days = (agreed or text is MISSED or text is DROPPED) and not loan.item.is_book
-    if of_days and notify_reserved_days(
+    if of_days and notify_reservation_date_outcomes(
         loan, format_loan_reference(loan), now, by=by, agreed=agreed, partly=text is PARTLY
     ):
         return

@@ -13,7 +13,7 @@ from django.urls import reverse
 
 from mulin.apps.sharing.actions import notices, response_deadlines
 from mulin.apps.sharing.models import OPEN_STATES, Item, ItemKind, Loan, Station
-from mulin.apps.sharing.rules.lending_terms import get_requested_span
+from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core.notifications import delivery_records, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
@@ -36,7 +36,7 @@ def _format_reminder_reference(loan: Loan) -> str:
     return private_notices.format_arrangement_reference("HS", uuid5(loan.station.uuid, loan.due_on.isoformat()))
 
 
-def _group_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | None], list[Loan]]:
+def _group_loans_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | None], list[Loan]]:
     found = defaultdict(list)
     for loan in loans:
         found[_format_reminder_reference(loan), loan.person_id].append(loan)
@@ -75,10 +75,10 @@ def _list_reminded_loans(people: Iterable[int | None]) -> QuerySet[Loan]:
     return rows.select_related(*JOINS).order_by("pk")
 
 
-def _reword_reminders(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
+def _update_loan_reminder_texts(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
     today = to_local_date(now)
     out = _list_reminded_loans(message.person_id for message in messages)
-    groups = _group_by_reminder(loan for loan in out if not is_permanently_closed(loan.station.facility, today))
+    groups = _group_loans_by_reminder(loan for loan in out if not is_permanently_closed(loan.station.facility, today))
     found = {message.pk: groups.get((message.about, message.person_id)) for message in messages}
     return {key: _build_reminder_wording(loans, today) if loans else None for key, loans in found.items()}
 
@@ -91,8 +91,8 @@ def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
 
 def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     """Queue one reminder for each borrower, station and due day, replacing any that is still unsent."""
-    groups, notes = _group_by_reminder(_list_reminded_loans(loan.person_id for loan in loans)), []
-    for key, (first, *_more) in _group_by_reminder(loans).items():
+    groups, notes = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans)), []
+    for key, (first, *_more) in _group_loans_by_reminder(loans).items():
         if first.person and key in groups:
             delivery_records.expire_pending_notifications(_list_unsent_reminders(first), now)
             wording, link = _build_reminder_wording(groups[key], to_local_date(now)), reverse("sharing:mine")
@@ -147,10 +147,12 @@ def send_loan_reminders(now: datetime, open_days: OpenDays) -> None:
     steps = [(loan, step) for loan in rows if (step := _get_due_reminder_stage(loan, today, open_days)) > loan.reminder]
     if steps:
         with transaction.atomic():
-            _queue_reminders([loan for loan, step in steps if _select_if_unchanged(loan).update(reminder=step)], now)
+            _queue_reminders(
+                [loan for loan, step in steps if _select_loan_if_unchanged(loan).update(reminder=step)], now
+            )
 
 
-def _select_if_unchanged(loan: Loan) -> QuerySet[Loan]:
+def _select_loan_if_unchanged(loan: Loan) -> QuerySet[Loan]:
     """Return a queryset of the loan that is empty if the loan has changed since it was read."""
     return Loan.objects.filter(pk=loan.pk, state=loan.state, due_on=loan.due_on, reminder=loan.reminder)
 
@@ -180,13 +182,13 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
 def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
     facility, fetch_on = loan.station.facility, loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
-        first = to_local_date(get_requested_span(loan)[0])
+        first = to_local_date(get_requested_loan_period(loan)[0])
         if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
             fetch_on = open_days.find_last_open_day(facility, today, first) or fetch_on or first
     return fetch_on, open_days.find_next_open_day(facility, loan.due_on) or loan.due_on
 
 
-def list_moved_loan_days(now: datetime) -> Iterator[calendar.MovedDay]:
+def preview_loan_date_changes(now: datetime) -> Iterator[calendar.MovedDay]:
     """Yield the due and collection days that `move_loans_to_open_days` would change."""
     today, open_days = to_local_date(now), OpenDays()
     for loan in _list_loans_on_closed_days(today, open_days):
@@ -211,7 +213,7 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
         locked = Item.objects.select_for_update(no_key=True).filter(pk__in={loan.item_id for loan, *_days in found})
         # Lock all the items first, in key order, to avoid deadlocks.
         list(locked.order_by("pk").values_list("pk"))
-        moved = [loan for loan, fetch_on, due in found if _store_moved_days(loan, fetch_on, due, now)]
+        moved = [loan for loan, fetch_on, due in found if _store_rescheduled_loan_dates(loan, fetch_on, due, now)]
         _queue_reminders([loan for loan in moved if loan.state == State.OUT], now)
         requests = defaultdict(list)
         for loan in moved:
@@ -219,15 +221,15 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
             if loan.state == State.READY and can_fetch:  # otherwise it is a setback
                 requests[loan.series].append(loan)
         private_notices.queue_personal_notes(
-            [note for rows in requests.values() for note in _build_moved_reservation_notes(rows)], now=now
+            [note for rows in requests.values() for note in _build_rescheduled_pickup_messages(rows)], now=now
         )
 
 
-def _store_moved_days(loan: Loan, fetch_on: date | None, due: date, now: datetime) -> bool:
+def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due: date, now: datetime) -> bool:
     """Store a loan's new collection and due days; return whether the borrower needs to be told."""
-    if not _select_if_unchanged(loan).exists():
+    if not _select_loan_if_unchanged(loan).exists():
         return False
-    before = (loan.fetch_on or (fetch_on and to_local_date(get_requested_span(loan)[0])), loan.due_on)
+    before = (loan.fetch_on or (fetch_on and to_local_date(get_requested_loan_period(loan)[0])), loan.due_on)
     if loan.state == State.OUT:
         withdraw_loan_reminder(loan, now)
         loan.reminder = Reminder.MOVED
@@ -240,7 +242,7 @@ def _store_moved_days(loan: Loan, fetch_on: date | None, due: date, now: datetim
     return before != (fetch_on, due)
 
 
-def _build_moved_reservation_notes(rows: Sequence[Loan]) -> list[private_notices.PersonalNote]:
+def _build_rescheduled_pickup_messages(rows: Sequence[Loan]) -> list[private_notices.PersonalNote]:
     first, station = rows[0], rows[0].station.facility.name
     if first.person is None:
         return []
@@ -270,5 +272,5 @@ def _build_moved_reservation_notes(rows: Sequence[Loan]) -> list[private_notices
 
 def register_loan_reminders() -> None:
     """Register the hooks that refresh a loan reminder's text on sending and preview loans a holiday moves."""
-    calendar.register_moved_day_source("sharing", list_moved_loan_days)
-    kinds.register(kinds.NotificationKind(DUE, reword=_reword_reminders))
+    calendar.register_rescheduled_date_source("sharing", preview_loan_date_changes)
+    kinds.register(kinds.NotificationKind(DUE, reword=_update_loan_reminder_texts))

@@ -35,17 +35,17 @@ def _build_expiry_filter(today: date) -> Q:
 def expire_loan_requests(*, now: datetime) -> None:
     """End requests that were not answered, collected or confirmed, or whose room closed; send reminders."""
     today, open_days = to_local_date(now), OpenDays()
-    response_deadlines.extend_unnotified_holds(now, open_days)
+    response_deadlines.extend_unnotified_borrower_deadlines(now, open_days)
     reminders.move_loans_to_open_days(now, open_days)
     reminders.send_loan_reminders(now, open_days)
-    _reopen_room_requests(now)
+    _reopen_room_booking_requests(now)
     due = Loan.objects.filter(_build_expiry_filter(today))
     for key in sorted(set(due.values_list("item", flat=True))):
         with transaction.atomic():
             item = lock_item(key)
             told: dict[tuple[object, str | Promise], Loan] = {}
             for loan in due.filter(item=item).select_related(*JOINS).order_by("due_on"):
-                if text := _apply_due_transition(loan, today, now):
+                if text := _advance_waiting_loan_request(loan, today, now):
                     # One message per request, however many of its dates end.
                     told.setdefault((loan.series, text), loan)
             for (_series, text), loan in told.items():
@@ -56,7 +56,7 @@ def expire_loan_requests(*, now: datetime) -> None:
             assign_free_copies(item, now)
 
 
-def _reopen_room_requests(now: datetime) -> None:
+def _reopen_room_booking_requests(now: datetime) -> None:
     """Reopen, in their old order, the requests that ended with a room's closure, once the room is open again."""
     with override("zh-hans"):
         ended = Loan.objects.filter(state=State.MISSED, why=Why.DECLINED, answer=str(notices.CLOSED))
@@ -73,7 +73,7 @@ def _reopen_room_requests(now: datetime) -> None:
                 notices.notify_borrower(loan, notices.REOPENED, now)
 
 
-def _apply_due_transition(loan: Loan, today: date, now: datetime) -> str | Promise:
+def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str | Promise:
     """Close or advance a waiting loan request as is now due; return the message for the borrower, if any."""
     if loan.person and loan.person.left_on:
         close_loan(loan, State.DROPPED, now, Why.LEFT)

@@ -15,7 +15,7 @@ from mulin.apps.sharing.actions import notices
 from mulin.apps.sharing.actions.waiting_list import (
     build_loan_request,
     close_loan,
-    is_actor_person,
+    is_actor_this_person,
     lock_item,
     lock_loan,
     require_may_request_loan,
@@ -24,7 +24,12 @@ from mulin.apps.sharing.actions.waiting_list import (
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Item, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION, get_lending_terms, is_station_keeper
-from mulin.apps.sharing.rules.lending_terms import QUARTER, count_spare_copies, get_blocked_span, get_requested_span
+from mulin.apps.sharing.rules.lending_terms import (
+    QUARTER,
+    count_spare_copies,
+    get_item_unavailable_period,
+    get_requested_loan_period,
+)
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import may_manage_group
@@ -68,19 +73,23 @@ class RequestedPeriod:
         return [(starts + week * WEEK, ends + week * WEEK) for week in range(self.weeks)]
 
 
-def format_borrower_vacancy_key(group: int, item: int) -> str:
+def format_replacement_borrower_key(group: int, item: int) -> str:
     """Return the key that identifies the search for a new person to borrow an item for a group."""
     return f"borrower:{group}:{item}"
 
 
-def list_unavailable_requests(
+def list_unavailable_reservation_dates(
     item: Item, wanted: list[Loan], live: list[Loan], now: datetime
 ) -> list[tuple[Loan, str]]:
     """Return the requested dates that are taken; for a room, each with the clashing booking from any app."""
     if item.facility_id is None:
         stock = loans.count_lendable_copies(item)
-        return [(loan, "") for loan in wanted if count_spare_copies(stock, live, *get_blocked_span(loan), now) <= 0]
-    times = {bookings.Booking(item.facility_id, *get_requested_span(loan)): loan for loan in wanted}
+        return [
+            (loan, "")
+            for loan in wanted
+            if count_spare_copies(stock, live, *get_item_unavailable_period(loan), now) <= 0
+        ]
+    times = {bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in wanted}
     with override("zh-hans"):
         return [
             (times[one], bookings.describe_booking(other)[:200])
@@ -88,11 +97,11 @@ def list_unavailable_requests(
         ]
 
 
-def _fit_to_open_days(loan: Loan, open_days: OpenDays, today: date, *, at_counter: bool) -> None:
+def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, at_counter: bool) -> None:
     """Set collection to the last open day before the period, and return to the first open day after it."""
     if loan.item.kind == ItemKind.ROOM:
         return
-    facility, first = loan.station.facility, to_local_date(get_requested_span(loan)[0])
+    facility, first = loan.station.facility, to_local_date(get_requested_loan_period(loan)[0])
     loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
         today if at_counter and first == today else None
     )
@@ -138,7 +147,7 @@ def reserve_item(
         rule, live = get_lending_terms(item, station, today), loans.list_open_loans(item)
         young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
         require(not (young and item.kind == ItemKind.VEHICLE), young)
-        hers = {get_requested_span(one) for one in live if one.person_id == person.pk}
+        hers = {get_requested_loan_period(one) for one in live if one.person_id == person.pk}
         spans = [one for one in spans if one not in hers]
         require(spans, _("这个时间已经约过了。"))
         open_ones = (
@@ -162,16 +171,16 @@ def reserve_item(
             )
             loan.starts_at, loan.ends_at, loan.due_on = starts, ends, to_local_date(ends - timedelta(seconds=1))
             loan.to_path = get_community_path(group.place_path) if group else loan.to_path
-            _fit_to_open_days(loan, open_days, today, at_counter=keeper)
+            _fit_loan_to_opening_days(loan, open_days, today, at_counter=keeper)
             rows.append(loan)
-        for loan, said in list_unavailable_requests(item, rows, live, now):
+        for loan, said in list_unavailable_reservation_dates(item, rows, live, now):
             loan.state, loan.why, loan.answer, loan.closed_at = State.MISSED, Why.TAKEN, said, now
         # asking once more for a day that is taken is still one day she did not get
         again = [loan.starts_at for loan in rows]
         Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=again).delete()
         Loan.objects.bulk_create(rows)
         if group:
-            fill_vacancy(format_borrower_vacancy_key(group.pk, item.pk))
+            fill_vacancy(format_replacement_borrower_key(group.pk, item.pk))
         idempotency.store_form_token_result(key, str(series))
     return rows
 
@@ -189,18 +198,18 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        require(not is_actor_person(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
+        require(not is_actor_this_person(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
         item, today, live = loan.item, to_local_date(now), loans.list_open_loans(loan.item)
         wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
-        ahead_of_now = [one for one in wanted if get_requested_span(one)[1] > now]
+        ahead_of_now = [one for one in wanted if get_requested_loan_period(one)[1] > now]
         require(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
         wanted = ahead_of_now
         stock, had, done = (
             loans.count_lendable_copies(item),
-            loans.count_turns(item, today.year),
+            loans.count_item_uses_per_borrower(item, today.year),
             ApprovalResult([], [], []),
         )
-        for one, said in list_unavailable_requests(item, wanted, live, now):
+        for one, said in list_unavailable_reservation_dates(item, wanted, live, now):
             one.answer = said
             close_loan(one, State.MISSED, now, Why.TAKEN)
             done.taken.append(one)
@@ -211,7 +220,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 loans.compute_request_priority(other, had) < mine
                 for other in loans.list_competing_requests(one, live, now)
             )
-            if ahead and ahead >= count_spare_copies(stock, live, *get_blocked_span(one), now):
+            if ahead and ahead >= count_spare_copies(stock, live, *get_item_unavailable_period(one), now):
                 done.behind.append(one)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
@@ -219,7 +228,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 one.save()
                 done.given.append(one)
         for other in {other for one in done.given for other in loans.list_competing_requests(one, live, now)}:
-            if count_spare_copies(stock, live, *get_blocked_span(other), now) <= 0:
+            if count_spare_copies(stock, live, *get_item_unavailable_period(other), now) <= 0:
                 close_loan(other, State.MISSED, now, Why.TURN if had[other.taker] > had[loan.taker] else Why.EARLIER)
                 notices.notify_borrower(other, notices.MISSED, now)
         if done.given:
@@ -230,7 +239,7 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     return done
 
 
-def _list_open_dates(loan: Loan) -> QuerySet[Loan]:
+def _list_waiting_reservation_dates(loan: Loan) -> QuerySet[Loan]:
     return Loan.objects.filter(series=loan.series, state__in=WAITING_STATES).order_by("starts_at")
 
 
@@ -240,13 +249,13 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
         loan = lock_loan(loan, by, now)
         require(collapse_whitespace(answer), _("请写一句为什么，本人会看到。"))
         require(not loan.item.is_book, _("等书不用答复。"))
-        rows = list(_list_open_dates(loan).filter(state=loan.state))
+        rows = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
         require_no_competing_request(rows, by, now)
         for one in rows:
             one.answer = collapse_whitespace(answer)
             close_loan(one, State.MISSED, now, Why.DECLINED)
         if rows:
-            if not _list_open_dates(loan).exists():
+            if not _list_waiting_reservation_dates(loan).exists():
                 notices.withdraw_loan_notices(loan, now)
             notices.notify_borrower(rows[0], notices.MISSED, now, by=by)
 
@@ -255,7 +264,7 @@ def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date
     """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
     with transaction.atomic():
         loan, until = lock_loan(loan, by, now, allow_borrower=True), to_local_date(now) + QUARTER
-        weekly = _list_open_dates(loan).exclude(confirm_by=None)
+        weekly = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
         if weekly.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)
         require(weekly.update(confirm_by=until, reminded=False, untold=False), _("后面没有约好的日子了，请重新约。"))

@@ -117,14 +117,14 @@ def _reword_deadline_messages(messages: Sequence[Notification], now: datetime) -
     return worded
 
 
-def _start_response_period(message: Notification, now: datetime) -> None:
+def _start_borrower_response_period(message: Notification, now: datetime) -> None:
     if loan := _index_unnotified_loans().get(message.about):
         _store_deadline(
             loan, compute_response_deadline(loan, now, rung=deadlines.is_delivered_by_worker(message)), untold=False
         )
 
 
-def extend_unnotified_holds(now: datetime, open_days: OpenDays) -> None:
+def extend_unnotified_borrower_deadlines(now: datetime, open_days: OpenDays) -> None:
     """Extend the deadlines of borrowers who have not yet been told, and make sure a message is queued.
 
     A book at a station that has been closed is held in the same way.
@@ -154,4 +154,6 @@ def extend_unnotified_holds(now: datetime, open_days: OpenDays) -> None:
 def register_deadline_notifications() -> None:
     """Register the messages on reservation deadlines, whose delivery updates their text and starts the clock."""
     for name in (FETCH, CONFIRM):
-        kinds.register(kinds.NotificationKind(name, reword=_reword_deadline_messages, on_told=_start_response_period))
+        kinds.register(
+            kinds.NotificationKind(name, reword=_reword_deadline_messages, on_told=_start_borrower_response_period)
+        )

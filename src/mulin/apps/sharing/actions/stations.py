@@ -20,7 +20,7 @@ from mulin.core.groups.models import Group
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records.days import to_local_date
@@ -29,15 +29,17 @@ from mulin.core.refusals import require
 KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100
 
 
-def station_transaction(path: str, *, by: Viewer, now: datetime) -> AbstractContextManager[PlaceEntryWriter]:
+def open_lending_register_transaction(
+    path: str, *, by: Viewer, now: datetime
+) -> AbstractContextManager[PlaceEntryWriter]:
     """Open a transaction that writes to the register's lending log (thread) of the community holding `path`."""
-    return write_place_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
+    return write_place_register_entries(get_community_path(path), kind=KIND, title=TITLE, by=by, now=now, public=True)
 
 
 def open_lending_station(*, facility: Facility, group: Group, by: Viewer, now: datetime) -> Station:
     """Open a lending station run by a group at a facility, or hand an existing station over to that group."""
     require_permission_at(by, LEND_PERMISSION, facility.place_path)
-    with station_transaction(facility.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(facility.place_path, by=by, now=now) as acts:
         station = Station.objects.filter(facility=facility).first() or Station(
             uuid=facility.uuid,
             facility=facility,
@@ -85,7 +87,7 @@ def set_lending_rule(
     require(starts_on >= to_local_date(now), _("新规则只能从今天或以后生效。"))
     require(collapse_whitespace(source), _("请写明按什么定的：哪条规定，或者谁决定的。"))
     figures = {"most": most, "days": days, "renewals": renewals, "least_age": least_age}
-    with station_transaction(path, by=by, now=now) as acts:
+    with open_lending_register_transaction(path, by=by, now=now) as acts:
         if idempotency.claim_form_token(key, now=now) is None:
             rule = Rule.objects.create(
                 kind=item.kind if item else kind,

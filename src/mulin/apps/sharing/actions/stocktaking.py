@@ -9,8 +9,8 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.actions.lending import return_copy
-from mulin.apps.sharing.actions.stations import station_transaction
-from mulin.apps.sharing.actions.waiting_list import assign_copies_of_items
+from mulin.apps.sharing.actions.stations import open_lending_register_transaction
+from mulin.apps.sharing.actions.waiting_list import assign_copies_to_waiting_readers
 from mulin.apps.sharing.models import Copy, Loan, Sighting, Station, Stocktake
 from mulin.apps.sharing.queries import scanning, stocktaking
 from mulin.apps.sharing.queries.stations import require_station_keeper
@@ -66,7 +66,7 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
 def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: bool = False) -> Stocktake:
     """End a stocktake and register its figures; `write_off` marks missing copies as lost until scanned."""
     require_station_keeper(by, station, now)
-    with station_transaction(station.place_path, by=by, now=now) as acts:
+    with open_lending_register_transaction(station.place_path, by=by, now=now) as acts:
         stocktake = _lock_running_stocktake(station)
         if stocktake is None:
             raise Refusal(_("现在没有在盘点。"))
@@ -76,7 +76,7 @@ def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: 
             require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
             items = list(missing.values_list("item", flat=True))
             Copy.objects.filter(pk__in=missing.values("pk")).update(state=Copy.State.LOST, box=None)
-            assign_copies_of_items(items, now)
+            assign_copies_to_waiting_readers(items, now)
         stocktake.ended_at = now
         stocktake.save()
         stocktake.sightings.all().delete()

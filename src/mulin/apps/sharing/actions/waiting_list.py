@@ -40,12 +40,12 @@ def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = F
     """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, if allowed, the borrower."""
     lock_item(loan.item_id)
     locked = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
-    if not ((allow_borrower and is_actor_person(locked.person, by)) or is_station_keeper(by, locked.station, now)):
+    if not ((allow_borrower and is_actor_this_person(locked.person, by)) or is_station_keeper(by, locked.station, now)):
         raise Http404
     return locked
 
 
-def is_actor_person(person: Person | None, by: Viewer) -> bool:
+def is_actor_this_person(person: Person | None, by: Viewer) -> bool:
     """Return whether the user who is acting is the given resident."""
     return person is not None and str(person.uuid) == by.person
 
@@ -70,7 +70,9 @@ def require_may_request_loan(person: Person, station: Station, by: Viewer, now: 
     The actor must be the borrower, a worker of the borrower's place, or a keeper of the station.
     """
     allowed = (
-        is_actor_person(person, by) or by.can(LEND_PERMISSION, person.place_path) or is_station_keeper(by, station, now)
+        is_actor_this_person(person, by)
+        or by.can(LEND_PERMISSION, person.place_path)
+        or is_station_keeper(by, station, now)
     )
     require(allowed, _("替别处的居民借，只能借您管的借用点的。"))
     require(person.left_on is None, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
@@ -167,7 +169,7 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
             notices.notify_borrower(loan, notices.NO_LONGER_THERE, now, by=by)
 
 
-def assign_copies_of_items(items: Iterable[int], now: datetime) -> None:
+def assign_copies_to_waiting_readers(items: Iterable[int], now: datetime) -> None:
     """Assign free copies to waiting readers, for each of these items that has a queue."""
     items_with_queue = set(
         Loan.objects.filter(state__in=WAITING_STATES, item__kind=ItemKind.BOOK).values_list("item", flat=True)
@@ -192,7 +194,7 @@ def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
         publish_event(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
 
 
-def request_home_collection(*, loan: Loan, by: Viewer, now: datetime) -> None:
+def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> None:
     """Ask for a neighbour to collect a borrowed book from the borrower's home."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
@@ -213,7 +215,7 @@ def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
 def require_no_competing_request(rows: list[Loan], by: Viewer, now: datetime) -> None:
     """Refuse if the keeper who ends somebody's reservation has a request of their own for the same dates."""
     own_requests = (
-        [loan for loan in loans.list_open_loans(rows[0].item) if is_actor_person(loan.person, by)] if rows else []
+        [loan for loan in loans.list_open_loans(rows[0].item) if is_actor_this_person(loan.person, by)] if rows else []
     )
     require(
         not any(loans.list_competing_requests(loan, own_requests, now) for loan in rows),
@@ -230,7 +232,7 @@ def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: 
         loan = lock_loan(loan, by, now, allow_borrower=True)
         waiting = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
         to_cancel = list(waiting if whole_series else waiting.filter(pk=loan.pk))
-        if not is_actor_person(loan.person, by):
+        if not is_actor_this_person(loan.person, by):
             require_no_competing_request(to_cancel, by, now)
         for request in to_cancel:
             close_loan(request, State.DROPPED, now)

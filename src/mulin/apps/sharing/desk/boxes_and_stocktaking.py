@@ -16,14 +16,14 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import boxes, stocktaking
 from mulin.apps.sharing.desk.counter import describe_box_status
-from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.links import build_lending_counter_link, build_station_pdf_link
 from mulin.apps.sharing.forms import BoxForm, BulkScanForm, FinishStocktakeForm
 from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, Item, Station, Stocktake
 from mulin.apps.sharing.queries import scanning, stations
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -81,7 +81,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
     shown = rows.filter(coming) if request.GET.get("view") == "coming" else rows
     listing = Listing(
         title=gettext_lazy("流动书箱"),
-        parent=build_counter_link(station),
+        parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
         rows=shown.select_related(*JOINS).annotate(count=Count("copies")).order_by("-pk"),
         views=[ListTab(_("全部")), ListTab(_("待签收"), "?view=coming", rows.filter(coming).count())],
@@ -108,7 +108,7 @@ def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
 def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out: bool) -> None:
     found = {text: scanning.find_copies_by_code(text, box.station) for text in form.cleaned_data["scans"]}
     copies = [some[0] for some in found.values() if len(some) == 1]
-    left = boxes.pack_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
+    left = boxes.pack_book_box(box=box, copies=copies, out=out, by=request.viewer, now=timezone.now())
     if unclear := [text[:40] for text, some in found.items() if len(some) != 1]:
         messages.warning(request, _("这些条码不认识，或者不止一件：%(codes)s") % {"codes": _("、").join(unclear)})
     if left:
@@ -138,7 +138,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
 
     def dispatch_or_receive_box(_form: object) -> str:
         messages.success(
-            request, describe_box_status(*boxes.send_or_receive_box(box=row, station=here, by=viewer, now=now))
+            request, describe_box_status(*boxes.send_or_receive_book_box(box=row, station=here, by=viewer, now=now))
         )
         return listed
 
@@ -205,7 +205,10 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             note=_("已盘和未找到的件数记入公开台账。再扫码就是新的一次盘点。"),
         )
         subject = ActionSubject(
-            title=_("盘点"), url=request.path, parent=build_counter_link(station), layout=choose_base_template(viewer)
+            title=_("盘点"),
+            url=request.path,
+            parent=build_lending_counter_link(station),
+            layout=choose_base_template(viewer),
         )
         running = stocktaking_queries.find_running_stocktake(station)
         unseen = (
@@ -215,7 +218,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             if running
             else ()
         )
-        return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
+        return serve_action(request, subject, add_affected_appointments_check(request, finish, *set(unseen)), "finish")
     form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
         with refusal_as_form_error(form):

@@ -20,7 +20,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sharing.actions import cataloguing
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, get_item_details
-from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.links import build_lending_counter_link, build_station_pdf_link
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import COPY_STATES, CopyForm, ItemForm, LabelsForm, ScanForm
 from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
@@ -30,7 +30,7 @@ from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenField
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.places import bookings
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
@@ -56,7 +56,7 @@ from mulin.core.workbench import (
 LATEST, HISTORY = 5, 20
 
 
-def _report_added_copy(request: Request, copy: Copy) -> None:
+def _flash_copy_added_message(request: Request, copy: Copy) -> None:
     count = copy.item.copies.filter(home=copy.home_id).count()
     facts = {"thing": copy.item, "code": copy.barcode, "count": count}
     messages.success(request, _("登记了%(thing)s，条码 %(code)s。这里一共有 %(count)s 件。") % facts)
@@ -78,7 +78,7 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
     known = list(Item.objects.filter(isbn=isbn)[:2]) if isbn else []
     if len(known) == 1:
         key = form.cleaned_data["key"]
-        _report_added_copy(
+        _flash_copy_added_message(
             request,
             cataloguing.add_catalogue_item(
                 facts=get_item_details(known[0]), station=station, by=request.viewer, now=now, key=key
@@ -119,7 +119,7 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                     for name in ("barcode", "count", "picture", "key")
                     if name in form.fields
                 }
-                _report_added_copy(
+                _flash_copy_added_message(
                     request,
                     cataloguing.add_catalogue_item(
                         facts=ItemDetails(**form.get_catalogue_details()), station=station, by=viewer, now=now, **more
@@ -156,10 +156,10 @@ def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list
     return sorted(items, key=attrgetter("at"))[::-1][:HISTORY]
 
 
-def _change_copy(request: Request, item: Item, form: CopyForm) -> str:
+def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) -> str:
     data, copy = form.cleaned_data, form.cleaned_data["copy"]
     barcode = "" if data["relabel"] else data["barcode"] or copy.barcode
-    cataloguing.update_copy(
+    cataloguing.update_copy_state_and_barcode(
         copy=copy, state=data["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
     )
     _warn_of_duplicate_barcode(request, copy.pk)
@@ -222,14 +222,14 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "copy": Action(
             _("变更状态或条码"),
-            partial(_change_copy, request, item),
+            partial(_submit_catalogue_copy_form, request, item),
             build_copy_form,
             note=_("损坏、遗失或剔除的不再外借。换了条码，请重新打印标签。"),
             button=_("保存"),
             icon="wrench",
         ),
     }
-    actions["copy"] = add_dependency_check(request, actions["copy"], item)
+    actions["copy"] = add_affected_appointments_check(request, actions["copy"], item)
     links = [
         build_station_pdf_link(_("打印标签"), station, "labels", like=copies[0].barcode),
         Link(_("预览公开页面"), reverse("sharing:item", args=[uuid]), "eye"),
@@ -263,7 +263,7 @@ def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
     )
     listing = Listing(
         title=gettext_lazy("馆藏清单"),
-        parent=build_counter_link(station),
+        parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
         rows=rows.annotate(until=Subquery(until)).order_by("-pk"),
         filters=[

@@ -134,7 +134,7 @@ class LendingCounter:
 
     def handle_box_scan(self, box: Box) -> None:
         """Send a scanned box off, or receive it."""
-        box, count = boxes.send_or_receive_box(box=box, station=self.station, by=self.request.viewer, now=self.now)
+        box, count = boxes.send_or_receive_book_box(box=box, station=self.station, by=self.request.viewer, now=self.now)
         messages.success(self.request, describe_box_status(box, count))
 
     def build_query_string(self) -> str:
@@ -220,7 +220,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "wrong": errors,
         "hers": [
             (loan, build_loan_state_cell(loan), build_due_cell(loan.due_on, to_local_date(now)))
-            for loan, _count in loans.collapse_loan_series(
+            for loan, _count in loans.group_loans_by_request(
                 reader_loans.order_by("-out_at", "due_on") if counter.reader else []
             )
         ],

@@ -10,7 +10,7 @@ from mulin.apps.sharing.models import Station
 from mulin.core.workbench import Link
 
 
-def build_counter_link(station: Station) -> Link:
+def build_lending_counter_link(station: Station) -> Link:
     """Build the link to a station's lending counter."""
     return Link(str(station), f"{reverse('sharing:line')}?at={station.uuid}")
 

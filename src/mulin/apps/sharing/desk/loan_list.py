@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.sharing.actions import lending
-from mulin.apps.sharing.desk.links import build_counter_link, build_station_pdf_link
+from mulin.apps.sharing.desk.links import build_lending_counter_link, build_station_pdf_link
 from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
@@ -104,7 +104,7 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
     """List a station's loans at one stage, the earliest due first."""
     viewer, now = request.viewer, timezone.now()
     station, today = stations.get_managed_station_or_404(viewer, uuid, now), to_local_date(now)
-    piles = loans.build_loan_tabs(today)
+    piles = loans.build_loan_list_tabs(today)
     name = request.GET["pile"] if request.GET.get("pile") in piles else "out"
     rows = gate.filter_visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")
     rows = rows.select_related("item", "copy", "person", "group").order_by("due_on", "asked_at", "pk")
@@ -123,9 +123,9 @@ def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
     ]
     listing = Listing(
         title=gettext_lazy("借用记录"),
-        parent=build_counter_link(station),
+        parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
-        rows=[LoanRow(*pair) for pair in loans.collapse_loan_series(rows)],
+        rows=[LoanRow(*pair) for pair in loans.group_loans_by_request(rows)],
         views=[
             ListTab(title, "?" if code == name and "pile" not in request.GET else f"?pile={code}", count)
             for code, title, count in loans.count_loans_per_tab(station, today)

@@ -20,11 +20,11 @@ from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import DeclineReasonForm, HandOverForm, RenewalForm, ReturnConditionForm
 from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
-from mulin.apps.sharing.rules.lending_terms import get_requested_span
+from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.i18n.language import format_short_date
-from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
@@ -38,7 +38,7 @@ NEXT_STEPS: dict[str, str] = {State.ASKED: "agree", State.READY: "hand", State.O
 
 
 def _format_loan_days(rows: list[Loan]) -> dict[str, str]:
-    return {"days": _("、").join(format_short_date(to_local_date(get_requested_span(loan)[0])) for loan in rows)}
+    return {"days": _("、").join(format_short_date(to_local_date(get_requested_loan_period(loan)[0])) for loan in rows)}
 
 
 def _approve_and_flash_result(request: Request, loan: Loan, now: datetime) -> None:
@@ -60,7 +60,7 @@ def _handle_borrower_button(request: Request, loan: Loan, now: datetime) -> None
                 due_on = lending.renew_loan(override=do == "renew_anyway", **action_kwargs).due_on
                 message = _("可以借到%(day)s。") % {"day": format_short_date(due_on)}
             case "fetch":
-                waiting_list.request_home_collection(**action_kwargs)
+                waiting_list.request_book_pickup_from_home(**action_kwargs)
                 message = _("记下了。社区找一位邻居上门来取。")
             case "give_up" | "give_up_all" as do:
                 waiting_list.cancel_loan_request(whole_series=do == "give_up_all", **action_kwargs)
@@ -85,18 +85,20 @@ def _rank_competing_requests(loan: Loan, now: datetime) -> list[tuple[Loan, int]
         for request in reversed(own_dates)
         for other in loans.list_competing_requests(request, open_loans, now)
     }
-    turn_counts = loans.count_turns(loan.item, to_local_date(now).year) if competing else loans.TurnCounts()
+    turn_counts = (
+        loans.count_item_uses_per_borrower(loan.item, to_local_date(now).year) if competing else loans.TurnCounts()
+    )
     ranked = sorted(
         [loan, *competing.values()], key=lambda request: loans.compute_request_priority(request, turn_counts)
     )
     return [(request, turn_counts[request.taker]) for request in ranked] if competing else []
 
 
-def _list_stranded_reservations(loan: Loan) -> list[tuple[Loan, int]]:
+def _list_reservations_of_unusable_item(loan: Loan) -> list[tuple[Loan, int]]:
     """Return the approved reservations of a thing that this loan left broken or lost."""
     if loan.item.is_book or loan.copy is None or loan.copy.state == Copy.State.KEPT:
         return []
-    return loans.collapse_loan_series(one for one in loans.list_open_loans(loan.item) if one.state == State.READY)
+    return loans.group_loans_by_request(one for one in loans.list_open_loans(loan.item) if one.state == State.READY)
 
 
 def _list_loan_history(loan: Loan) -> list[TimelineItem]:
@@ -228,7 +230,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         ),  # older pages post it
         "fetch": Action(
             _("安排上门取书"),
-            lambda _form: waiting_list.request_home_collection(**action_kwargs),
+            lambda _form: waiting_list.request_book_pickup_from_home(**action_kwargs),
             offered=is_out and loan.item.is_book,
             icon="house",
             note=_("生成一条互助需求，由社区安排志愿者上门。"),
@@ -262,7 +264,9 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     actions = _build_request_actions(request, loan, now, weekly=len(series) > 1) | _build_loan_actions(
         request, loan, now
     )
-    actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
+    actions |= {
+        name: add_affected_appointments_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")
+    }
     posted_key = request.POST.get("do", "")
     if posted_key in {"hand", "decline", "look"} and not actions[posted_key].offered:  # submitted twice
         return redirect(request.path)
@@ -281,7 +285,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
             "home": get_community_title(loan.to_path),
             "series": [(one, build_loan_state_cell(one)) for one in series],
             "rivals": _rank_competing_requests(loan, now),
-            "stranded": _list_stranded_reservations(loan),
+            "stranded": _list_reservations_of_unusable_item(loan),
             "history": _list_loan_history(loan),
         },
     )

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.sharing import paper
 from mulin.apps.sharing.actions import stations as stations_actions
 from mulin.apps.sharing.desk.counter import find_scanned_reader
-from mulin.apps.sharing.desk.links import build_counter_link
+from mulin.apps.sharing.desk.links import build_lending_counter_link
 from mulin.apps.sharing.forms import LabelsForm, LendingRuleForm, StationForm
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.apps.sharing.queries import scanning, stations, stocktaking
@@ -49,7 +49,7 @@ LABELS_PER_BATCH = 240
 
 
 @declare_page_access(verb=stations.LEND_PERMISSION, post=True)
-def set_up_station(request: Request) -> HttpResponse:
+def set_up_lending_station(request: Request) -> HttpResponse:
     """Show the form that lets a group lend at a facility, or hands a station over to another group."""
     viewer, now = request.viewer, timezone.now()
 
@@ -80,7 +80,7 @@ def set_up_station(request: Request) -> HttpResponse:
     return serve_action(request, subject, action)
 
 
-def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Action:
+def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: datetime) -> Action:
     def build_form(data: Any = None, files: Any = None) -> LendingRuleForm:
         form = LendingRuleForm(data, files, initial={"starts_on": to_local_date(now)})
         if not viewer.can_somewhere("rules.set"):
@@ -98,7 +98,7 @@ def _build_rule_action(viewer: Viewer, station: Station, now: datetime) -> Actio
     return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
 
 
-def _list_rule_history(station: Station) -> list[TimelineItem]:
+def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
     rows = list(stations.list_station_rules(station).select_related("item")[:20])
     names = actor_names.get_public_actor_names(rule.set_by for rule in rows)
     return [
@@ -123,7 +123,7 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
     record = Record(
         title=_("管理员与规则"),
         url=request.path,
-        parent=build_counter_link(station),
+        parent=build_lending_counter_link(station),
         layout=choose_base_template(viewer),
         template="sharing/rules.html",
         facts="sharing/station_facts.html",
@@ -131,7 +131,7 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
         context=lambda: {
             "station": station,
             "terms": stations.get_terms_by_kind(station, today).items(),
-            "history": partial(_list_rule_history, station),
+            "history": partial(_list_lending_rule_history, station),
             "keepers": list_office_holders(station.group, today),
         },
     )
@@ -140,7 +140,7 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
         links.append(Link(_("任命管理员"), reverse("offices", args=[station.group.uuid]), "users-round"))
     if viewer.can(stations.LEND_PERMISSION, station.place_path):
         links.append(Link(_("开设借用点"), reverse("sharing:open"), "plus"))
-    actions = {"rule": _build_rule_action(viewer, station, now)}
+    actions = {"rule": _build_set_lending_rule_action(viewer, station, now)}
     return serve_record(request, record, actions, next_step="rule", links=links)
 
 

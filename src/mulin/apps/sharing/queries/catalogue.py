@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.models import HOLDING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.rules import codes
-from mulin.apps.sharing.rules.call_numbers import compute_shelf_key
+from mulin.apps.sharing.rules.call_numbers import compute_shelf_sort_key
 from mulin.core.records import search
 
 ITEM = "item"
@@ -42,7 +42,9 @@ def search_catalogue(
     if kind:
         rows = rows.filter(kind=kind)
     if letter:
-        rows = rows.filter(shelf__gte=compute_shelf_key(letter), shelf__lt=compute_shelf_key(chr(ord(letter) + 1)))
+        rows = rows.filter(
+            shelf__gte=compute_shelf_sort_key(letter), shelf__lt=compute_shelf_sort_key(chr(ord(letter) + 1))
+        )
     if isbn := codes.parse_isbn(words):
         return rows.filter(isbn=isbn).order_by("-pk")
     return rows.order_by("shelf", "pk") if letter and not words else search.filter_by_search(rows, ITEM, words)

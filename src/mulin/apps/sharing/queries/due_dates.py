@@ -14,7 +14,7 @@ from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 DAY = timedelta(days=1)
 
 
-def _find_last_free_day(item: Item, other_loans: list[Loan], last_day: date, now: datetime) -> date | None:
+def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: date, now: datetime) -> date | None:
     """Return the last day up to `last_day` that a thing can stay out without breaking others' reservations."""
     stock, day = max(loans.count_lendable_copies(item), 1), to_local_date(now)
     while (
@@ -31,11 +31,11 @@ def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
     return get_last_day_of_deadline(compute_response_deadline(allowance, now, place=station.facility))
 
 
-def fit_due_date(
+def fit_due_date_around_reservations(
     item: Item, station: Station, other_loans: list[Loan], last_day: date, now: datetime
 ) -> tuple[date, date] | None:
     """Return a due date on an open day that spares later reservations, and the last day the item is blocked."""
-    last_free_day = _find_last_free_day(item, other_loans, compute_due_date(station, last_day, now), now)
+    last_free_day = _find_last_unreserved_day(item, other_loans, compute_due_date(station, last_day, now), now)
     if last_free_day is None:
         return None
     due_on = compute_due_date(station, min(last_free_day, last_day), now)

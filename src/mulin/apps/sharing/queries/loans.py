@@ -20,7 +20,11 @@ from mulin.apps.sharing.models import (
     Station,
     Turn,
 )
-from mulin.apps.sharing.rules.lending_terms import get_blocked_span, get_requested_span, overlaps_period
+from mulin.apps.sharing.rules.lending_terms import (
+    get_item_unavailable_period,
+    get_requested_loan_period,
+    is_loan_overlapping_period,
+)
 from mulin.core.places.bookings import Booking
 from mulin.core.records.indicator_definitions import MonthRange
 
@@ -34,7 +38,7 @@ def build_overdue_filter(today: date) -> Q:
     return Q(state=State.OUT) & (Q(due_on__lt=today) | Q(person__left_on__isnull=False))
 
 
-def build_loan_tabs(today: date) -> dict[str, tuple[str, Q]]:
+def build_loan_list_tabs(today: date) -> dict[str, tuple[str, Q]]:
     """Return the title and filter of each tab of a station's loan list, keyed by its name in the URL."""
     book = Q(item__kind=ItemKind.BOOK)
     return {
@@ -49,7 +53,7 @@ def build_loan_tabs(today: date) -> dict[str, tuple[str, Q]]:
 
 def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, int]]:
     """Return the name, title and size of each tab of a station's loans; a request's dates count once."""
-    tabs = build_loan_tabs(today)
+    tabs = build_loan_list_tabs(today)
     sizes = Loan.objects.filter(station=station, state__in=OPEN_STATES).aggregate(
         **{name: Count("series", filter=condition, distinct=True) for name, (_title, condition) in tabs.items()}
     )
@@ -62,7 +66,7 @@ def list_open_loans(item: Item) -> list[Loan]:
     return list(rows.order_by("asked_at", "pk"))
 
 
-def collapse_loan_series(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
+def group_loans_by_request(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
     """Return the first loan of each request with its number of loans, split by state and reason."""
     found: dict[object, list[Loan]] = {}
     for loan in loans:
@@ -93,7 +97,7 @@ def count_lendable_copies(item: Item) -> int:
     return Copy.objects.filter(item=item, state=Copy.State.KEPT).count()
 
 
-def count_turns(item: Item, year: int) -> TurnCounts:
+def count_item_uses_per_borrower(item: Item, year: int) -> TurnCounts:
     """Count how often each person or group had an item in a year, including approved reservations."""
     rows = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year).only(
         "person", "group"
@@ -105,7 +109,7 @@ def count_turns(item: Item, year: int) -> TurnCounts:
 def list_competing_requests(loan: Loan, others: Iterable[Loan], now: datetime) -> list[Loan]:
     """Return the pending requests of other people or groups that overlap a loan's period."""
     pending = (other for other in others if other.state == State.ASKED and other.taker != loan.taker)
-    return [other for other in pending if overlaps_period(other, *get_blocked_span(loan), now)]
+    return [other for other in pending if is_loan_overlapping_period(other, *get_item_unavailable_period(loan), now)]
 
 
 def compute_request_priority(loan: Loan, turn_counts: TurnCounts) -> tuple[int, datetime, int]:
@@ -121,7 +125,7 @@ def list_room_loan_bookings(rooms: Collection[int], first: datetime, last: datet
     return [
         Booking(
             loan.item.facility_id or 0,
-            *get_requested_span(loan),
+            *get_requested_loan_period(loan),
             str(loan.uuid),
             loan.group.title if loan.group else _("邻居借用"),
         )

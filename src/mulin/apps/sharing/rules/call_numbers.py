@@ -40,7 +40,7 @@ LONGEST = 40
 
 
 @cache
-def _map_class_names_to_letters(_language: str) -> dict[str, str]:
+def _map_library_classes_to_letters(_language: str) -> dict[str, str]:
     """Return a map from each accepted name of a main library class to its letter, cached per language."""
     return {
         word.upper(): letter
@@ -65,7 +65,7 @@ def parse_call_number(text: str) -> str:
     if not written:
         return ""
     if not _CALL_NUMBER.fullmatch(written) and (
-        letter := _map_class_names_to_letters(get_language()).get(written.removesuffix("类").strip())
+        letter := _map_library_classes_to_letters(get_language()).get(written.removesuffix("类").strip())
     ):
         return letter
     written = re.sub(r"(?<=\d) +(?=[0-9A-Z])", "/", written, count=1).replace(" ", "")
@@ -75,12 +75,12 @@ def parse_call_number(text: str) -> str:
     return written
 
 
-def compute_shelf_key(call: str) -> str:
+def compute_shelf_sort_key(call: str) -> str:
     """Return a key that sorts call numbers in shelf order: class by character, then book number by value.
 
     It is all digits, so that every database sorts it alike.
 
-    >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=compute_shelf_key)
+    >>> sorted(["I25", "I247.5/12", "I247.5/9", "I247.57", "I-49", "I"], key=compute_shelf_sort_key)
     ['I', 'I-49', 'I247.5/9', 'I247.5/12', 'I247.57', 'I25']
     """
     number, _slash, book = call.partition("/")

@@ -84,22 +84,22 @@ def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
 
 
-def get_requested_span(loan: Loan) -> tuple[datetime, datetime]:
+def get_requested_loan_period(loan: Loan) -> tuple[datetime, datetime]:
     """Return the start and end of the period for which a loan was requested."""
     return loan.starts_at or loan.asked_at, loan.ends_at or end_of_day(loan.due_on)
 
 
-def get_blocked_span(loan: Loan) -> tuple[datetime, datetime]:
+def get_item_unavailable_period(loan: Loan) -> tuple[datetime, datetime]:
     """Return the period in which a loan blocks its item, including adjacent days when the station is shut."""
-    first, last = get_requested_span(loan)
+    first, last = get_requested_loan_period(loan)
     if loan.fetch_on is None:
         return first, last
     return min(first, end_of_day(loan.fetch_on)), max(last, start_of_day(loan.due_on))
 
 
-def overlaps_period(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
+def is_loan_overlapping_period(loan: Loan, starts: datetime, ends: datetime, now: datetime) -> bool:
     """Return whether a loan blocks its item during a period; an overdue loan blocks it at least today."""
-    first, last = get_blocked_span(loan)
+    first, last = get_item_unavailable_period(loan)
     if loan.state == Loan.State.OUT and loan.due_on < to_local_date(now):
         last = end_of_day(to_local_date(now))
     return first < ends and starts < last
@@ -107,9 +107,11 @@ def overlaps_period(loan: Loan, starts: datetime, ends: datetime, now: datetime)
 
 def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends: datetime, now: datetime) -> int:
     """Return how many copies of a thing are free at the busiest moment of a period."""
-    blocking = [loan for loan in loans if loan.state in HOLDING_STATES and overlaps_period(loan, starts, ends, now)]
-    moments = {max(starts, get_blocked_span(loan)[0]) for loan in blocking}
+    blocking = [
+        loan for loan in loans if loan.state in HOLDING_STATES and is_loan_overlapping_period(loan, starts, ends, now)
+    ]
+    moments = {max(starts, get_item_unavailable_period(loan)[0]) for loan in blocking}
     instant = timedelta(microseconds=1)
     return stock - max(
-        (sum(overlaps_period(loan, at, at + instant, now) for loan in blocking) for at in moments), default=0
+        (sum(is_loan_overlapping_period(loan, at, at + instant, now) for loan in blocking) for at in moments), default=0
     )

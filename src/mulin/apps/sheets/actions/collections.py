@@ -15,19 +15,19 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.actions.fills import (
-    confirm_proposed_codes,
+    confirm_proposed_value_codes,
     log_form_handover,
-    mark_fill_done,
+    mark_form_fill_done,
     remember_form_setup,
 )
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries import count_tables, files
-from mulin.apps.sheets.queries.fills import list_people_in_fill
+from mulin.apps.sheets.queries.fills import list_people_in_filled_form
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.queries.plan import CellFormatter, FillPlan, PlannedRow
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
-from mulin.apps.sheets.queries.row_subjects import RowSubject, get_period_start
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.queries.row_subjects import RowSubject, get_form_period_start
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -48,7 +48,7 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm, plan: FillPlan) -> Non
         counter = count_tables.ResidentCounter(opened)
         numbered = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
         areas = [
-            {area.key for area in count_tables.list_area_conditions(counter.parse_slot_measure(slot))}
+            {area.key for area in count_tables.list_community_and_grid_conditions(counter.parse_slot_measure(slot))}
             for slot in numbered
         ]
         said = _("各社区的网格不一样，印好网格名称的表不能合并。请把网格名称留空，由各社区填。")
@@ -72,15 +72,15 @@ def send_form_to_communities(
         raise Http404
     require(communities, _("请至少选一个社区。"))
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
-    plan = build_fill_plan(opened)
+    plan = compute_form_fill_values(opened)
     _require_mergeable_form(fill, opened, plan)
-    opened = replace(opened, setup=confirm_proposed_codes(opened.setup, plan))
+    opened = replace(opened, setup=confirm_proposed_value_codes(opened.setup, plan))
     # What the office typed holds for all communities.
     typed = {name: one for name, one in opened.setup.slots.items() if one.source == TYPED}
     setup = replace(
         opened.setup,
         slots={**opened.setup.strip_local_values().slots, **typed},
-        first_day=str(get_period_start(opened)),
+        first_day=str(get_form_period_start(opened)),
     )
     with transaction.atomic():
         if done := idempotency.claim_form_token(key, now=now):
@@ -103,7 +103,7 @@ def send_form_to_communities(
     return collection
 
 
-def start_collection_answer(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
+def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
     """Start filling in a form that the office asked a community for, reusing its previous setup if any."""
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
@@ -142,15 +142,17 @@ def _convert_cell_for_json(value: object) -> int | str:
     return int(value) if isinstance(value, Decimal) and value == int(value) else str(value)
 
 
-def submit_collection_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
+def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
     """Submit a community's filled form to the office, which freezes its list of people or its counts."""
     gate.require_permission(by, "change", fill)
-    plan = build_fill_plan(opened)
+    plan = compute_form_fill_values(opened)
     require(not plan.refusal, plan.refusal)
     # The result is discarded: writing the file only checks, before submission, that it can be written.
     files.write_filled_file(opened, plan)
     top = find_subdistrict()
-    setup = replace(confirm_proposed_codes(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title)
+    setup = replace(
+        confirm_proposed_value_codes(opened.setup, plan), recipient=top.name if top else "", purpose=fill.title
+    )
     with transaction.atomic():
         rows = Answer.objects.select_for_update().filter(collection=fill.collection_id, place=fill.place)
         answer = rows.first()
@@ -159,14 +161,14 @@ def submit_collection_answer(*, fill: Fill, opened: OpenForm, by: Viewer, now: d
         if answer.fill_id == fill.pk:
             return
         log_form_handover(opened, plan, setup.recipient, setup.purpose)
-        mark_fill_done(fill, replace(opened, setup=setup, now=now), plan)
+        mark_form_fill_done(fill, replace(opened, setup=setup, now=now), plan)
         fill.file, fill.figures = b"", _serialize_count_cells(plan) if setup.mode == RowMode.COUNTS else ""
         fill.save(update_fields=["file", "figures"])
         answer.fill, answer.returned_for = fill, ""
         answer.save(update_fields=["fill", "returned_for"])
 
 
-def return_collection_answer(*, answer: Answer, reason: str, by: Viewer) -> None:
+def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewer) -> None:
     """Send a submitted form back to its community, whose task it becomes again."""
     gate.require_permission(by, "steer", answer.collection)
     require(answer.collection.closed_at is None, _("街道已经结束收表。"))
@@ -174,14 +176,14 @@ def return_collection_answer(*, answer: Answer, reason: str, by: Viewer) -> None
     Answer.objects.filter(pk=answer.pk).update(fill=None, returned_for=reason)
 
 
-def set_collection_deadline(*, collection: Collection, due_on: date, by: Viewer, now: datetime) -> None:
+def set_form_collection_deadline(*, collection: Collection, due_on: date, by: Viewer, now: datetime) -> None:
     """Change a form collection's deadline, reopening the collection if it was closed."""
     gate.require_permission(by, "steer", collection)
     require(due_on >= to_local_date(now), _("截止日期不能早于今天。"))
     Collection.objects.filter(pk=collection.pk).update(due_on=due_on, closed_at=None)
 
 
-def close_collection(*, collection: Collection, by: Viewer, now: datetime) -> None:
+def close_form_collection(*, collection: Collection, by: Viewer, now: datetime) -> None:
     """Close a form collection, ending the tasks of the communities that have not answered."""
     gate.require_permission(by, "steer", collection)
     Collection.objects.filter(pk=collection.pk, closed_at=None).update(closed_at=now)
@@ -205,7 +207,7 @@ def _merge_community_counts(joined: FillPlan, figures: str) -> None:
 def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, households: int) -> int:
     """Append a community's rows, with current resident data, to the merged form; return the last household no."""
     theirs = replace(opened, setup=FormSetup.from_json(fill.setup), place=fill.place)
-    plan = build_fill_plan(theirs, log=True, reported=list_people_in_fill(fill, opened.viewer))
+    plan = compute_form_fill_values(theirs, log=True, reported=list_people_in_filled_form(fill, opened.viewer))
     require(not plan.refusal, plan.refusal)
     numbered = [key for key, one in theirs.setup.slots.items() if one.source == HOUSEHOLD_SERIAL]
     last = households
@@ -217,7 +219,7 @@ def _append_community_rows(joined: FillPlan, opened: OpenForm, fill: Fill, house
     return last
 
 
-def merge_collection_answers(
+def merge_submitted_community_forms(
     *, collection: Collection, recipient: str, purpose: str, by: Viewer, now: datetime
 ) -> tuple[files.Download, list[UUID]]:
     """Merge the communities' submitted forms into one file, log its release; return it and the people named."""

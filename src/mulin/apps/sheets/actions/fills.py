@@ -20,13 +20,13 @@ from mulin.apps.sheets.queries import files, initial_setup
 from mulin.apps.sheets.queries.fills import LISTS
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
-from mulin.apps.sheets.queries.row_subjects import list_withheld_slots
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.queries.row_subjects import list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
     FormSetup,
     RowMode,
     hash_form_headings,
-    list_form_slots,
+    list_fillable_form_fields,
     strip_dates_from_title,
 )
 from mulin.core import gate
@@ -89,7 +89,7 @@ def _apply_remembered_setup(opened: OpenForm, form: RememberedForm, title: str, 
     if form.title_key != strip_dates_from_title(title):
         slots = setup.strip_local_values().slots
         setup = replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
-    titles = initial_setup.list_title_candidates(opened, title)
+    titles = initial_setup.list_form_title_candidates(opened, title)
     query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
     setup = replace(setup, query=query, wall=setup.wall or initial_setup.is_for_public_posting(opened, title))
     return replace(opened, setup=setup, form=parse_form_file(opened.data, setup, opened.viewer))
@@ -107,7 +107,7 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
     title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or stem or name)[:120]
     known = initial_setup.find_remembered_form(opened, title)
     form = known if known and known.title_key == strip_dates_from_title(title) else None
-    last = initial_setup.list_completed_fills(form, place).first()
+    last = initial_setup.list_completed_form_fills(form, place).first()
     if known:
         opened = _apply_remembered_setup(opened, known, title, last)
         setup = opened.setup
@@ -125,7 +125,7 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
         sealed=sealed,
         setup=setup.to_json(),
         answers=json.dumps({"person": str(person)}) if person else "",
-        day=initial_setup.propose_date_after_fill(opened.form.day, last, now),
+        day=initial_setup.propose_next_reference_date(opened.form.day, last, now),
         made_by=by.ref,
         made_at=now,
     )
@@ -175,7 +175,7 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
     # An uploaded file may be named after a resident.
     file = {"blank": blank, "file_name": fill.title[:110] + PurePosixPath(fill.file_name).suffix[:8]} if blank else {}
     fill.form, _new = RememberedForm.objects.update_or_create(
-        headings_key=hash_form_headings(list_form_slots(opened.form)),
+        headings_key=hash_form_headings(list_fillable_form_fields(opened.form)),
         title_key=strip_dates_from_title(fill.title),
         defaults={**kept, **file, "saved_by": by.ref, "saved_at": now},
     )
@@ -183,7 +183,7 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
     return fill.form
 
 
-def confirm_proposed_codes(setup: FormSetup, plan: FillPlan) -> FormSetup:
+def confirm_proposed_value_codes(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the value codes that the worker was shown in the preview."""
     slots = dict(setup.slots)
     for (key, word), spelt in plan.new_codes.items():
@@ -195,7 +195,7 @@ def confirm_proposed_codes(setup: FormSetup, plan: FillPlan) -> FormSetup:
 def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:
     """Log, for each person in a filled form, that their data was handed over, and in which columns."""
     used = {key for line in plan.lines for key, value in line.cells.items() if value is not None}
-    used -= list_withheld_slots(opened)
+    used -= list_withheld_form_fields(opened)
     columns = [slot.label for slot in opened.slots if slot.key in used]
     people = [
         one for some in split_into_batches(plan.people) for one in Person.objects.filter(uuid__in=some).only("pk")
@@ -206,7 +206,7 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
         )
 
 
-def mark_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
+def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     """Mark a form as filled in and record which residents it listed."""
     fill.setup, fill.done_at, fill.rows = opened.setup.to_json(), opened.now, len(plan.lines)
     fill.save(update_fields=["setup", "done_at", "rows"])
@@ -220,16 +220,16 @@ def hand_over_filled_form(
 ) -> tuple[files.Download, FillPlan]:
     """Fill in the file, log the handover and remember the form. The file is returned and never stored."""
     gate.require_permission(by, "change", fill)
-    plan = build_fill_plan(opened, log=True)
+    plan = compute_form_fill_values(opened, log=True)
     require(not plan.refusal, plan.refusal)
     name = f"{PurePosixPath(fill.file_name).stem}-{plan.who}.x" if opened.setup.mode == RowMode.ONE else fill.file_name
     download = files.build_file_download(opened, files.write_filled_file(opened, plan), name.replace("/", " "))
-    setup = replace(confirm_proposed_codes(opened.setup, plan), recipient=recipient, purpose=purpose)
+    setup = replace(confirm_proposed_value_codes(opened.setup, plan), recipient=recipient, purpose=purpose)
     opened = replace(opened, setup=setup)
     with transaction.atomic():
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()  # two presses write one list
         log_form_handover(opened, plan, recipient, purpose)
-        mark_fill_done(fill, opened, plan)
+        mark_form_fill_done(fill, opened, plan)
         if fill.collection_id is None:  # the office's setup is not for a community to replace
             remember_form_setup(fill=fill, opened=opened, by=by, now=now)
     return download, plan

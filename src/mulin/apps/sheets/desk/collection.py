@@ -45,7 +45,7 @@ def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:
     return Cell(collection.due_on) if over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
 
 
-def _build_answer_state_cell(answer: Answer) -> Cell:
+def _build_submission_state_cell(answer: Answer) -> Cell:
     if answer.fill_id:
         return Cell(_("已报送"), style="tag")
     if answer.collection.closed_at:
@@ -53,7 +53,7 @@ def _build_answer_state_cell(answer: Answer) -> Cell:
     return Cell(_("已退回") if answer.returned_for else _("待报送"), style="tag tag--gold")
 
 
-def _build_office_table(viewer: Viewer) -> tuple[Any, list[Column]]:
+def _build_office_form_collections_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
     rows = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
     return gate.filter_visible(rows, viewer, "list"), [
@@ -68,7 +68,7 @@ def _build_office_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     ]
 
 
-def _build_community_table(viewer: Viewer) -> tuple[Any, list[Column]]:
+def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Column]]:
     rows = Answer.objects.select_related("collection", "place").defer("collection__blank")
     return gate.filter_visible(rows.order_by("-collection__sent_at", "pk"), viewer, "list"), [
         Column(
@@ -76,7 +76,7 @@ def _build_community_table(viewer: Viewer) -> tuple[Any, list[Column]]:
         ),
         Column(gettext_lazy("社区"), "place__title"),
         Column(gettext_lazy("截止日期"), lambda one: _build_deadline_cell(one.collection, done=bool(one.fill_id))),
-        Column(gettext_lazy("状态"), _build_answer_state_cell),
+        Column(gettext_lazy("状态"), _build_submission_state_cell),
     ]
 
 
@@ -85,7 +85,9 @@ def list_form_collections(request: Request) -> HttpResponse:
     """List the form collections that the office runs, or those a community must answer."""
     viewer = request.viewer
     collects = viewer.can_somewhere(COLLECT_PERMISSION)
-    rows, columns = (_build_office_table if collects else _build_community_table)(viewer)
+    rows, columns = (_build_office_form_collections_table if collects else _build_community_requested_forms_table)(
+        viewer
+    )
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=rows,
@@ -98,14 +100,14 @@ def list_form_collections(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _build_answer_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
+def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
     rows = collection.answers.select_related("place", "fill").defer("fill__file").order_by("place__kind", "place_path")
     answers = list(gate.filter_visible(rows, viewer, "list"))
     called = get_public_actor_names(one.fill.made_by for one in answers if one.fill)
     return [
         {
             "answer": one,
-            "state": _build_answer_state_cell(one),
+            "state": _build_submission_state_cell(one),
             "by": called.get(one.fill.made_by, "") if one.fill else "",
         }
         for one in answers
@@ -117,19 +119,19 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     """Show which communities have answered a form collection, and serve the merged file."""
     viewer, now = request.viewer, timezone.now()
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answers, setup = _build_answer_rows(collection, viewer), FormSetup.from_json(collection.setup)
+    answers, setup = _build_community_submission_rows(collection, viewer), FormSetup.from_json(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
     is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
 
     def download_merged_file(form: FileRecipientForm) -> HttpResponse:
         given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}
-        return serve_filled_file(*collections.merge_collection_answers(**of_this, **given, now=now))  # type: ignore[arg-type]
+        return serve_filled_file(*collections.merge_submitted_community_forms(**of_this, **given, now=now))  # type: ignore[arg-type]
 
     def return_answer_to_community(form: ReturnAnswerForm) -> None:
         answer = gate.get_visible_or_404(
             collection.answers.all(), viewer, "read", uuid=parse_uuid(request.GET.get("row", ""))
         )
-        collections.return_collection_answer(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
+        collections.return_submitted_form_to_community(answer=answer, reason=form.cleaned_data["reason"], by=viewer)
 
     names_people = setup.mode != RowMode.COUNTS
     initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
@@ -146,7 +148,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "deadline": Action(
             _("修改截止日期") if is_open else _("重新收表"),
-            lambda form: collections.set_collection_deadline(
+            lambda form: collections.set_form_collection_deadline(
                 collection=collection, by=viewer, now=now, **form.cleaned_data
             ),
             partial(DeadlineForm, initial={"due_on": collection.due_on}),
@@ -154,7 +156,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "close": Action(
             _("结束收表"),
-            lambda _form: collections.close_collection(collection=collection, by=viewer, now=now),
+            lambda _form: collections.close_form_collection(collection=collection, by=viewer, now=now),
             offered=is_open,
             note=_("各社区的待办随之结束，不能再报送。汇总表仍然可以下载。"),
             icon="check",
@@ -181,7 +183,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb=FILL_PERMISSION, post=True)
-def show_collection_task(request: Request, uuid: UUID) -> HttpResponse:
+def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResponse:
     """Show a community the form it must submit, with the action that starts filling it in."""
     viewer = request.viewer
     answer = gate.get_visible_or_404(
@@ -190,10 +192,10 @@ def show_collection_task(request: Request, uuid: UUID) -> HttpResponse:
     collection = answer.collection
 
     def start_filling(_form: object) -> str:
-        fill = collections.start_collection_answer(answer=answer, by=viewer, now=timezone.now())
+        fill = collections.start_filling_requested_form(answer=answer, by=viewer, now=timezone.now())
         return reverse("sheets:fill", args=[fill.uuid])
 
-    context = {"answer": answer, "collection": collection, "state": _build_answer_state_cell(answer)}
+    context = {"answer": answer, "collection": collection, "state": _build_submission_state_cell(answer)}
     record = Record(
         title=collection.title,
         url=request.path,

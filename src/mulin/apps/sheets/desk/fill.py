@@ -15,17 +15,17 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions import collections, fills
-from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_layout_doubts
+from mulin.apps.sheets.desk.preview import SHOWN_NAMES, FillPreview, describe_worksheet_layout_doubts
 from mulin.apps.sheets.forms.fills import FileRecipientForm, PersonForm, ResidentSelectionForm, SendToCommunitiesForm
 from mulin.apps.sheets.forms.setup import MODES, CodesForm, ColumnsForm, LayoutForm, RowsForm
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.files import Download
-from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_fill
+from mulin.apps.sheets.queries.fills import compare_with_previous_list, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, parse_form_file
 from mulin.apps.sheets.queries.initial_setup import propose_form_setup
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.queries.plan_builders import build_fill_plan
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.rules.setup import BY_ROW, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -54,7 +54,7 @@ class FillPage:
     @cached_property
     def plan(self) -> FillPlan:
         """Return the cell values that the form would be filled with now."""
-        return build_fill_plan(self.opened)
+        return compute_form_fill_values(self.opened)
 
     @property
     def names_people(self) -> bool:
@@ -120,7 +120,9 @@ class FillPage:
 
     def submit_to_office(self, _form: FileRecipientForm) -> None:
         """Submit the filled form to the sub-district office as the community's answer."""
-        collections.submit_collection_answer(fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now)
+        collections.submit_requested_form_to_office(
+            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now
+        )
 
     def build_correction_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
@@ -246,7 +248,7 @@ class FillPage:
             "opened": opened,
             "plan": self.plan,
             "preview": FillPreview(opened, self.plan),
-            "doubts": describe_layout_doubts(opened),
+            "doubts": describe_worksheet_layout_doubts(opened),
             "kind": source.title if source else MODES.get(RowMode(self.setup.mode), ""),
             "one_press": not self.find_next_step(),
             "most": SHOWN_NAMES,
@@ -257,7 +259,7 @@ class FillPage:
         return context
 
 
-def _show_unavailable_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
+def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
     """Show the page for a form being filled in whose file has expired or belongs to another worker."""
     answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
     links = [Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")]
@@ -284,9 +286,9 @@ def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
         template="sheets/fill.html",
         facts="sheets/fill_facts.html",
     )
-    opened = open_stored_fill(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
+    opened = open_stored_form_file(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
     if opened is None:
-        return _show_unavailable_fill(request, fill, record)
+        return _show_unavailable_form_fill(request, fill, record)
     shown = FillPage(request, fill, opened)
     record = replace(record, context=shown.build_context)
     return serve_record(request, record, shown.build_actions(), next_step=shown.find_next_step())

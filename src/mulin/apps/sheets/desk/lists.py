@@ -22,7 +22,7 @@ from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
-from mulin.apps.sheets.tasks import list_unsubmitted_answers
+from mulin.apps.sheets.tasks import list_unsubmitted_community_forms
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
@@ -48,7 +48,7 @@ from mulin.core.workbench import (
 
 def list_form_tabs(viewer: Viewer) -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
-    owed = list_unsubmitted_answers(viewer, timezone.now()).count()
+    owed = list_unsubmitted_community_forms(viewer, timezone.now()).count()
     return [
         ListTab(_("记住的表"), reverse("sheets:forms")),
         ListTab(_("街道下发"), reverse("sheets:collections"), owed or None),
@@ -90,12 +90,12 @@ def _list_remembered_forms(viewer: Viewer) -> QuerySet[RememberedForm]:
     return gate.filter_visible(rows.order_by("-saved_at", "-pk"), viewer, "list")
 
 
-def _describe_form_mode(form: RememberedForm) -> str:
+def _describe_form_row_meaning(form: RememberedForm) -> str:
     mode = RowMode(FormSetup.from_json(form.setup).mode)
     return str(MODES.get(mode, _("一件事一行")))
 
 
-def _build_refill_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
+def _build_fill_again_button_cell(form: RememberedForm, query: dict[str, str] | None = None) -> Cell:
     if not getattr(form, "size", 0):
         return Cell(_("上传新表"), href=reverse("sheets:forms", query={"do": "upload"}), style="button")
     return Cell(_("填这张") if query else _("再填一次"), post=reverse("sheets:again", args=[form.uuid], query=query))
@@ -129,9 +129,9 @@ def show_remembered_forms(request: Request) -> HttpResponse:
         filters=[SearchFilter(_("表的名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), "title", sort="title"),
-            Column(gettext_lazy("表的样式"), _describe_form_mode),
+            Column(gettext_lazy("表的样式"), _describe_form_row_meaning),
             Column(gettext_lazy("上次填写"), "filled_at", sort="filled_at"),
-            Column(gettext_lazy("操作"), _build_refill_cell),
+            Column(gettext_lazy("操作"), _build_fill_again_button_cell),
         ],
         key="uuid",
         bulk={"forget": BulkAction(_("删除"), partial(_build_bulk_delete_action, viewer))},
@@ -155,7 +155,7 @@ def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
         rows=_list_remembered_forms(request.viewer).filter(one_person=True, size__gt=0),  # type: ignore[misc]
         columns=[
             Column(gettext_lazy("表格"), "title"),
-            Column(gettext_lazy("操作"), partial(_build_refill_cell, query={"person": str(person.uuid)})),
+            Column(gettext_lazy("操作"), partial(_build_fill_again_button_cell, query={"person": str(person.uuid)})),
         ],
         actions={"upload": build_upload_action(request, person)},
         primary="upload",
@@ -166,7 +166,7 @@ def list_forms_for_resident(request: Request, uuid: UUID) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def _choose_fill_place(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
+def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Person | None) -> Place:
     """Return the resident's community, else where the viewer last filled the form, else the first place."""
     places = list_permitted_places(viewer, FILL_PERMISSION)
     last = form.fills.filter(made_by=viewer.ref, place__in=places, done_at__isnull=False).order_by("-done_at", "-pk")
@@ -193,7 +193,7 @@ def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
         secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(form.file_name, bytes(form.blank), secret),
-            place=_choose_fill_place(viewer, form, person),
+            place=_choose_place_for_form_fill(viewer, form, person),
             person=person.uuid if person else None,
             by=viewer,
             now=timezone.now(),

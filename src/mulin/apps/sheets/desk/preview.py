@@ -11,7 +11,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.forms.setup import format_slot_label
+from mulin.apps.sheets.forms.setup import format_form_field_label
 from mulin.apps.sheets.queries import row_subjects, sources
 from mulin.apps.sheets.queries.files import write_filled_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -42,7 +42,7 @@ PROBLEMS = {
 }
 
 
-def describe_layout_doubts(opened: OpenForm) -> list[str]:
+def describe_worksheet_layout_doubts(opened: OpenForm) -> list[str]:
     """Return a sentence for each thing the workbook engine was unsure of when reading the sheet."""
     layout = opened.layout
     facts = {"sheet": layout.sheet, "first": layout.head_rows[0], "last": layout.head_rows[1]} if layout else {}
@@ -101,7 +101,7 @@ class FillPreview:
                 subjects, field=source.field, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now
             )
         elif people := list({item.person: None for item in seen if item.person}):
-            row_subjects.load_row_subjects(opened, people, log=True, whole=True)
+            row_subjects.load_person_or_household_rows(opened, people, log=True, whole=True)
 
     @property
     def columns(self) -> list[Slot]:
@@ -300,10 +300,10 @@ class FillPreview:
                 words = (
                     f"“{one.text}”"
                     if one.text
-                    else dict(sources.list_slot_source_choices(opened, slot, of_facts))[one.source]
+                    else dict(sources.list_field_data_source_choices(opened, slot, of_facts))[one.source]
                 )
             if one.source or not slot.blank or opened.setup.mode == RowMode.ONE:
-                found.append((format_slot_label(slot), words))
+                found.append((format_form_field_label(slot), words))
         return found
 
 

@@ -107,7 +107,7 @@ class ResidentSelectionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.opened, setup = opened, opened.setup
         self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
-        self.initial |= {"first_day": row_subjects.get_period_start(opened), "place": opened.place.path}
+        self.initial |= {"first_day": row_subjects.get_form_period_start(opened), "place": opened.place.path}
         wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
         wanted |= {"wall"} if setup.mode not in {RowMode.COUNTS, RowMode.ONE} else set()
         wanted |= {"replace_rows"} if opened.came_filled else set()

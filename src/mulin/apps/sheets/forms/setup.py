@@ -95,8 +95,8 @@ class ColumnsForm(forms.Form):
         self.opened, of_facts = opened, sources.list_data_source_choices(opened)
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
         for index, slot in self.slots.items():
-            now, label = opened.setup.get(slot), format_slot_label(slot)
-            choices = sources.list_slot_source_choices(opened, slot, of_facts)
+            now, label = opened.setup.get(slot), format_form_field_label(slot)
+            choices = sources.list_field_data_source_choices(opened, slot, of_facts)
             self.fields[f"source_{index}"] = forms.ChoiceField(
                 label=label, choices=choices, initial=now.source, required=False
             )
@@ -138,7 +138,7 @@ class ColumnsForm(forms.Form):
         return text
 
 
-def format_slot_label(slot: Slot) -> str:
+def format_form_field_label(slot: Slot) -> str:
     """Return a form field's label with its column letter or row number."""
     return (
         f"{slot.column.letter} {slot.label}" if slot.column else f"{slot.row} {slot.label}" if slot.row else slot.label

@@ -42,12 +42,12 @@ class CountCell:
     elsewhere: bool = False
 
 
-def list_area_conditions(measure: Measure | None) -> list[Condition]:
+def list_community_and_grid_conditions(measure: Measure | None) -> list[Condition]:
     """Return those conditions of a table label that restrict residents to a community or grid."""
     return [one for one in measure.conditions if one.key in AREAS] if measure else []
 
 
-def _resolve_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
     """Interpret a bare "total" label by its neighbours: the age bands' sum, all beside sexes, else unknown."""
     is_total = [
         one == Measure() and bool(re.fullmatch("[合总小]计", slot.label))
@@ -125,7 +125,9 @@ class ResidentCounter:
                 part: Measure | None = Measure((area,))
                 within = area.values[0] if area.key == "community" else within
             else:
-                part = Measure() if labels.TOTAL.fullmatch(head) else labels.parse_count_label(head, self.vocabulary)
+                part = (
+                    Measure() if labels.TOTAL.fullmatch(head) else labels.parse_count_table_label(head, self.vocabulary)
+                )
             if part is None:
                 return None
             measure = measure.combine_with(part)
@@ -133,10 +135,10 @@ class ResidentCounter:
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Parse whom each row or column label counts; one total among areas is their sum, several are unknown."""
-        measures = labels.separate_age_bands([self.parse_slot_measure(slot) for slot in slots])
-        areas = [found[-1] for measure in measures if (found := list_area_conditions(measure))]
+        measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
+        areas = [found[-1] for measure in measures if (found := list_community_and_grid_conditions(measure))]
         if not areas and not any(slot.heads and _AREA_NAME.fullmatch(slot.heads[-1]) for slot in slots):
-            return _resolve_total_labels(slots, measures)
+            return _interpret_total_labels(slots, measures)
         totals = [one for one in measures if one == Measure()]
         own = tuple(
             dict.fromkeys(value for area in areas for value in area.values if self.is_within_place(area.key, value))
@@ -178,7 +180,7 @@ class ResidentCounter:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
         if measure is None:
             return CountCell(why=_("看不出要统计什么，或者档案里没有这一项"))
-        areas = list_area_conditions(measure)
+        areas = list_community_and_grid_conditions(measure)
         if any(not self.is_within_place(area.key, value) for area in areas for value in area.values):
             return CountCell(why=_("不在本次填报的范围内"), elsewhere=True)
         sets = {one: found for one in measure.conditions if (found := self._get_matching_residents(one))}
@@ -239,7 +241,7 @@ class ResidentCounter:
     def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""
         area = self._parse_area_label(label, self.opened.place.path)
-        return Measure((area,)) if area else labels.parse_count_label(label, self.vocabulary, title=True)
+        return Measure((area,)) if area else labels.parse_count_table_label(label, self.vocabulary, title=True)
 
     def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
         """Return the ids of the residents who meet a label's conditions; None if it has none or one is forbidden."""
@@ -265,7 +267,7 @@ class ResidentCounter:
         return _("不在本次填报的范围内")
 
 
-def build_cell_measure(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
+def build_cell_counting_criteria(title: Measure, row: Measure | None, column: Measure | None) -> Measure | None:
     """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
     if row is None or column is None:
         return None

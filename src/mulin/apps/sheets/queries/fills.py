@@ -11,7 +11,7 @@ from django.db.models import Q
 from mulin.apps.sheets import encryption
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
-from mulin.apps.sheets.queries.initial_setup import list_completed_fills
+from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import PURPOSE, sort_in_roll_order
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
@@ -26,7 +26,7 @@ OPEN_FOR = timedelta(days=1)
 LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
 
 
-def open_stored_fill(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
+def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str = "") -> OpenForm | None:
     """Open the file of a form being filled; None if it is another worker's, expired, or the browser has no key."""
     if not gate.has_permission(viewer, "change", fill) or now - fill.made_at >= OPEN_FOR:
         return None
@@ -46,7 +46,7 @@ class ListChanges:
     last: Fill | None = None
 
 
-def list_people_in_fill(fill: Fill, viewer: Viewer) -> list[Person]:
+def list_people_in_filled_form(fill: Fill, viewer: Viewer) -> list[Person]:
     """Return the residents listed in a filled form whom the viewer may see."""
     return sort_in_roll_order(
         gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list")
@@ -66,7 +66,7 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
                 new = [one for one in chosen if one not in now and one not in asked]
                 return ListChanges(new, [one for one in now if one not in chosen])
         return None
-    earlier = list_completed_fills(fill.form, fill.place).exclude(pk=fill.pk)
+    earlier = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk)
     if not opened.viewer.can(SENSITIVE, fill.place_path):  # being on a list can tell a mark
         earlier = earlier.filter(made_by=opened.viewer.ref)
     # A second try on the same day is compared with what the first try was compared with.
@@ -76,7 +76,7 @@ def compare_with_previous_list(fill: Fill, opened: OpenForm, plan: FillPlan) -> 
     )
     if last is None:
         return None
-    before = dict.fromkeys(list_people_in_fill(last, opened.viewer))
+    before = dict.fromkeys(list_people_in_filled_form(last, opened.viewer))
     gone = [one for one in before if one not in now]
     log_person_access([one.uuid for one in gone], field="name", purpose=PURPOSE, viewer=opened.viewer, now=opened.now)
     return ListChanges([one for one in now if one not in before], gone, last)

@@ -14,7 +14,7 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.setup import FormSetup, RowMode, Slot, list_form_slots
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
@@ -45,7 +45,7 @@ _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4
 
 def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
-    headings = {facts.build_heading_key(one) for fact in facts.list_facts(viewer) for one in fact.headings}
+    headings = {facts.normalize_column_heading(one) for fact in facts.list_facts(viewer) for one in fact.headings}
     headings |= {
         one for source in row_sources.list_row_sources(viewer) for part in source.columns for one in part.headings
     }
@@ -56,7 +56,7 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
             head_rows=(setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None,
             example_rows=None if setup.example_rows is None else tuple(setup.example_rows),
             kind=cast("Any", setup.kind or None),
-            knows=lambda heading: facts.build_heading_key(heading) in headings,
+            knows=lambda heading: facts.normalize_column_heading(heading) in headings,
         )
     except BadWorkbookError as error:
         raise BadFile(str(REFUSALS[error.reason])) from error
@@ -79,7 +79,7 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
         for blank in form.blanks
     ):
         return True
-    if form.sheet and _has_names_on_other_sheets(data, form):
+    if form.sheet and _has_names_on_other_worksheets(data, form):
         return True
     with zipfile.ZipFile(io.BytesIO(data)) as package:
         parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
@@ -88,7 +88,7 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
     return any(number not in allowed for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
 
-def _has_names_on_other_sheets(data: bytes, form: Layout | Document) -> bool:
+def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:
     """Return whether another worksheet, even a hidden one, has entries under a name heading."""
     for sheet in Workbook(data).sheets:
         names: set[int] = set()
@@ -116,7 +116,7 @@ class OpenForm:
     @cached_property
     def slots(self) -> list[Slot]:
         """Return the form's fillable slots: columns, labelled rows and blanks."""
-        return list_form_slots(self.form)
+        return list_fillable_form_fields(self.form)
 
     @property
     def layout(self) -> Layout | None:

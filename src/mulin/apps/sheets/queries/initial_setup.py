@@ -20,7 +20,7 @@ from mulin.apps.sheets.rules.setup import (
     Slot,
     SlotAssignment,
     hash_form_headings,
-    list_form_slots,
+    list_fillable_form_fields,
     strip_dates_from_title,
 )
 from mulin.core.exports import row_sources
@@ -43,12 +43,14 @@ def is_for_public_posting(opened: OpenForm, title: str) -> bool:
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
     """Return the remembered form with the same headings, preferring the same title, else the newest."""
-    rows = RememberedForm.objects.defer("blank").filter(headings_key=hash_form_headings(list_form_slots(opened.form)))
+    rows = RememberedForm.objects.defer("blank").filter(
+        headings_key=hash_form_headings(list_fillable_form_fields(opened.form))
+    )
     found = list(rows.order_by("-saved_at", "-pk"))
     return next((one for one in found if one.title_key == strip_dates_from_title(title)), next(iter(found), None))
 
 
-def list_completed_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
+def list_completed_form_fills(form: RememberedForm | None, place: Place) -> QuerySet[Fill]:
     """Return the occasions on which a form was completely filled in for a place, newest first."""
     rows = Fill.objects.filter(form__in=[form] if form else [], place=place, done_at__isnull=False)
     return rows.defer("file").order_by("-done_at", "-pk")
@@ -71,7 +73,7 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     return date(year, month + 1, length if _is_month_end(counted) else min(counted.day, length))
 
 
-def propose_date_after_fill(named: date | None, last: Fill | None, now: datetime) -> date:
+def propose_next_reference_date(named: date | None, last: Fill | None, now: datetime) -> date:
     """Propose the date that a form's data should refer to, given the last time the form was filled in."""
     return propose_reference_date(
         named, (last.day, to_local_date(last.done_at)) if last and last.done_at else None, to_local_date(now)
@@ -91,7 +93,7 @@ def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = Fals
     return None if conditions is None else Selection(conditions).to_query().urlencode()
 
 
-def list_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
+def list_form_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
     """Return the titles that may say whom a form lists; with several worksheets, first with the tab's name added."""
     several = opened.layout is not None and len(opened.layout.sheets) > 1
     return (f"{title}:{opened.form.sheet}", title) if several else (title,)
@@ -99,20 +101,20 @@ def list_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
 
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
     """Return the setup that a form's headings suggest, for the given mode or an inferred one."""
-    slots, texts = list_form_slots(opened.form), " ".join((title, *opened.form.notes))
+    slots, texts = list_fillable_form_fields(opened.form), " ".join((title, *opened.form.notes))
     columns, blanks = [slot for slot in slots if not slot.blank], [slot for slot in slots if slot.blank]
 
     def find_fact_key(heading: str) -> str:
         fact = facts.find_fact_by_heading(heading, opened.catalogue.values())
         return fact.key if fact else ""
 
-    proposed = headings.propose_slot_sources(columns, find_fact_key)
-    source = _find_row_source(opened, columns, insist=mode == RowMode.SOURCE)
-    mode = mode or _propose_mode(opened, columns, proposed, texts, has_source=source is not None)
+    proposed = headings.propose_data_sources_for_fields(columns, find_fact_key)
+    source = _find_record_type_for_columns(opened, columns, insist=mode == RowMode.SOURCE)
+    mode = mode or _infer_form_row_meaning(opened, columns, proposed, texts, has_source=source is not None)
     if mode == RowMode.ONE:
-        proposed = headings.propose_slot_sources(blanks, find_fact_key)
+        proposed = headings.propose_data_sources_for_fields(blanks, find_fact_key)
     elif mode == RowMode.SOURCE:
-        proposed = headings.map_slots_to_source_columns(columns, source) if source else {}
+        proposed = headings.map_form_fields_to_record_fields(columns, source) if source else {}
     elif mode == RowMode.COUNTS:
         kept = {sources.SERIAL, sources.FACT + "community", sources.FACT + "grid", sources.FACT + "street"}
         named_rows = any(slot.row for slot in columns)
@@ -121,8 +123,8 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
             key: one if one in kept and not named_rows else sources.AS_LABELLED for key, one in proposed.items()
         }
     else:
-        proposed |= _propose_condition_columns(opened, [slot for slot in columns if not proposed[slot.key]])
-        proposed |= _propose_from_remembered_forms(opened, [slot for slot in columns if not proposed[slot.key]])
+        proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
+        proposed |= _propose_fields_from_saved_forms(opened, [slot for slot in columns if not proposed[slot.key]])
     if mode == RowMode.HOUSEHOLDS:
         proposed = headings.drop_ambiguous_household_columns(columns, proposed)
     if opened.has_rows and mode not in {RowMode.ONE, RowMode.COUNTS}:
@@ -135,12 +137,12 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         slots={key: SlotAssignment(one) for key, one in proposed.items()},
         query=opened.setup.query
         if opened.setup.query is not None
-        else propose_resident_query(opened, *list_title_candidates(opened, title)),
+        else propose_resident_query(opened, *list_form_title_candidates(opened, title)),
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
 
 
-def _propose_mode(
+def _infer_form_row_meaning(
     opened: OpenForm, columns: Sequence[Slot], proposed: dict[str, str], texts: str, *, has_source: bool
 ) -> RowMode:
     if opened.layout is None:
@@ -149,7 +151,7 @@ def _propose_mode(
         return RowMode.SOURCE
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     counted = sum(
-        bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_label(slot.heads[-1], vocabulary))
+        bool(re.search("数|计|人口|户|岁", slot.label) and labels.parse_count_table_label(slot.heads[-1], vocabulary))
         for slot in columns
         if slot.heads
     )
@@ -158,24 +160,33 @@ def _propose_mode(
     if opened.layout.kind == "counts" or (counted and not names_people):
         return RowMode.COUNTS
     of_families = re.search("家庭|户(?![籍口])", opened.form.title)
-    return headings.propose_list_mode(proposed.values(), texts + "".join(one.label for one in columns if of_families))
+    return headings.infer_person_or_household_rows(
+        proposed.values(), texts + "".join(one.label for one in columns if of_families)
+    )
 
 
-def _find_row_source(opened: OpenForm, columns: Sequence[Slot], *, insist: bool) -> row_sources.RowSource | None:
+def _find_record_type_for_columns(
+    opened: OpenForm, columns: Sequence[Slot], *, insist: bool
+) -> row_sources.RowSource | None:
     """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
     offered = row_sources.list_row_sources(opened.viewer)
     for source in offered:
-        found = set(headings.map_slots_to_source_columns(columns, source).values()) - {sources.EMPTY, sources.SERIAL}
+        found = set(headings.map_form_fields_to_record_fields(columns, source).values()) - {
+            sources.EMPTY,
+            sources.SERIAL,
+        }
         if sources.FACT + source.key in found and len(found) > 2:
             return source
     return offered[0] if insist and offered else None
 
 
-def _propose_condition_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+def _propose_data_for_tick_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     own = [slot for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)]
-    read = labels.separate_age_bands([labels.parse_count_label("".join(slot.heads), vocabulary) for slot in own])
+    read = labels.trim_overlapping_age_bands(
+        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in own]
+    )
     found = {}
     for slot, measure in zip(own, read, strict=True):
         conditions = measure.conditions if measure and measure.households is None else ()
@@ -186,7 +197,7 @@ def _propose_condition_columns(opened: OpenForm, unknown: Sequence[Slot]) -> dic
     return found
 
 
-def _propose_from_remembered_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
+def _propose_fields_from_saved_forms(opened: OpenForm, unknown: Sequence[Slot]) -> dict[str, str]:
     """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
     wanted = {slot.key for slot in unknown if slot.writable and slot.heads and not headings.is_about_third_party(slot)}
     wanted -= {

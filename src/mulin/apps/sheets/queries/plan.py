@@ -11,7 +11,7 @@ from uuid import UUID
 from mulin.apps.sheets.queries.count_tables import CountCell
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.row_subjects import RowSubject, get_fact_word, list_withheld_slots
+from mulin.apps.sheets.queries.row_subjects import RowSubject, get_fact_word, list_withheld_form_fields
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.headings import DAY_PARTS
 from mulin.apps.sheets.rules.labels import find_age_band
@@ -83,7 +83,7 @@ class CellFormatter:
 
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened, self.plan = opened, plan
-        self.notes, self.withheld = " ".join(opened.form.notes), list_withheld_slots(opened)
+        self.notes, self.withheld = " ".join(opened.form.notes), list_withheld_form_fields(opened)
         self.nothing = (opened.layout.nothing if opened.layout else "") or None
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + one.key for one in columns if one.optional}
@@ -127,8 +127,8 @@ class CellFormatter:
         if self.opened.source and isinstance(value, str) and slot.choices and not self._is_private_column(slot):
             value = Word(value)
         title = get_fact_word(fact).label if fact and is_yes_no else ""
-        spelt = value_formats.format_value_for_slot(
-            _strip_printed_suffix(value, slot), slot, assignment, title=title, notes=self.notes
+        spelt = value_formats.format_value_for_form_field(
+            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=title, notes=self.notes
         )
         if report:
             self._record_new_code_or_missing_value(item, slot, value, spelt, is_yes_no=is_yes_no)
@@ -167,7 +167,7 @@ def _extract_date_part(value: Value, heading: str) -> WrittenValue:
     return str(value).removesuffix("年") if heading == "年" else None
 
 
-def _strip_printed_suffix(value: Value, slot: Slot) -> Value:
+def _strip_preprinted_place_suffix(value: Value, slot: Slot) -> Value:
     """Strip a place suffix that the form already prints: beside 社区, write 桂花新村社区 as 桂花新村."""
     if isinstance(value, Word) and slot.blank and slot.blank.heading in {"街道", "镇", "社区", "村"}:
         return Word(value.label.removesuffix(slot.blank.heading) or value.label)

@@ -13,7 +13,7 @@ from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.plan import CellDifference, CellFormatter, FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules import value_formats
-from mulin.apps.sheets.rules.labels import Measure, separate_age_bands
+from mulin.apps.sheets.rules.labels import Measure, trim_overlapping_age_bands
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
     BY_ROW,
@@ -34,7 +34,9 @@ from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.engines.workbook import Row
 
 
-def build_fill_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[Person] | None = None) -> FillPlan:
+def compute_form_fill_values(
+    opened: OpenForm, *, log: bool = False, reported: Sequence[Person] | None = None
+) -> FillPlan:
     """Compute the values that a form would be filled with now.
 
     With `log`, access to everybody's sensitive values is logged. `reported` replaces the selection with
@@ -45,15 +47,15 @@ def build_fill_plan(opened: OpenForm, *, log: bool = False, reported: Sequence[P
     plan.blanks = speller.get_blank_values()
     with catch_refusal() as tried:
         if opened.setup.mode == RowMode.ONE:
-            _plan_one_person_form(speller, log=log)
+            _compute_one_person_form_values(speller, log=log)
         elif opened.setup.mode == RowMode.COUNTS:
-            _plan_count_table(speller)
+            _compute_count_table_values(speller)
         elif opened.setup.mode == RowMode.SOURCE:
-            _plan_record_list(speller)
+            _compute_record_list_values(speller)
         elif opened.has_rows:
-            _plan_prefilled_rows(speller, log=log)
+            _compute_prefilled_row_values(speller, log=log)
         else:
-            _plan_resident_list(speller, reported, log=log)
+            _compute_resident_list_values(speller, reported, log=log)
     plan.refusal = tried.why
     return plan
 
@@ -62,15 +64,15 @@ def _list_writable_columns(opened: OpenForm) -> list[Slot]:
     return [slot for slot in opened.slots if slot.column and slot.writable]
 
 
-def find_form_subject(opened: OpenForm) -> Person | None:
+def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
     """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
     chosen = parse_uuid(opened.answers.get("person", ""))
     rows = Person.objects.filter(uuid__in=[chosen] if chosen else [], place_path__startswith=opened.place.path)
     return gate.filter_visible(rows, opened.viewer, "read").select_related("place").first()
 
 
-def _plan_one_person_form(speller: CellFormatter, *, log: bool) -> None:
-    opened, person = speller.opened, find_form_subject(speller.opened)
+def _compute_one_person_form_values(speller: CellFormatter, *, log: bool) -> None:
+    opened, person = speller.opened, find_resident_for_individual_form(speller.opened)
     if person is None:
         raise Refusal(_("请先选择给哪位居民填。"))
     (item,) = row_subjects.load_person_rows(opened, [person], log=log)
@@ -78,7 +80,7 @@ def _plan_one_person_form(speller: CellFormatter, *, log: bool) -> None:
     speller.plan.lines, speller.plan.blanks, speller.plan.who = [line], line.cells, person.name
 
 
-def _plan_resident_list(speller: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
+def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
     opened, plan, selection = speller.opened, speller.plan, speller.opened.selection
     if selection is None:
         raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
@@ -90,7 +92,7 @@ def _plan_resident_list(speller: CellFormatter, reported: Sequence[Person] | Non
         people, plan.who = list(result.people), result.describe()
         plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
     columns = _list_writable_columns(opened)
-    found = row_subjects.load_row_subjects(opened, people, log=log, whole=reported is not None)
+    found = row_subjects.load_person_or_household_rows(opened, people, log=log, whole=reported is not None)
     placed = _assign_rows_to_sections(opened, plan, found)
     plan.lines = [speller.build_planned_row(item, columns, part) for part, item in placed]
 
@@ -105,9 +107,9 @@ def _assign_rows_to_sections(
     counter = count_tables.ResidentCounter(opened)
     members = [
         counter.find_matching_resident_ids(one)
-        for one in separate_age_bands([counter.parse_section_label(one.label) for one in parts])
+        for one in trim_overlapping_age_bands([counter.parse_section_label(one.label) for one in parts])
     ]
-    require(opened.setup.mode == RowMode.PEOPLE and None not in members, _describe_unclear_sections(opened))
+    require(opened.setup.mode == RowMode.PEOPLE and None not in members, _describe_ambiguous_form_sections(opened))
     fits = [
         (item, [n for n, some in enumerate(members) if item.person and item.person.pk in (some or ())])
         for item in found
@@ -116,7 +118,7 @@ def _assign_rows_to_sections(
     return sorted(((number, item) for item, numbers in fits for number in numbers), key=lambda one: one[0])
 
 
-def _describe_unclear_sections(opened: OpenForm) -> str:
+def _describe_ambiguous_form_sections(opened: OpenForm) -> str:
     said = _("这张表分成几部分（%(parts)s），看不出每一行该填在哪一部分。请每次只留一部分，另存后再上传。")
     return said % {"parts": _("、").join(one.label for one in (opened.layout.parts if opened.layout else ()))}
 
@@ -134,13 +136,13 @@ def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *
         elif known and assignment.fact and (theirs := row.values.get(number)) not in {None, "", speller.nothing}:
             ours = speller.format_slot_value(item, slot, report=False)
             coded = slot.column.codes.get(str(ours), ours) if slot.column else ours
-            same = any(value_formats.matches_roll_value(theirs, one, assignment.fact) for one in (ours, coded))
+            same = any(value_formats.matches_resident_roll_value(theirs, one, assignment.fact) for one in (ours, coded))
             if ours not in (None, speller.nothing) and not same:
                 speller.plan.differences.append(CellDifference(line, slot, theirs, ours))
     speller.plan.lines.append(line)
 
 
-def _plan_prefilled_rows(speller: CellFormatter, *, log: bool) -> None:
+def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
     opened, plan = speller.opened, speller.plan
     named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     require(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
@@ -156,27 +158,27 @@ def _plan_prefilled_rows(speller: CellFormatter, *, log: bool) -> None:
     found = dict(zip(here, row_subjects.load_person_rows(opened, here, log=log), strict=True))
     for match in plan.matches:
         item = found.get(match.person) if match.person else None
-        unknown = row_subjects.build_person_subject(match.person) if match.person else RowSubject(match.name, "")
+        unknown = row_subjects.build_empty_row_for_person(match.person) if match.person else RowSubject(match.name, "")
         _complete_existing_row(speller, match.row, item or unknown, known=item is not None)
 
 
-def _plan_record_list(speller: CellFormatter) -> None:
+def _compute_record_list_values(speller: CellFormatter) -> None:
     opened, plan, source = speller.opened, speller.plan, speller.opened.source
     if source is None:
         raise Refusal(_("您没有填这类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
-        require(not (opened.layout and opened.layout.parts), _describe_unclear_sections(opened))
-        span = {"what": source.title, "first": row_subjects.get_period_start(opened), "last": opened.day}
+        require(not (opened.layout and opened.layout.parts), _describe_ambiguous_form_sections(opened))
+        span = {"what": source.title, "first": row_subjects.get_form_period_start(opened), "last": opened.day}
         plan.who = _("%(what)s，%(first)s 至 %(last)s") % span
         plan.lines = [
             speller.build_planned_row(item, _list_writable_columns(opened))
-            for item in row_subjects.load_source_rows(opened)
+            for item in row_subjects.load_non_resident_record_rows(opened)
         ]
         return
     slot = opened.find_column_by_source(FACT + source.key)
     require(slot, _("表里已经有内容，但看不出哪一列是编号。请在“调整各列”里指定。"))
     keys = [matching.read_cell_text(row, slot) for row in opened.layout.rows]
-    loaded = row_subjects.load_source_rows(opened, [key for key in keys if key])
+    loaded = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
     found = {_normalize_record_key(item.values.get(FACT + source.key)): item for item in loaded}
     plan.who = _("表里已有的编号，只补空格")
     for row, key in zip(opened.layout.rows, keys, strict=True):
@@ -189,7 +191,7 @@ def _normalize_record_key(key: object) -> str:
     return "".join(str(key).upper().split())
 
 
-def _plan_count_table(speller: CellFormatter) -> None:
+def _compute_count_table_values(speller: CellFormatter) -> None:
     opened, plan, counter = speller.opened, speller.plan, count_tables.ResidentCounter(speller.opened)
     columns = [
         one for one in _list_writable_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))
@@ -215,7 +217,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
                 continue
             # A cell labelled as the whole population is not narrowed by the title's conditions.
             added = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title
-            figure = counter.count_cell(count_tables.build_cell_measure(added, measure, other))
+            figure = counter.count_cell(count_tables.build_cell_counting_criteria(added, measure, other))
             if row is None or number in row.open or opened.setup.replace_rows:
                 line.figures[slot.key], line.cells[slot.key] = figure, figure.count.number if figure.count else None
             elif figure.count and figure.count.number != theirs:
@@ -226,7 +228,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
     if rows and opened.layout:
         for slot, measure, row in zip(rows, down, list_count_table_rows(opened.layout), strict=True):
             line = fill_row_counts(PlannedRow(RowSubject(slot.label, ""), row=slot.row), measure, slot.label, row)
-            _add_typed_figures(speller, line, slot, row)
+            _add_manually_entered_counts(speller, line, slot, row)
             plan.lines.append(line)
         return
     by_grid, by_community = (
@@ -245,7 +247,7 @@ def _plan_count_table(speller: CellFormatter) -> None:
         plan.lines.append(fill_row_counts(speller.build_planned_row(item, _list_writable_columns(opened)), measure, ""))
 
 
-def _add_typed_figures(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
+def _add_manually_entered_counts(speller: CellFormatter, line: PlannedRow, slot: Slot, row: Row) -> None:
     """Add the counts that a worker typed for a table row, or for a column in the rows about this place."""
     elsewhere = any(figure.elsewhere for figure in line.figures.values())
     is_typed = speller.opened.setup.get(slot).source == TYPED

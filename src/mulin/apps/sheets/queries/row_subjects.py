@@ -11,7 +11,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.labels import meets_condition
+from mulin.apps.sheets.rules.labels import is_value_within_condition
 from mulin.apps.sheets.rules.setup import FACT, HEAD, HOUSEHOLD_SERIAL, IS, MARKS, OR_NO, RowMode
 from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
 from mulin.core.exports.row_sources import RowQuery
@@ -37,7 +37,7 @@ class RowSubject:
     person: Person | None = None
 
 
-def build_person_subject(person: Person) -> RowSubject:
+def build_empty_row_for_person(person: Person) -> RowSubject:
     """Return a form row's data for a resident, with name and link but no values yet."""
     return RowSubject(person.name, reverse("people:person", args=[person.uuid]), {}, (person.uuid,), person)
 
@@ -53,7 +53,7 @@ def get_fact_word(fact: Fact) -> Word:
     return Word(names[0], tuple(names))
 
 
-def list_withheld_slots(opened: OpenForm) -> set[str]:
+def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
     withheld = set()
     for slot in opened.slots if opened.setup.mode not in {RowMode.SOURCE, RowMode.COUNTS} else ():
@@ -65,8 +65,8 @@ def list_withheld_slots(opened: OpenForm) -> set[str]:
     return withheld
 
 
-def _list_used_sources(opened: OpenForm) -> set[str]:
-    withheld = list_withheld_slots(opened)
+def _list_form_data_sources(opened: OpenForm) -> set[str]:
+    withheld = list_withheld_form_fields(opened)
     return {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
 
 
@@ -78,7 +78,7 @@ def _list_needed_fact_keys(opened: OpenForm, sources: Collection[str], *prefixes
     return keys
 
 
-def _convert_fact_value(fact: Fact, raw: Mapping[str, facts.Value]) -> Value:
+def _convert_resident_value_for_form(fact: Fact, raw: Mapping[str, facts.Value]) -> Value:
     value = raw[fact.key]
     if value is None and fact.key.endswith(DETAIL) and not raw[fact.key.removesuffix(DETAIL)]:
         return NotRecorded()
@@ -88,7 +88,7 @@ def _convert_fact_value(fact: Fact, raw: Mapping[str, facts.Value]) -> Value:
     return Word(choice.spellings[0], choice.spellings) if choice else Word(value)
 
 
-def _map_sources_to_values(
+def _map_data_sources_to_values(
     opened: OpenForm, sources: Collection[str], raw: Mapping[str, facts.Value]
 ) -> dict[str, Value]:
     values: dict[str, Value] = {}
@@ -97,18 +97,20 @@ def _map_sources_to_values(
         if source == MARKS:
             values[source] = tuple(get_fact_word(one) for key, one in opened.catalogue.items() if raw.get(key) is True)
         elif fact and source.startswith(FACT):
-            values[source] = _convert_fact_value(fact, raw)
+            values[source] = _convert_resident_value_for_form(fact, raw)
         elif fact and source.startswith(OR_NO):
             values[source] = bool(raw[fact.key])
         elif source.startswith(IS):
             condition = facts.Condition.from_text(source.removeprefix(IS))
-            values[source] = None if raw[condition.key] is None else meets_condition(condition, raw[condition.key])
+            values[source] = (
+                None if raw[condition.key] is None else is_value_within_condition(condition, raw[condition.key])
+            )
     return values
 
 
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
-    sources = _list_used_sources(opened)
+    sources = _list_form_data_sources(opened)
 
     def load_facts(some: Iterable[Person], *prefixes: str) -> dict[int, dict[str, facts.Value]]:
         keys = _list_needed_fact_keys(opened, sources, *prefixes)
@@ -116,9 +118,9 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
             some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
-    own, items = load_facts(people, FACT, OR_NO, IS), [build_person_subject(person) for person in people]
+    own, items = load_facts(people, FACT, OR_NO, IS), [build_empty_row_for_person(person) for person in people]
     for person, item in zip(people, items, strict=True):
-        item.values = _map_sources_to_values(opened, sources, own[person.pk])
+        item.values = _map_data_sources_to_values(opened, sources, own[person.pk])
     if of_heads := [source for source in sources if source.startswith(HEAD)]:
         homes = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
         heads = {one.pk: home.head for home in homes if home.has_head for one in home.chosen}
@@ -127,7 +129,7 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
             if head := heads.get(person.pk):
                 item.people += (head.uuid,)
                 item.values |= {
-                    one: _convert_fact_value(opened.catalogue[one.removeprefix(HEAD)], theirs[head.pk])
+                    one: _convert_resident_value_for_form(opened.catalogue[one.removeprefix(HEAD)], theirs[head.pk])
                     for one in of_heads
                 }
     return items
@@ -141,10 +143,10 @@ def _group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[fact
 
 
 def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
-    homes, sources = _group_by_household(opened, people), _list_used_sources(opened)
+    homes, sources = _group_by_household(opened, people), _list_form_data_sources(opened)
     own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
     keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
-    raw = facts.load_household_values(
+    raw = facts.load_household_attribute_values(
         homes, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
     items = []
@@ -154,14 +156,14 @@ def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: boo
             known = {
                 key: one if key in _HOUSEHOLD_FACTS or isinstance(one, bool) else None for key, one in known.items()
             }
-        values, item = _map_sources_to_values(opened, own.values(), known), build_person_subject(home.head)
+        values, item = _map_data_sources_to_values(opened, own.values(), known), build_empty_row_for_person(home.head)
         item.values = {source: values.get(one) for source, one in own.items()} | {HOUSEHOLD_SERIAL: number}
         item.people = tuple(one.uuid for one in home.members)
         items.append(item)
     return items
 
 
-def load_row_subjects(
+def load_person_or_household_rows(
     opened: OpenForm, people: Sequence[Person], *, log: bool, whole: bool = False
 ) -> list[RowSubject]:
     """Return the rows for the chosen people: one per person, per household or per household member.
@@ -170,7 +172,7 @@ def load_row_subjects(
     """
     if opened.setup.mode == RowMode.HOUSEHOLDS:
         return _load_household_rows(opened, people, log=log)
-    if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_used_sources(opened):
+    if opened.setup.mode != RowMode.MEMBERS and HOUSEHOLD_SERIAL not in _list_form_data_sources(opened):
         return load_person_rows(opened, sort_in_roll_order(people), log=log)
     everybody = opened.setup.mode == RowMode.MEMBERS and not whole
     homes = [home.members if everybody else home.chosen for home in _group_by_household(opened, people)]
@@ -180,18 +182,18 @@ def load_row_subjects(
     return items
 
 
-def get_period_start(opened: OpenForm) -> date:
+def get_form_period_start(opened: OpenForm) -> date:
     """Return the first day of the period that a form covers: as chosen, else the first of the month."""
     chosen = opened.setup.first_day
     return date.fromisoformat(chosen) if chosen else opened.day.replace(day=1)
 
 
-def load_source_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:
+def load_non_resident_record_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:
     """Return the non-resident records for a form: those with the given keys, or those in its period."""
     source = opened.source
     if source is None:
         return []
-    query = RowQuery(opened.viewer, opened.place.path, get_period_start(opened), opened.day, keys)
+    query = RowQuery(opened.viewer, opened.place.path, get_form_period_start(opened), opened.day, keys)
     return [
         RowSubject(row.label, row.url, {FACT + key: value for key, value in row.values.items()}, row.people)
         for row in source.list_rows(query)

@@ -34,7 +34,7 @@ def list_saved_resident_lists(viewer: Viewer) -> Choices:
     return found
 
 
-def _list_count_choices(opened: OpenForm) -> Choices:
+def _list_resident_count_choices(opened: OpenForm) -> Choices:
     counter = ResidentCounter(opened)
     flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
     others = [Condition("sex", (one.code,)) for one in opened.catalogue["sex"].choices]
@@ -66,7 +66,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
         return [
             (sources.AS_LABELLED, _("按表上的名称统计")),
             *([] if named_rows else areas),
-            *_list_count_choices(opened),
+            *_list_resident_count_choices(opened),
         ]
     found = [(sources.MARKS if key == "mark" else sources.FACT + key, str(fact.label)) for key, fact in known.items()]
     found += [
@@ -80,7 +80,7 @@ def list_data_source_choices(opened: OpenForm) -> Choices:
     return found
 
 
-def list_slot_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
+def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
     """Return all choices for filling one form field: constants, serial numbers and data fields."""
     found = [(sources.EMPTY, _("留空")), (sources.TYPED, _("统一填写"))]
     if slot.blank and opened.setup.mode != RowMode.ONE:

@@ -51,7 +51,7 @@ def is_about_third_party(slot: Slot) -> bool:
     return _THIRD_PARTY_WORDS.search("/".join((*slot.heads, aside))) is not None
 
 
-def _infer_source_from_heading(slot: Slot, find: FindFact) -> str:
+def _infer_data_source_from_heading(slot: Slot, find: FindFact) -> str:
     """Return the data source that a form field's own headings name, ignoring neighbouring columns."""
     *groups, heading = slot.heads or ("",)
     if _HOUSEHOLD_NUMBER.fullmatch(heading):
@@ -63,7 +63,7 @@ def _infer_source_from_heading(slot: Slot, find: FindFact) -> str:
     if (
         _KINDS.fullmatch(heading)
         or find(heading) == "mark"
-        or (not find(heading) and any(_is_mark_key(find(one)) for one in slot.choices))
+        or (not find(heading) and any(_is_resident_mark_key(find(one)) for one in slot.choices))
     ):
         return MARKS
     return _infer_fact_source(groups, heading, find)
@@ -84,13 +84,13 @@ def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> s
     return FACT + key if key else EMPTY
 
 
-def _is_mark_key(key: str) -> bool:
+def _is_resident_mark_key(key: str) -> bool:
     return key.startswith("mark.")
 
 
-def propose_slot_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
+def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> dict[str, str]:
     """Propose each form field's data source; a bare "phone" after another person's name is theirs, left empty."""
-    read = {slot.key: _infer_source_from_heading(slot, find) for slot in slots}
+    read = {slot.key: _infer_data_source_from_heading(slot, find) for slot in slots}
     own_name_follows = FACT + "name" in read.values()
     proposed: dict[str, str] = {}
     owner = ""  # of the plain headings that follow: "", "head" or "other"
@@ -103,7 +103,7 @@ def propose_slot_sources(slots: Sequence[Slot], find: FindFact) -> dict[str, str
             owner, source = "other", EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else ""
-        elif key in PERSONAL and not _is_explicitly_about_subject(slot):
+        elif key in PERSONAL and not _is_heading_about_listed_resident(slot):
             if owner == "other" or (
                 key != "relation" and source in proposed.values() and key in {"phone", "id_number"}
             ):
@@ -124,11 +124,11 @@ def _is_third_party_name(slot: Slot) -> bool:
     )
 
 
-def _is_explicitly_about_subject(slot: Slot) -> bool:
+def _is_heading_about_listed_resident(slot: Slot) -> bool:
     return any(_SUBJECTS.match(head) for head in slot.heads) or "本人" in slot.label + slot.hint
 
 
-def propose_list_mode(sources: Iterable[str], texts: str) -> RowMode:
+def infer_person_or_household_rows(sources: Iterable[str], texts: str) -> RowMode:
     """Return whether a list has one row per person, per household or per household member."""
     used = set(sources)
     named, keys = FACT + "name" in used, {source.removeprefix(FACT) for source in used}
@@ -145,7 +145,7 @@ def drop_ambiguous_household_columns(slots: Sequence[Slot], proposed: dict[str, 
     return {key: EMPTY if key in unclear else source for key, source in proposed.items()}
 
 
-def map_slots_to_source_columns(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
+def map_form_fields_to_record_fields(slots: Sequence[Slot], source: RowSource) -> dict[str, str]:
     """Propose the data for each field of a form whose rows are records other than residents."""
     keys = {heading: column.key for column in source.columns for heading in column.headings}
     proposed = {}

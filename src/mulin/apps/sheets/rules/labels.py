@@ -92,7 +92,7 @@ def _parse_age_range(text: str) -> tuple[Condition, int] | None:
     return None
 
 
-def parse_count_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
+def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, title: bool = False) -> Measure | None:
     """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest"."""
     text = re.sub(
         "[一二三四五六七八九十]+(?=周?岁|[-~至到])",
@@ -155,7 +155,7 @@ def parse_title_conditions(
         text = text.replace(name, "")
     # The office that sends a form names itself first, and need not be a place that Mulin knows.
     for candidate in (text, re.sub("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)", "", text)):
-        if (measure := parse_count_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
+        if (measure := parse_count_table_label(candidate, vocabulary, title=True)) and (measure.conditions or counting):
             return measure.conditions
     return (
         ()
@@ -166,7 +166,7 @@ def parse_title_conditions(
     )
 
 
-def meets_condition(condition: Condition, value: object) -> bool:
+def is_value_within_condition(condition: Condition, value: object) -> bool:
     """Return whether a code or an age is among a condition's values."""
     span = parse_number_range(condition.values[0])
     if span is None or not isinstance(value, int):
@@ -176,12 +176,16 @@ def meets_condition(condition: Condition, value: object) -> bool:
 
 def find_age_band(age: int, choices: Sequence[str]) -> str | None:
     """Return the single age band among `choices` that contains an age, or None."""
-    bands = zip(choices, separate_age_bands([parse_count_label(one, {}) for one in choices]), strict=True)
-    found = [choice for choice, band in bands if band and band.conditions and meets_condition(band.conditions[0], age)]
+    bands = zip(choices, trim_overlapping_age_bands([parse_count_table_label(one, {}) for one in choices]), strict=True)
+    found = [
+        choice
+        for choice, band in bands
+        if band and band.conditions and is_value_within_condition(band.conditions[0], age)
+    ]
     return found[0] if len(found) == 1 else None
 
 
-def separate_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
+def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
     spans = {one.values[0] for measure in measures if measure for one in measure.conditions if one.key == "age"}
     starts = {span.partition("..")[0] for span in spans}

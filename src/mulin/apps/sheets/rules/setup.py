@@ -137,11 +137,11 @@ class FormSetup:
         return replace(self, slots=slots, query=None if _LOCAL.search(self.query or "") else self.query)
 
 
-def list_form_slots(form: Layout | Document) -> list[Slot]:
+def list_fillable_form_fields(form: Layout | Document) -> list[Slot]:
     """Return a form's fillable columns, count table rows and blanks; duplicate headings are numbered."""
     seen: Counter[str] = Counter()
     slots = []
-    for part in _generate_raw_slots(form):
+    for part in _iter_fields_from_form_layout(form):
         # Keys and labels are stored, and a row of people may have been taken for the heads.
         slot = replace(
             part, key=mask_identity_numbers_in_text(part.key), label=mask_identity_numbers_in_text(part.label)
@@ -156,7 +156,7 @@ def list_count_table_rows(form: Layout) -> list[Row]:
     return sorted((*form.rows, *form.total_rows), key=lambda row: row.number) if form.kind == "counts" else []
 
 
-def _generate_raw_slots(form: Layout | Document) -> Iterator[Slot]:
+def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
     if isinstance(form, Layout):
         for column in form.columns:
             if column.number not in form.label_columns and not (form.kind == "counts" and column.heading == "单位"):

@@ -92,17 +92,17 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     return None
 
 
-def is_coded_by_example(slot: Slot) -> bool:
+def has_code_in_example_row(slot: Slot) -> bool:
     """Return whether the example row shows a code although the form has no code list."""
     example = _normalize_text(str(slot.column.example)) if slot.column and slot.column.example is not None else ""
     return not slot.choices and bool(example) and (example.isdigit() or strip_choice_code(example) != example)
 
 
-def _format_word(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
+def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
     if word.label in assignment.codes and (code := assignment.codes[word.label]) in (*(slot.choices or [code]), ""):
         return FormattedValue(code or None, word.label)
     example = str(slot.column.example or "") if slot.column else ""
-    if slot.choices or is_coded_by_example(slot):
+    if slot.choices or has_code_in_example_row(slot):
         found = find_matching_choice(word, slot.choices or [example])
         plainly = found == word.label and not (slot.column and found in slot.column.codes)
         return FormattedValue(found) if plainly else FormattedValue(found, word.label, asks=True)
@@ -119,10 +119,10 @@ def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value:
     if slot.column and slot.column.tick:
         return FormattedValue(value)
     word = Word("是", (*YES, title)) if value else Word("否", (*NO, f"非{title}"))
-    return _format_word(word, slot, assignment, "")
+    return _format_choice_value_for_form(word, slot, assignment, "")
 
 
-def _format_marks(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
+def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
     if not slot.choices:
         return FormattedValue("、".join(word.label for word in words) or None)
     if slot.blank and slot.blank.kind == "boxes":
@@ -134,19 +134,19 @@ def _format_marks(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignmen
         return FormattedValue(None)
     # A cell holds one entry; which of several marks it names is for the worker to say.
     word = fitting[0] if len(fitting) == 1 else Word("、".join(word.label for word in fitting))
-    return _format_word(word, slot, assignment, "")
+    return _format_choice_value_for_form(word, slot, assignment, "")
 
 
-def format_value_for_slot(
+def format_value_for_form_field(
     value: Value, slot: Slot, assignment: SlotAssignment, *, title: str = "", notes: str = ""
 ) -> FormattedValue:
     """Format a value as a form field expects; `title` serves lists that offer "Party member" instead of "yes"."""
     if isinstance(value, bool):
         spelt = _format_yes_no(slot, assignment, title, value=value)
     elif isinstance(value, Word):
-        spelt = _format_word(value, slot, assignment, notes)
+        spelt = _format_choice_value_for_form(value, slot, assignment, notes)
     elif isinstance(value, tuple):
-        spelt = _format_marks(value, slot, assignment)
+        spelt = _format_resident_status_flags(value, slot, assignment)
     else:
         return FormattedValue(None if isinstance(value, NotRecorded) or value == "" else value)
     if slot.blank and slot.blank.kind == "boxes" and isinstance(spelt.value, str):
@@ -192,7 +192,7 @@ def is_masked(text: str) -> bool:
     return re.search(r"[*×]|x{2,}", _normalize_text(text)) is not None
 
 
-def matches_roll_value(theirs: object, ours: object, key: str = "") -> bool:
+def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> bool:
     """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
     if isinstance(ours, bool):
         return strip_choice_code(str(theirs)) in (YES if ours else NO)

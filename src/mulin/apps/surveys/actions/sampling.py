@@ -98,7 +98,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
                 place_path=homes[home][1],
                 stratum=stratum,
                 order=order,
-                **_generate_code_fields(),
+                **_generate_invitation_salt_and_mac(),
             )
             for stratum, chosen in sorted(drawn.items())
             for order, home in enumerate(chosen, 1)
@@ -119,7 +119,7 @@ def invite_all_households(*, number: str, by: Viewer, now: datetime) -> int:
         return draw_survey_sample(number=number, by=by, now=now)
 
 
-def _generate_code_fields() -> dict[str, str]:
+def _generate_invitation_salt_and_mac() -> dict[str, str]:
     salt = secrets.token_hex(16)
     return {
         "salt": salt,
@@ -129,14 +129,14 @@ def _generate_code_fields() -> dict[str, str]:
     }
 
 
-def issue_counter_code(*, number: str, place: Place, by: Viewer) -> tuple[Invitation, str]:
+def issue_walk_in_survey_code(*, number: str, place: Place, by: Viewer) -> tuple[Invitation, str]:
     """Issue a survey code to somebody at the counter; such answers are counted apart from the sample."""
     with transaction.atomic():
         survey = Survey.objects.filter(thread__number=number).first()
         if survey is None or not place.path.startswith(survey.place_path) or not by.can("voice.record", place.path):
             raise Http404
         require_survey_state(survey, Survey.State.OPEN)
-        row = Invitation.objects.create(survey=survey, place_path=place.path, **_generate_code_fields())
+        row = Invitation.objects.create(survey=survey, place_path=place.path, **_generate_invitation_salt_and_mac())
     return row, codes.derive_invitation_code(row.salt, settings.SECRET_KEY)
 
 

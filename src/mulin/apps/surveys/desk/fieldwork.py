@@ -116,7 +116,7 @@ def _record_visit(request: Request, rows: QuerySet[Invitation]) -> HttpResponse:
     return redirect(back if back.partition("?")[0] == request.path else request.path)
 
 
-def _build_visit_column(path: str, outcome: str) -> Column:
+def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
     def build_outcome_button(row: Invitation) -> Cell:
         address = f"{path}?household={row.uuid}&result={outcome}"
         return Cell() if row.outcome == ANSWERED else Cell(OUTCOMES[outcome], post=address)
@@ -158,7 +158,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
             Column(_("门牌"), build_door_cell, sort="place_path"),
             Column(_("回收情况"), lambda row: OUTCOMES[row.outcome], sort="outcome"),
             Column(_("上门次数"), "visits", sort="visits", numeric=True),
-            *(_build_visit_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
+            *(_build_visit_outcome_button_column(request.path, outcome) for outcome in NO_ANSWER if is_open),
         ],
         key="uuid",
         bulk={"print": BulkAction(_("打印问卷"), build_print_action, icon="printer")} if is_open else {},
@@ -197,7 +197,10 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
             raise Http404
         copies = range(form.cleaned_data["copies"] or 1)
         return _print_questionnaires(
-            request, one, [sampling.issue_counter_code(number=number, place=place, by=viewer)[0] for _n in copies], form
+            request,
+            one,
+            [sampling.issue_walk_in_survey_code(number=number, place=place, by=viewer)[0] for _n in copies],
+            form,
         )
 
     if (request.POST.get("what") or request.GET.get("what")) == "counter":

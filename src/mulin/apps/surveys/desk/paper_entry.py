@@ -27,9 +27,9 @@ ROWS = 30
 STACK_RESUME_WINDOW = timedelta(hours=18)  # a stack begun in the afternoon and finished the next morning
 
 
-def find_recent_paper_stack(viewer: Viewer, one: Survey) -> uuid.UUID | None:
+def find_recent_questionnaire_batch(viewer: Viewer, one: Survey) -> uuid.UUID | None:
     """Return the id of the stack of paper questionnaires that the viewer was recently entering, or None."""
-    last = survey_queries.find_latest_stack_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
+    last = survey_queries.find_latest_paper_batch_answer(viewer, one, since=timezone.now() - STACK_RESUME_WINDOW)
     return last.stack if last else None
 
 
@@ -40,13 +40,14 @@ def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse 
         return None
     viewer, one = request.viewer, get_staff_survey_or_404(request, number)
     at = reverse(
-        "surveys:stack", kwargs={"number": number, "stack": find_recent_paper_stack(viewer, one) or uuid.uuid4()}
+        "surveys:stack",
+        kwargs={"number": number, "stack": find_recent_questionnaire_batch(viewer, one) or uuid.uuid4()},
     )
     return redirect(f"{at}#{code}")
 
 
 @declare_page_access(verb="voice.record", post=True)
-def start_paper_stack(request: Request, number: str) -> HttpResponse:
+def start_paper_questionnaire_batch(request: Request, number: str) -> HttpResponse:
     """Start a new stack of paper questionnaires to type in."""
     one = get_staff_survey_or_404(request, number)
     if request.method == "POST":
@@ -58,7 +59,7 @@ def start_paper_stack(request: Request, number: str) -> HttpResponse:
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
     viewer, one = request.viewer, get_staff_survey_or_404(request, number)
-    rows = survey_queries.list_stack_answers(viewer, one, stack)
+    rows = survey_queries.list_paper_batch_answers(viewer, one, stack)
     last = rows.first()
     initial = {"door": last.door if last else "paper"}
     form = AnswerForm(

@@ -77,7 +77,7 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
     }
 
 
-def _build_plan_actions(request: Request, one: Survey) -> dict[str, Action]:
+def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, Action]:
     number, by = one.thread.number, request.viewer
     planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
 
@@ -117,7 +117,7 @@ def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
 
     return {
         **_build_question_actions(request, one),
-        **_build_plan_actions(request, one),
+        **_build_survey_settings_actions(request, one),
         "open": Action(
             _("开始调查"),
             lambda _form: lifecycle.open_survey(number=number, by=by, now=now),

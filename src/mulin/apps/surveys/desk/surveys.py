@@ -17,7 +17,7 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 from mulin import canon
 from mulin.apps.surveys.actions import lifecycle, yearly
 from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION, SurveyPlan
-from mulin.apps.surveys.desk.paper_entry import find_recent_paper_stack
+from mulin.apps.surveys.desk.paper_entry import find_recent_questionnaire_batch
 from mulin.apps.surveys.desk.record import OUTCOMES, STATES, TITLE, build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.desk.survey_actions import build_survey_actions
 from mulin.apps.surveys.entry_text import ENTRY_TEXTS, describe_survey_entry
@@ -181,7 +181,7 @@ def _build_survey_timeline(one: Survey) -> list[TimelineItem]:
     return [TimelineItem(at, title, text=text) for at, title, text in reversed(told)]
 
 
-def _build_survey_record(request: Request, one: Survey) -> Record:
+def _build_survey_staff_page(request: Request, one: Survey) -> Record:
     viewer, link = request.viewer, build_survey_link(one)
 
     def build_context() -> dict[str, Any]:
@@ -195,7 +195,7 @@ def _build_survey_record(request: Request, one: Survey) -> Record:
             "runs": viewer.can(RUN_SURVEY_PERMISSION, one.place_path),
             "draft": draft,
             "open": one.state == Survey.State.OPEN,
-            "going": find_recent_paper_stack(viewer, one) if one.state == Survey.State.OPEN else None,
+            "going": find_recent_questionnaire_batch(viewer, one) if one.state == Survey.State.OPEN else None,
             "back_until": survey_queries.find_reopen_deadline(one, timezone.now()),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
@@ -254,7 +254,9 @@ def show_survey_record(request: Request, number: str) -> HttpResponse:
     runs = request.viewer.can(RUN_SURVEY_PERMISSION, one.place_path)
     actions, links = build_survey_actions(request, one) if runs else {}, _build_survey_links(one, runs=runs)
     next_step = _choose_next_step(one, actions, links)
-    return serve_record(request, _build_survey_record(request, one), actions, next_step=next_step, links=links.values())
+    return serve_record(
+        request, _build_survey_staff_page(request, one), actions, next_step=next_step, links=links.values()
+    )
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
@@ -266,7 +268,7 @@ def serve_survey_action(request: Request, number: str, what: str) -> HttpRespons
         raise Http404
     if request.method != "POST":
         return redirect(f"{build_survey_link(one).href}?{urlencode({**request.GET.dict(), 'do': what})}")
-    return serve_action(request, _build_survey_record(request, one), build_survey_actions(request, one)[what])
+    return serve_action(request, _build_survey_staff_page(request, one), build_survey_actions(request, one)[what])
 
 
 @declare_page_access(verb=RUN_SURVEY_PERMISSION, post=True)
@@ -278,7 +280,7 @@ def edit_survey(request: Request, number: str) -> HttpResponse:
     name = "edit" if one.state == Survey.State.DRAFT else "wording" if question else "extend"
     action = build_survey_actions(request, one)[name]
     return (
-        serve_action(request, _build_survey_record(request, one), action)
+        serve_action(request, _build_survey_staff_page(request, one), action)
         if action.offered
         else redirect(build_survey_link(one).href)
     )

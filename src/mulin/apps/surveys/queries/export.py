@@ -27,10 +27,10 @@ def build_results_csv_rows(survey: Survey) -> Iterator[list[str]]:
     for part, name in (("sample", "questions"), ("others", "others")):
         for plain in results.get(name, []) if part == "sample" or results["apart"] > 0 else []:
             for one in plain.get("statements", [plain]):
-                yield from ([part, one["key"], *map(str, row)] for row in _build_question_rows(one))
+                yield from ([part, one["key"], *map(str, row)] for row in _build_question_csv_rows(one))
 
 
-def _build_question_rows(plain: dict[str, Any]) -> Iterator[list[Any]]:
+def _build_question_csv_rows(plain: dict[str, Any]) -> Iterator[list[Any]]:
     if plain["n"] < 0:
         yield ["", "", HIDDEN, "", *[HIDDEN] * 4]
         return

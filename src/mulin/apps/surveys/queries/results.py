@@ -151,7 +151,7 @@ def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: ru
     return found
 
 
-def _format_statement_shares(plain: dict[str, Any]) -> str:
+def _format_agreement_percentages(plain: dict[str, Any]) -> str:
     """Format the shares who agree, disagree or are unsure about a survey statement, omitting suppressed ones."""
     said = [
         f"{label} {round_permille_to_percent(row['permille'])}%"
@@ -162,13 +162,13 @@ def _format_statement_shares(plain: dict[str, Any]) -> str:
     return " · ".join(said)
 
 
-def _group_statements_by_verdict(
+def _group_statements_by_agreement_level(
     plain: dict[str, Any], asked: rules.Question
 ) -> list[tuple[str, list[tuple[str, str]]]]:
     statements = list(zip(asked.options, plain.get("statements", ()), strict=False))
     found = [
-        (heading, [(text, _format_statement_shares(one)) for text, one in statements if one["verdict"] == verdict])
-        for verdict, heading in agreement.get_verdict_headings().items()
+        (heading, [(text, _format_agreement_percentages(one)) for text, one in statements if one["verdict"] == verdict])
+        for verdict, heading in agreement.get_agreement_level_headings().items()
     ]
     return [(heading, those) for heading, those in found if those]
 
@@ -179,7 +179,7 @@ def _build_budget_priorities(plain: dict[str, Any], asked: rules.Question) -> Bu
     )
 
 
-def list_survey_priorities(number: str, viewer: Viewer) -> list[BudgetResult]:
+def list_survey_budget_results(number: str, viewer: Viewer) -> list[BudgetResult]:
     """Return the published results of a survey's budget questions, for other apps."""
     survey = gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "read").first()
     return [one.first for one in list_question_results(survey) if one.first] if survey else []
@@ -218,13 +218,13 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
         crosses = _build_cross_tables(plain, places, one)
         found.append(
             QuestionResult(
-                number, one.label, note, n, lines, crosses, verdicts=_group_statements_by_verdict(plain, one)
+                number, one.label, note, n, lines, crosses, verdicts=_group_statements_by_agreement_level(plain, one)
             )
         )
     return found
 
 
-def _describe_counting_unit(results: dict[str, Any]) -> list[str]:
+def _describe_people_or_household_basis(results: dict[str, Any]) -> list[str]:
     """Explain whether people or households are counted; empty for results published before that was stored."""
     whole = {"whole": results.get("whole", 0)}
     if results.get("counting") == CountingUnit.HOUSEHOLD:
@@ -245,7 +245,7 @@ def _describe_counting_unit(results: dict[str, Any]) -> list[str]:
     return []
 
 
-def describe_survey_method(results: dict[str, Any]) -> list[str]:
+def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
     """Explain in a few plain sentences how a survey was sampled and weighted."""
     said = []
     if results["n"]:
@@ -256,7 +256,7 @@ def describe_survey_method(results: dict[str, Any]) -> list[str]:
         reached = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))
         if results["asked"] > reached:
             said.append(_("另有 %(n)s 户没有问到，也没有交回问卷。") % {"n": results["asked"] - reached})
-        said.extend(_describe_counting_unit(results))
+        said.extend(_describe_people_or_household_basis(results))
         said.append(_("算过轻重，相当于 %(worth)s 份机会一样的答卷。") % {"worth": results["effective_tenths"] // 10})
         if results["trimmed"]:
             said.append(_("有 %(n)s 份算得太重或太轻，收到平均的四分之一到四倍之间。") % {"n": results["trimmed"]})
@@ -282,7 +282,7 @@ def build_results_context(survey: Survey) -> dict[str, Any]:
     others = list_question_results(survey, "others") if results["apart"] > 0 else []
     return {
         "results": results,
-        "how": describe_survey_method(results),
+        "how": describe_survey_methodology(results),
         "shown": list_question_results(survey),
         "others": others,
     }

@@ -98,7 +98,7 @@ def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
     return SurveyAnswer.objects.filter(survey=survey, replaced_at__isnull=True)
 
 
-def _aggregate_outcomes(survey: Survey, *fields: str) -> list[dict[str, Any]]:
+def _count_invitations_by_outcome(survey: Survey, *fields: str) -> list[dict[str, Any]]:
     sums = {str(outcome): Count("pk", filter=Q(outcome=outcome)) for outcome in Invitation.Outcome.values}
     drawn = survey.invitations.filter(~Q(stratum="")).order_by(*fields)
     return (
@@ -110,7 +110,7 @@ def _aggregate_outcomes(survey: Survey, *fields: str) -> list[dict[str, Any]]:
 
 def count_survey_responses(survey: Survey) -> ResponseCounts:
     """Count a survey's sampled households by outcome, its answers by channel, and those outside the sample."""
-    row = _aggregate_outcomes(survey)[0]
+    row = _count_invitations_by_outcome(survey)[0]
     doors = (
         list_valid_answers(survey)
         .order_by("door")
@@ -131,7 +131,7 @@ def count_survey_responses(survey: Survey) -> ResponseCounts:
 
 def count_outcomes_by_stratum(survey: Survey) -> list[dict[str, Any]]:
     """Count a survey's sampled households by outcome for each stratum."""
-    return _aggregate_outcomes(survey, "stratum")
+    return _count_invitations_by_outcome(survey, "stratum")
 
 
 def count_answers_by_age(survey: Survey) -> dict[str, int]:
@@ -151,13 +151,15 @@ def list_population_figures(survey: Survey) -> list[PopulationFigure]:
     return [latest[key] for key in sorted(latest)]
 
 
-def _build_counted_answer(row: SurveyAnswer) -> CountedAnswer:
+def _build_answer_for_tabulation(row: SurveyAnswer) -> CountedAnswer:
     return CountedAnswer(row.place_path, row.stratum, row.age, json.loads(row.values), row.adults)
 
 
 def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
     """Return the answers from a survey's sample with their weights, and the weighting's diagnostics."""
-    given = [_build_counted_answer(row) for row in list_valid_answers(survey).exclude(stratum="").order_by("uuid")]
+    given = [
+        _build_answer_for_tabulation(row) for row in list_valid_answers(survey).exclude(stratum="").order_by("uuid")
+    ]
     known = {(figure.place_path, figure.age): figure.count for figure in list_population_figures(survey)}
     weights, unseen = survey_results.compute_answer_weights(given, PopulationTotals(known, survey.frame_counts))
     done = [
@@ -167,7 +169,7 @@ def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
     return done, weights
 
 
-def match_enough_answers(survey: str = "pk") -> Q:
+def build_enough_answers_filter(survey: str = "pk") -> Q:
     """Return the condition that the survey in the column `survey` has enough answers to be published."""
     answers, last = (
         SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None),
@@ -181,7 +183,7 @@ def match_enough_answers(survey: str = "pk") -> Q:
 def compute_survey_results(survey: Survey) -> dict[str, Any]:
     """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
     given, weights = weight_sample_answers(survey)
-    others = [_build_counted_answer(row) for row in list_valid_answers(survey).filter(stratum="")]
+    others = [_build_answer_for_tabulation(row) for row in list_valid_answers(survey).filter(stratum="")]
     if max(len(given), len(others)) < survey_results.MIN_CELL_SIZE:
         raise Refusal(
             _("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.MIN_CELL_SIZE}
@@ -215,12 +217,12 @@ def get_invitation_code(invitation: Invitation) -> str:
     return codes.derive_invitation_code(invitation.salt, settings.SECRET_KEY) if invitation.salt else ""
 
 
-def list_stack_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> QuerySet[SurveyAnswer]:
+def list_paper_batch_answers(viewer: Viewer, survey: Survey, stack: uuid.UUID) -> QuerySet[SurveyAnswer]:
     """Return the answers that the viewer entered in one stack of paper forms, newest first."""
     return survey.answers.filter(stack=stack, by=viewer.ref).order_by("-pk")
 
 
-def find_latest_stack_answer(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
+def find_latest_paper_batch_answer(viewer: Viewer, survey: Survey, *, since: datetime) -> SurveyAnswer | None:
     """Return the answer that the viewer last typed in from a stack of paper forms since a given time, or None."""
     rows = survey.answers.filter(by=viewer.ref, stack__isnull=False, at__gte=since)
     return rows.order_by("-pk").first()

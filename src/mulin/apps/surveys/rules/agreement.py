@@ -19,7 +19,7 @@ def list_agreement_labels() -> list[str]:
     return [_("同意"), pgettext("statement", "不同意"), _("说不好")]
 
 
-def get_verdict_headings() -> dict[str, str]:
+def get_agreement_level_headings() -> dict[str, str]:
     """Return the heading for each level of agreement with a survey statement, in display order."""
     return {
         SHARED: _("几乎都同意的"),

@@ -127,10 +127,10 @@ def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
     require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
     if asked.most > len(asked.options):
         raise Refusal(_("最多选几个，不能比选项还多。"))
-    _require_valid_condition(asked, before)
+    _require_valid_question_dependency(asked, before)
 
 
-def _require_valid_condition(asked: Question, before: Sequence[Question]) -> None:
+def _require_valid_question_dependency(asked: Question, before: Sequence[Question]) -> None:
     if asked.when:
         earlier = next((one for one in before if one.key == asked.when), None)
         if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
@@ -196,7 +196,7 @@ def _list_digit_splits(typed: str, top: int) -> list[list[str]]:
     return [way for way in ways if len(set(way)) == len(way)]
 
 
-def _split_unspaced_ticks(typed: str, top: int) -> list[str]:
+def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
     """Split option numbers typed without spaces, refusing input that two-digit options make ambiguous."""
     ways = _list_digit_splits(typed, top) if len(typed) <= MOST_DIGITS else []
     if len(ways) > 1:
@@ -228,7 +228,7 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
     if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
         pieces = list(pieces[0])
     elif isinstance(raw, str) and asked.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
-        pieces = _split_unspaced_ticks(text.strip(), asked.top)
+        pieces = _split_unspaced_option_numbers(text.strip(), asked.top)
     found = [parse_natural_number(piece) for piece in pieces]
     for piece, number in zip(pieces, found, strict=True):
         if number is None or not 1 <= number <= asked.top:
@@ -239,7 +239,7 @@ def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int
     return numbers
 
 
-def _parse_statement_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+def _parse_agree_disagree_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
     text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
     if wrong := re.search("[^0-3]", text):
@@ -254,7 +254,7 @@ def _parse_statement_answers(asked: Question, raw: str | Sequence[str]) -> list[
 def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int]:
     """Parse the answer to a question that is answered in numbers; empty if it was skipped."""
     if asked.kind == AGREE:
-        return _parse_statement_answers(asked, raw)
+        return _parse_agree_disagree_answers(asked, raw)
     if asked.kind == NUMBER:
         text = raw if isinstance(raw, str) else " ".join(raw)
         if not text.strip():
@@ -311,7 +311,7 @@ def format_household_size_question(youngest: int, oldest: int) -> str:
     return _("家里 %(those)s的有几位") % {"those": _format_age_range(youngest, oldest)}
 
 
-def describe_respondent_rule(youngest: int, oldest: int) -> str:
+def describe_who_should_answer(youngest: int, oldest: int) -> str:
     """Return the instruction that the member with the next birthday answers, not whoever opens the door."""
     return _("请家里 %(those)s、下一个过生日的那位来答。") % {"those": _format_age_range(youngest, oldest)}
 

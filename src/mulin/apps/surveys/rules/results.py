@@ -97,12 +97,14 @@ def tabulate_all_questions(
     for one in asked:
         plain = tabulate_question(one, given, groups, weighted=weighted)
         if one.when:
-            plain = _suppress_dependent_results(plain, found[one.when], one.among)
+            plain = _hide_revealing_follow_up_results(plain, found[one.when], one.among)
         found[one.key] = plain
     return list(found.values())
 
 
-def _suppress_dependent_results(plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]) -> dict[str, Any]:
+def _hide_revealing_follow_up_results(
+    plain: dict[str, Any], earlier: dict[str, Any], among: Sequence[int]
+) -> dict[str, Any]:
     rows = earlier["rows"]
     if not rows or any(rows[number - 1]["count"] < 0 for number in among):
         return {"key": plain["key"], "kind": plain["kind"], "n": -1, "rows": []}
@@ -123,24 +125,27 @@ def list_counted_options(asked: Question, answers: Sequence[Sequence[int]]) -> l
     """Return the categories counted for a question, each with a test of whether an answer falls in it."""
     if asked.kind == rules.NUMBER:
         return [
-            (label, _match_in_range(low, high))
+            (label, _make_answer_in_range_predicate(low, high))
             for label, low, high in group_numbers_into_bands([row[0] for row in answers])
         ]
     if asked.kind == rules.SCALE:
-        return [(str(step), _match_chosen(step)) for step in range(1, asked.top + 1)]
+        return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, asked.top + 1)]
     first = asked.kind == rules.RANK
-    return [(text, _match_ranked_first(n) if first else _match_chosen(n)) for n, text in enumerate(asked.options, 1)]
+    return [
+        (text, _make_option_ranked_first_predicate(n) if first else _make_option_chosen_predicate(n))
+        for n, text in enumerate(asked.options, 1)
+    ]
 
 
-def _match_chosen(number: int) -> Callable[[Sequence[int]], bool]:
+def _make_option_chosen_predicate(number: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: number in row
 
 
-def _match_ranked_first(number: int) -> Callable[[Sequence[int]], bool]:
+def _make_option_ranked_first_predicate(number: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: row[0] == number
 
 
-def _match_in_range(low: int, high: int) -> Callable[[Sequence[int]], bool]:
+def _make_answer_in_range_predicate(low: int, high: int) -> Callable[[Sequence[int]], bool]:
     return lambda row: low <= row[0] <= high
 
 
@@ -181,7 +186,7 @@ def _format_band_label(low: int, high: int, *, first: bool, last: bool) -> str:
     return f"≤{high}" if first else f"≥{low}" if last else f"{low}-{high}"
 
 
-def _build_share_row(
+def _build_option_percentage_row(
     label: str, given: Sequence[CountedAnswer], chosen: Sequence[bool], *, weighted: bool
 ) -> dict[str, Any]:
     count = sum(chosen)
@@ -199,7 +204,7 @@ def _build_share_row(
     }
 
 
-def _build_suppressed_row(label: str) -> dict[str, Any]:
+def _build_row_with_count_hidden(label: str) -> dict[str, Any]:
     return {"label": label, "count": -1}
 
 
@@ -225,7 +230,9 @@ def tabulate_question(
         return plain
     if asked.kind == rules.AGREE:
         return plain | {
-            "statements": [_tabulate_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)]
+            "statements": [
+                _tabulate_agree_disagree_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)
+            ]
         }
     if asked.kind == rules.BUDGET:
         return _tabulate_budget_question(asked, rows, deciding=weighted)
@@ -234,12 +241,14 @@ def tabulate_question(
         for label, picks in list_counted_options(asked, [one.values[asked.key] for one in rows])
     ]
     if asked.kind == rules.MANY:
-        off = [not _may_show_count(sum(chosen), len(rows)) for _label, chosen in counted]
+        off = [not _is_count_safe_to_publish(sum(chosen), len(rows)) for _label, chosen in counted]
     else:
         off = sample.cover_list([sum(chosen) for _label, chosen in counted], MIN_CELL_SIZE)
     for (label, chosen), hide in zip(counted, off, strict=True):
         plain["rows"].append(
-            _build_suppressed_row(label) if hide else _build_share_row(label, rows, chosen, weighted=weighted)
+            _build_row_with_count_hidden(label)
+            if hide
+            else _build_option_percentage_row(label, rows, chosen, weighted=weighted)
         )
     if weighted:
         plain["by"] = {
@@ -250,7 +259,7 @@ def tabulate_question(
     return plain
 
 
-def _tabulate_statement(
+def _tabulate_agree_disagree_statement(
     asked: Question, place: int, given: Sequence[CountedAnswer], *, weighted: bool
 ) -> dict[str, Any]:
     """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
@@ -272,7 +281,7 @@ def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *
     return plain
 
 
-def _may_show_count(count: int, whole: int) -> bool:
+def _is_count_safe_to_publish(count: int, whole: int) -> bool:
     """Return whether an option's count is safe to publish: choosers and others each number zero or enough."""
     return all(part == 0 or part >= MIN_CELL_SIZE for part in (count, whole - count))
 
@@ -313,7 +322,7 @@ def _tabulate_by_group(
 
 def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[bool]:
     """Choose a multi-select option's cells to suppress: small ones, and more so that none can be derived."""
-    hidden = {place for place, count in enumerate(line) if not _may_show_count(count, sizes[place])}
+    hidden = {place for place, count in enumerate(line) if not _is_count_safe_to_publish(count, sizes[place])}
     others = sorted((count, place) for place, count in enumerate(line) if place not in hidden and count > 0)
     while hidden and others and _can_derive_hidden_cells(line, sizes, hidden):
         hidden.add(others.pop(0)[1])

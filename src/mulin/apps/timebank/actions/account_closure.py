@@ -13,7 +13,7 @@ from django.utils.translation import ngettext
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, get_or_open_account, post_ledger_commands
 from mulin.apps.timebank.models import Account, Help, Holder
-from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -22,7 +22,7 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, in_force
 
 
-def _compute_storage_room(heir: Holder, now: datetime) -> int | None:
+def _compute_heir_remaining_minute_limit(heir: Holder, now: datetime) -> int | None:
     """Return how many more minutes an heir's time-bank card may hold under today's rules; None if unlimited."""
     rules, hers = (
         in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
@@ -31,7 +31,7 @@ def _compute_storage_room(heir: Holder, now: datetime) -> int | None:
     return None if rules is None or rules.store_cap is None else max(0, rules.store_cap - hers.posted - hers.held_in)
 
 
-def close_card(
+def close_time_bank_card(
     *, row: Holder, by: Viewer, now: datetime, heir: Person | None = None, relation: str = ""
 ) -> tuple[int, int]:
     """Close the card of somebody who moved away or died; return the minutes given to the heir and to the pool.
@@ -56,7 +56,7 @@ def close_card(
         if card.owed > card.posted:
             short = format_minutes(card.owed - card.posted)
             raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
-        commands, at, who = list[Command](), ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        commands, at, who = list[Command](), ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
 
         def add_ledger_command(kind: str, dst: int = 0, minutes: int = 0) -> None:
             wanted = relation if kind == "gift" else None
@@ -72,7 +72,7 @@ def close_card(
         if heir is not None and left:
             require(relation, _("请选是持卡人的什么人。"))
             other = get_or_open_account(heir, by=by, now=now)
-            space = _compute_storage_room(other, now)
+            space = _compute_heir_remaining_minute_limit(other, now)
             given = left if space is None else min(left, space)
             if given:
                 add_ledger_command("gift", other.account, given)

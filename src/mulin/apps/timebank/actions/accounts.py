@@ -13,7 +13,7 @@ from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.models import Account, Holder, LostCard
 from mulin.apps.timebank.rules.account_numbers import REPLACEMENT_CARD_BASE, compute_account_number
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -43,7 +43,7 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
 def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own time-bank card or their own session of help."""
     require(
-        not is_participant(by, {str(person.uuid) for person in people if person}),
+        not is_viewer_among_participants(by, {str(person.uuid) for person in people if person}),
         _("这件事和您自己有关，要请同事来办。"),
     )
 
@@ -98,7 +98,7 @@ def get_or_open_accounts(people: Iterable[Person], *, by: Viewer, now: datetime)
             "open",
             holder.account,
             at=ledger_store.to_ledger_timestamp(now),
-            made_by=get_ledger_identity(by) or SYSTEM.ref,
+            made_by=get_actor_ledger_id(by) or SYSTEM.ref,
             settings=Settings("person", str(holder.person.uuid), 0, None, ledger_store.POOL),
         )
         for holder in created
@@ -126,7 +126,7 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
             kind,
             row.account,
             at=ledger_store.to_ledger_timestamp(now),
-            made_by=get_ledger_identity(by),
+            made_by=get_actor_ledger_id(by),
         )
         post_ledger_commands([command], now=now)
 
@@ -154,7 +154,7 @@ def get_account_balance(account: int) -> int:
     return Account.objects.filter(pk=account).values_list("posted", flat=True).first() or 0
 
 
-def get_review_reason(results: Sequence[Result]) -> str:
+def get_ledger_hold_reason(results: Sequence[Result]) -> str:
     """Return why the last ledger command is held for review, or an empty string."""
     last = results[-1]
     return last.review or "" if isinstance(last, Posted) else ""

@@ -7,7 +7,7 @@ from mulin.apps.timebank.models import Head
 from mulin.core.records.models import Chain
 
 
-def anchor_ledger_head() -> None:
+def anchor_latest_ledger_hash() -> None:
     """Add the time-bank ledger's latest hash to the hashes that the next daily check code covers."""
     head = Head.objects.exclude(number=0).values_list("number", "hash").first()
     if head and not Chain.objects.filter(name=CHAIN, seq=head[0]).exists():

@@ -18,7 +18,7 @@ from mulin.apps.timebank.actions.accounts import (
 )
 from mulin.apps.timebank.models import Application, Relation
 from mulin.apps.timebank.queries.statement import compute_expired_minutes
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -51,7 +51,7 @@ def create_card_application(
     if str(person.uuid) != by.person or kind in SETTLEMENT_KINDS:
         require_permission_at(by, MANAGE_HOURS_PERMISSION, person.place_path)
     require(kind in Kind.values, _("请选要做什么。"))
-    _require_resident_unless_settling(kind, person, to)
+    _require_resident_unless_card_settlement(kind, person, to)
     require(minutes > 0 or kind == Kind.CLOSE, _("时间要多于 0 分钟。"))
     if kind == Kind.GIFT or to is not None:
         require(to is not None and relation in Relation.values, _("请写转给谁，是持卡人的什么人。"))
@@ -74,13 +74,13 @@ def create_card_application(
             words=collapse_whitespace(words)[:200],
             service=service,
             asked_at=now,
-            entered_by=get_ledger_identity(by),
+            entered_by=get_actor_ledger_id(by),
         )
         idempotency.store_form_token_result(key, str(row.uuid))
     return row
 
 
-def _require_resident_unless_settling(kind: str, person: Person, to: Person | None) -> None:
+def _require_resident_unless_card_settlement(kind: str, person: Person, to: Person | None) -> None:
     """Refuse to use a departed person's card, while still allowing it to be settled and closed."""
     if kind in SETTLEMENT_KINDS:
         require(to is None or to.left_on is None, _("对方已经不在这里住了，时间转不过去。"))
@@ -91,7 +91,7 @@ def _require_resident_unless_settling(kind: str, person: Person, to: Person | No
 def is_involved_in_application(row: Application, by: Viewer) -> bool:
     """Return whether the viewer entered an application, made it or would receive its hours."""
     to = str(row.to.uuid) if row.to else ""
-    return is_participant(by, {row.entered_by, str(row.person.uuid), to})
+    return is_viewer_among_participants(by, {row.entered_by, str(row.person.uuid), to})
 
 
 def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
@@ -127,7 +127,7 @@ def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Comm
         row.minutes,
         at=ledger_store.to_ledger_timestamp(now),
         made_by=row.entered_by,
-        approved_by=get_ledger_identity(by),
+        approved_by=get_actor_ledger_id(by),
         relation=row.relation or None,
     )
 
@@ -139,9 +139,9 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
         if row.state == State.DONE:
             return row
         require(row.state == State.ASKED, _("已经定了：没有同意。"))
-        _require_resident_unless_settling(row.kind, row.person, row.to)
+        _require_resident_unless_card_settlement(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
-            account_closure.close_card(
+            account_closure.close_time_bank_card(
                 row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation
             )
         elif row.kind == Kind.REDEEM:
@@ -153,7 +153,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
             post_ledger_commands([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
                 redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
-        row.state, row.decided_at, row.decided_by = State.DONE, now, get_ledger_identity(by)
+        row.state, row.decided_at, row.decided_by = State.DONE, now, get_actor_ledger_id(by)
         row.save(update_fields=["state", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
     return row
@@ -168,7 +168,7 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
         require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
         require(why.strip(), _("请写一句为什么，本人会看到。"))
         row.state, row.why = State.REFUSED, collapse_whitespace(why)[:200]
-        row.decided_at, row.decided_by = now, get_ledger_identity(by)
+        row.decided_at, row.decided_by = now, get_actor_ledger_id(by)
         row.save(update_fields=["state", "why", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
     return row

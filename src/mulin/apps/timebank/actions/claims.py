@@ -14,15 +14,15 @@ from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import (
     MANAGE_HOURS_PERMISSION,
+    get_ledger_hold_reason,
     get_or_open_accounts,
-    get_review_reason,
     post_ledger_commands,
     require_uninvolved_worker,
 )
 from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times
-from mulin.apps.timebank.actions.helping import lock_help, require_no_objection
+from mulin.apps.timebank.actions.helping import lock_help_session, require_no_objection
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
 from mulin.core.events import HelpConfirmed
@@ -36,15 +36,15 @@ from mulin.engines.ledger import Command, Policy, Refused, Result, Visit, credit
 __all__ = [
     "approve_help",
     "approve_help_batch",
-    "build_ledger_evidence",
+    "build_help_evidence_for_ledger",
     "compute_earned_minutes",
     "correct_help_people",
     "correct_help_times",
-    "expire_held_help",
     "list_help_participants",
     "on_help_confirmed",
+    "reject_expired_help_on_hold",
     "reject_help",
-    "review_held_help",
+    "review_help_on_hold",
 ]
 
 State = Help.State
@@ -101,7 +101,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         row.save()
 
 
-def build_ledger_evidence(row: Help) -> Visit:
+def build_help_evidence_for_ledger(row: Help) -> Visit:
     """Build the record of a session of help that the ledger checks before it credits any hours."""
     times = (row.planned_at, row.planned_from, row.planned_until, row.began, row.ended)
     return Visit(
@@ -123,7 +123,7 @@ def compute_earned_minutes(row: Help, policies: tuple[Policy, ...] | None = None
         ledger_store.list_ledger_policies() if policies is None else policies,
         ledger_store.to_ledger_timestamp(row.began),
     )
-    minutes = (creditable(build_ledger_evidence(row), policy) or 0) if policy else 0
+    minutes = (creditable(build_help_evidence_for_ledger(row), policy) or 0) if policy else 0
     return min(minutes, row.redeemed) if row.from_card and row.redeemed else minutes
 
 
@@ -135,11 +135,11 @@ def list_help_participants(row: Help) -> set[str]:
 
 def _require_uninvolved_approver(row: Help, by: Viewer, *also_involved: str) -> None:
     require_no_objection(row)
-    if is_participant(by, list_help_participants(row) | set(also_involved)):
+    if is_viewer_among_participants(by, list_help_participants(row) | set(also_involved)):
         raise Refusal(_("您参与过这件事（安排、服务、登记或确认），要请另一位同事来审核。"))
 
 
-def _get_or_open_party_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
+def _get_or_open_participant_accounts(rows: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
     """Return the account numbers of the helpers and of the recipients who pay from their cards, by person id."""
     people = [row.helper for row in rows] + [row.served for row in rows if row.from_card]
     holders = get_or_open_accounts([person for person in people if person is not None], by=by, now=now)
@@ -161,22 +161,22 @@ def _build_credit_command(row: Help, by: Viewer, now: datetime, accounts: dict[i
         max(1, row.minutes),  # at least 1, so that the ledger names the real cause instead of "no_minutes"
         at=ledger_store.to_ledger_timestamp(now),
         made_by=row.recorder,
-        approved_by=get_ledger_identity(by),
-        visit=build_ledger_evidence(row),
+        approved_by=get_actor_ledger_id(by),
+        visit=build_help_evidence_for_ledger(row),
     )
 
 
-def _may_approve_late(row: Help) -> bool:
+def _may_approve_help_after_deadline(row: Help) -> bool:
     """Return whether a correction, objection or stated reason justifies approving a session of help late."""
     return bool(row.turn > 1 or row.answer or row.late_why)
 
 
 def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -> None:
     """Copy the ledger's result onto a session of help, and notify a recipient who paid from a card."""
-    row.why = get_review_reason([result])
+    row.why = get_ledger_hold_reason([result])
     row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
     row.state = State.HELD if row.why else State.CREDITED
-    row.approver, row.decided_at = get_ledger_identity(by), now
+    row.approver, row.decided_at = get_actor_ledger_id(by), now
     if row.from_card:
         notices.notify_help_parties(row, notices.PAID, now)
 
@@ -188,15 +188,15 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
     because the recipient has too few or keeps them.
     """
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state in {State.CREDITED, State.HELD}:
             return row
         require(row.state == State.CONFIRMED, _("还没有确认，不能审核。"))
         row.from_card = row.from_card and not issue_new_hours
         row.minutes = compute_earned_minutes(row)
-        accounts = _get_or_open_party_accounts([row], by, now)
+        accounts = _get_or_open_participant_accounts([row], by, now)
         command = _build_credit_command(row, by, now, accounts)
-        (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_late(row))
+        (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_help_after_deadline(row))
         _apply_ledger_result(row, result, by, now)
         row.save()
     return row
@@ -214,12 +214,12 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
         confirmed = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
         for row in confirmed:
             gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
-        accounts, policies = _get_or_open_party_accounts(confirmed, by, now), ledger_store.list_ledger_policies()
+        accounts, policies = _get_or_open_participant_accounts(confirmed, by, now), ledger_store.list_ledger_policies()
         for row in confirmed:
             row.minutes = compute_earned_minutes(row, policies)
             try:
                 # The limit on late approval is lifted for a whole posting, so these are posted one by one.
-                if _may_approve_late(row):
+                if _may_approve_help_after_deadline(row):
                     approve_help(row=row, by=by, now=now)
                 else:
                     to_post.append((row, _build_credit_command(row, by, now, accounts)))
@@ -237,10 +237,10 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
     return refused
 
 
-def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
+def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
     """Grant or void a time-bank credit that was put on hold, after a second review by somebody uninvolved."""
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state != State.HELD:
             return row
         _require_uninvolved_approver(row, by, row.approver)
@@ -250,7 +250,7 @@ def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> H
             settles=row.key,
             at=ledger_store.to_ledger_timestamp(now),
             made_by=row.recorder,
-            approved_by=get_ledger_identity(by),
+            approved_by=get_actor_ledger_id(by),
         )
         post_ledger_commands([command], now=now)
         row.state = State.CREDITED if accept else State.REFUSED
@@ -264,7 +264,7 @@ def review_held_help(*, row: Help, accept: bool, by: Viewer, now: datetime) -> H
 def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
     """Reject a session of help, so that it earns nothing, with a reason that the helper will read."""
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         if row.state == State.REFUSED:
             return row
         require_uninvolved_worker(by, row.helper, row.served)
@@ -272,24 +272,24 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         require(reason.strip(), _("请填写原因，志愿者会看到。"))
         require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
         row.state, row.why = State.REFUSED, reason.strip()[:200]
-        row.approver, row.decided_at = get_ledger_identity(by), now
+        row.approver, row.decided_at = get_actor_ledger_id(by), now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
         notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
     return row
 
 
-def _select_help_held_before(before: datetime) -> QuerySet[Help]:
+def _select_help_on_hold_before(before: datetime) -> QuerySet[Help]:
     return Help.objects.filter(state=State.HELD, decided_at__lt=before)
 
 
-def expire_held_help(*, now: datetime) -> int:
+def reject_expired_help_on_hold(*, now: datetime) -> int:
     """Reject the time-bank credits on hold that nobody reviewed in time, and return how many."""
     review_days = (
         max((policy.review_days for policy in ledger_store.list_ledger_policies()), default=0)
-        if _select_help_held_before(now).exists()
+        if _select_help_on_hold_before(now).exists()
         else 0
     )
-    rows = list(_select_help_held_before(now - timedelta(days=review_days))) if review_days else []
+    rows = list(_select_help_on_hold_before(now - timedelta(days=review_days))) if review_days else []
     for row in rows:
         command = Command(
             f"{row.key}:late",

@@ -15,10 +15,10 @@ from mulin.apps.timebank.actions.accounts import (
     post_ledger_commands,
     require_uninvolved_worker,
 )
-from mulin.apps.timebank.actions.helping import lock_help, validate_help_times
+from mulin.apps.timebank.actions.helping import lock_help_session, validate_help_times
 from mulin.apps.timebank.models import Help
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
-from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
+from mulin.core.access.actions.wrong_person import record_wrong_person_correction
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -33,11 +33,11 @@ RECORDED = (State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED)
 def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewer, now: datetime) -> Help:
     """Correct a help session's times; all its hours are reversed and it must be confirmed and approved again."""
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         validate_help_times(row, began, ended, now)
         if (row.began, row.ended) == (began, ended):
             return row
-        _reopen_for_correction(row, by, now)
+        _reopen_help_for_correction(row, by, now)
         record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
         record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
         row.began, row.ended = began, ended
@@ -49,14 +49,14 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
 def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, by: Viewer, now: datetime) -> Help:
     """Correct a help session's helper or recipient; its hours are reversed until confirmed and approved again."""
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         require_uninvolved_worker(by, helper, recipient)
         require(helper != recipient, _("志愿者和服务对象不能是同一位。"))
         require((row.helper, row.served) != (helper, recipient), _("记的就是这两位。"))
-        _reopen_for_correction(row, by, now)
+        _reopen_help_for_correction(row, by, now)
         for old_person, new_person in ((row.helper, helper), (row.served, recipient)):
             if old_person != new_person:
-                record_person_correction(
+                record_wrong_person_correction(
                     what="help", was=old_person, right=new_person, path=row.place_path, by=by, now=now
                 )
         row.from_card = row.from_card and recipient is not None
@@ -68,7 +68,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
     return row
 
 
-def _reopen_for_correction(row: Help, by: Viewer, now: datetime) -> None:
+def _reopen_help_for_correction(row: Help, by: Viewer, now: datetime) -> None:
     require(row.state in RECORDED, _("这一笔现在不能更正。"))
     require_uninvolved_worker(by, row.helper, row.served)
     if row.objected_at is not None:
@@ -76,14 +76,14 @@ def _reopen_for_correction(row: Help, by: Viewer, now: datetime) -> None:
     reverse_help_credit(row, by, now)
     notices.notify_help_parties(row, notices.CORRECTED, now)
     row.remember_participants(row.recorder)
-    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, get_ledger_identity(by), "", "", ""
+    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, get_actor_ledger_id(by), "", "", ""
     row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
 
 
 def may_answer_objection(row: Help, by: Viewer) -> bool:
     """Return whether the actor may settle an objection: neither a party nor one who vouched for the record."""
     parties = {str(person.uuid) for person in (row.helper, row.served) if person}
-    return not is_participant(by, parties | {row.recorder, row.confirmer, row.approver})
+    return not is_viewer_among_participants(by, parties | {row.recorder, row.confirmer, row.approver})
 
 
 def require_impartial_worker(row: Help, by: Viewer) -> None:
@@ -94,8 +94,8 @@ def require_impartial_worker(row: Help, by: Viewer) -> None:
 def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
-        require(not is_participant(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
-        at, actor = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        require(not is_viewer_among_participants(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
+        at, actor = ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
         if row.state == State.HELD:
             command = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=actor)
         else:

@@ -12,8 +12,8 @@ from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, require_redemption_age
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_recording_deadline
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_deadline_to_record_help
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -52,7 +52,7 @@ class HelpPlan:
     insurance: str = ""
 
 
-def lock_help(row: Help, by: Viewer, permission: str = "read") -> Help:
+def lock_help_session(row: Help, by: Viewer, permission: str = "read") -> Help:
     """Lock and reload a session of help; raise 404 unless the actor has the permission."""
     locked = lock_row_or_404(Help, "helper", "served", pk=row.pk)
     gate.require_permission(by, permission, locked)
@@ -109,7 +109,7 @@ def request_or_offer_help(
     return row
 
 
-def describe_missing_rules(at: datetime) -> str:
+def describe_missing_time_bank_rules(at: datetime) -> str:
     """Return a warning that no hours can be earned on a day without rules; otherwise an empty string."""
     if in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(at)) is not None:
         return ""
@@ -117,7 +117,7 @@ def describe_missing_rules(at: datetime) -> str:
     return _("%(day)s还没有时间银行的规则，帮完了也记不进卡里。请街道先把规则接上，或者约早一点。") % day
 
 
-def plan_help(
+def schedule_help_session(
     *, plan: HelpPlan, place_path: str, by: Viewer, now: datetime, row: Help | None = None, key: str = ""
 ) -> Help:
     """Schedule a session of help, without which it earns nothing; `row` is the request or offer it fulfils."""
@@ -134,7 +134,7 @@ def plan_help(
     )
     if plan.from_card and plan.recipient:
         require_redemption_age(plan.recipient, plan.starts)
-    missing_rules_warning = describe_missing_rules(plan.starts)
+    missing_rules_warning = describe_missing_time_bank_rules(plan.starts)
     require(not missing_rules_warning, missing_rules_warning)
     with transaction.atomic():
         saved_uuid = idempotency.claim_form_token(key, now=now)
@@ -145,7 +145,7 @@ def plan_help(
             open_requests = Help.objects.filter(state=State.ASKED, served=plan.recipient, service=plan.service)
             row = open_requests.order_by("pk").first() or row
         if row is not None:
-            row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+            row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
             require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("这件事已经往下走了，不能再改。"))
             require_no_objection(row)
         else:
@@ -165,7 +165,7 @@ def plan_help(
         if rescheduled_uuid:
             notices.notify_help_called_off(row, now, by=by)
         row.remember_participants(row.arranger)
-        row.arranger = get_ledger_identity(by)
+        row.arranger = get_actor_ledger_id(by)
         row.risky, row.insurance = plan.risky, collapse_whitespace(plan.insurance)[:120]
         row.state, row.service = State.PLANNED, plan.service
         row.helper, row.served, row.place_path = plan.helper, plan.recipient, place_path
@@ -213,20 +213,22 @@ def record_help_given(
     actor_is_helper = bool(by.person) and row.helper is not None and str(row.helper.uuid) == by.person
     with transaction.atomic():
         # Helpers may record their own help; anybody else needs the staff permission.
-        row = lock_help(row, by, "read" if actor_is_helper else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, "read" if actor_is_helper else MANAGE_HOURS_PERMISSION)
         if row.state in {State.GIVEN, State.CONFIRMED, State.HELD, State.CREDITED}:
             same_times = (row.began, row.ended) == (began, ended)
             require(same_times, _("这次服务已经记过，时间不一样。记错了，要由社工更正时间。"))
             return row
         require(row.state == State.PLANNED, _("这件事没有约好，或者已经取消。"))
         validate_help_times(row, began, ended, now)
-        actor_is_party = is_participant(by, {str(person.uuid) for person in (row.helper, row.served) if person})
-        if to_local_date(now) > compute_recording_deadline(to_local_date(ended)):
+        actor_is_party = is_viewer_among_participants(
+            by, {str(person.uuid) for person in (row.helper, row.served) if person}
+        )
+        if to_local_date(now) > compute_deadline_to_record_help(to_local_date(ended)):
             late_message = _("帮完已经过了 %(n)s 个工作日。要由社工写明为什么晚了，才能补记。") % {"n": RECORD_DAYS}
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
             row.late_why = collapse_whitespace(late_reason)[:200]
         notices.withdraw_pending_notices(row, now)
-        row.began, row.ended, row.recorder = began, ended, get_ledger_identity(by)
+        row.began, row.ended, row.recorder = began, ended, get_actor_ledger_id(by)
         row.state = State.GIVEN
         # A signature counts as confirmation only when somebody uninvolved has seen the slip.
         if signed and not actor_is_party and row.served is not None:
@@ -239,15 +241,15 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG0
     """Record that a session of help took place, confirmed by the recipient or a worker who asked or saw it."""
     actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, "read" if actor_is_recipient else MANAGE_HOURS_PERMISSION)
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
         require(row.state == State.GIVEN, _("还没有人说帮完了。"))
         helper_uuid = str(row.helper.uuid) if row.helper else ""
         require_no_objection(row)
-        if is_participant(by, {helper_uuid, row.recorder}):
+        if is_viewer_among_participants(by, {helper_uuid, row.recorder}):
             raise Refusal(_("要由帮忙的人和记录的人以外的人来确认。"))
-        row.state, row.confirmer = State.CONFIRMED, get_ledger_identity(by)
+        row.state, row.confirmer = State.CONFIRMED, get_actor_ledger_id(by)
         row.save(update_fields=["state", "confirmer"])
     return row
 
@@ -258,7 +260,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
     If it is the helper who drops out (in person, or `helper_only` at the counter), the request stays open.
     """
     with transaction.atomic():
-        row = lock_help(row, by)
+        row = lock_help_session(row, by)
         if row.state == State.DROPPED:
             return row
         require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("已经帮完了，不能取消。"))

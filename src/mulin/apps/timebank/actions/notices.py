@@ -51,7 +51,7 @@ def build_notice_reference(row: Help | Application) -> str:
 
 def withdraw_pending_notices(row: Help, now: datetime) -> None:
     """Withdraw the unsent notifications about a session of help."""
-    private_notices.withdraw_pending_notes([build_notice_reference(row)], now=now)
+    private_notices.cancel_pending_private_notices([build_notice_reference(row)], now=now)
 
 
 def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Viewer = SYSTEM, why: str = "") -> None:
@@ -77,7 +77,7 @@ def notify_help_parties(row: Help, texts: TextsBySide, now: datetime, *, by: Vie
         )
 
 
-def _announce_help(row: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = "") -> None:
+def _notify_help_scheduled_or_cancelled(row: Help, now: datetime, by: Viewer, *, arranged: bool, why: str = "") -> None:
     """Tell helper and recipient that a session of help is arranged or, if `arranged` is false, cancelled."""
     if row.planned_from is None or row.helper is None:
         return
@@ -104,12 +104,14 @@ def _announce_help(row: Help, now: datetime, by: Viewer, *, arranged: bool, why:
 
 def notify_help_planned(row: Help, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Tell the helper and the recipient of a session of help who comes and when."""
-    _announce_help(row, now, by, arranged=True)
+    _notify_help_scheduled_or_cancelled(row, now, by, arranged=True)
 
 
 def notify_help_called_off(row: Help, now: datetime, *, by: Viewer = SYSTEM, still_wanted: bool = False) -> None:
     """Tell both sides a session of help is cancelled; if it is rebooked before they hear, send only the change."""
-    _announce_help(row, now, by, arranged=False, why="约的人来不了了，社区再给您找人" if still_wanted else "")
+    _notify_help_scheduled_or_cancelled(
+        row, now, by, arranged=False, why="约的人来不了了，社区再给您找人" if still_wanted else ""
+    )
 
 
 def notify_application_decided(row: Application, now: datetime) -> None:

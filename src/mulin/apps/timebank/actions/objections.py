@@ -10,9 +10,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.corrections import RECORDED, require_impartial_worker, reverse_help_credit
-from mulin.apps.timebank.actions.helping import lock_help
+from mulin.apps.timebank.actions.helping import lock_help_session
 from mulin.apps.timebank.models import Help
-from mulin.apps.timebank.rules.participants import get_ledger_identity
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.core.events import HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.places.normalization import collapse_whitespace
@@ -31,7 +31,7 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
     """Record a recipient's objection, even after signing or crediting; the help is blocked until answered."""
     served = row.served is not None and str(row.served.uuid) == by.person
     with transaction.atomic():
-        row = lock_help(row, by, "read" if served else MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, "read" if served else MANAGE_HOURS_PERMISSION)
         if row.objected_at is not None:
             return row
         require(can_object_to_help(row, now), _("还没有人说帮完了。"))
@@ -52,17 +52,17 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
     community looks for another helper.
     """
     with transaction.atomic():
-        row = lock_help(row, by, MANAGE_HOURS_PERMISSION)
+        row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
         require(row.objected_at, _("这件事已经有人办完了。"))
         require_impartial_worker(row, by)
         require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))
-        row.answer, row.answered_by, row.objected_at = collapse_whitespace(why)[:200], get_ledger_identity(by), None
+        row.answer, row.answered_by, row.objected_at = collapse_whitespace(why)[:200], get_actor_ledger_id(by), None
         if not counts:
             reverse_help_credit(row, by, now)
             row.state, row.why, row.decided_at = State.REFUSED, row.answer, now
             _renew_help_request(row, now)
         elif row.state == State.GIVEN:
-            row.state, row.confirmer, row.from_card = State.CONFIRMED, get_ledger_identity(by), False
+            row.state, row.confirmer, row.from_card = State.CONFIRMED, get_actor_ledger_id(by), False
         elif row.from_card:
             if row.state in {State.CREDITED, State.HELD}:
                 reverse_help_credit(row, by, now)

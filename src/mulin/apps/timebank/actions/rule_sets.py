@@ -13,7 +13,13 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import RuleSet
-from mulin.apps.timebank.rules.packs import DEFAULT_PACK, LOCAL_PACK, RulePack, list_rule_gaps, load_rule_packs
+from mulin.apps.timebank.rules.packs import (
+    DEFAULT_PACK,
+    LOCAL_PACK,
+    RulePack,
+    list_rule_set_gaps_and_overlaps,
+    load_city_rule_packs,
+)
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.normalization import collapse_whitespace
@@ -25,7 +31,7 @@ from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 INITIAL_RULES_START = date(2000, 1, 1)
 
 
-def _build_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: str, now: datetime) -> RuleSet:
+def _build_time_bank_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: str, now: datetime) -> RuleSet:
     return RuleSet(
         code=f"{pack.code}-{starts_on:%Y%m%d}",
         pack=pack.code,
@@ -41,12 +47,12 @@ def _build_rule_set(pack: RulePack, starts_on: date, ends_on: date | None, by: s
 def create_initial_rules(*, using: str, **_: Any) -> None:
     """Create the initial time-bank rules after a migration, if there are none."""
     if not RuleSet.objects.using(using).exists():
-        _build_rule_set(
-            load_rule_packs()[DEFAULT_PACK], INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
+        _build_time_bank_rule_set(
+            load_city_rule_packs()[DEFAULT_PACK], INITIAL_RULES_START, None, "system", datetime(2000, 1, 1, tzinfo=UTC)
         ).save(using=using)
 
 
-def adopt_rule_pack(
+def adopt_time_bank_rule_pack(
     *,
     pack: str,
     starts_on: date,
@@ -60,14 +66,14 @@ def adopt_rule_pack(
 
     The sub-district's `own` figures replace the pack's; `decided` says where they were laid down.
     """
-    if not by.can_somewhere(VERB) or pack not in load_rule_packs():
+    if not by.can_somewhere(VERB) or pack not in load_city_rule_packs():
         raise Http404
     if starts_on <= to_local_date(now):
         raise Refusal(_("新规则最早从明天起：今天已经记的时间，按今天的规则。"))
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束的日子比开始还早，请核对。"))
     require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
-    chosen, say = load_rule_packs()[pack], format_english_date if is_english_active() else format_chinese_date
+    chosen, say = load_city_rule_packs()[pack], format_english_date if is_english_active() else format_chinese_date
     if own:
         chosen = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
     with transaction.atomic():
@@ -77,10 +83,10 @@ def adopt_rule_pack(
         if last is not None and (last.ends_on is None or last.ends_on >= starts_on):
             last.ends_on = starts_on - timedelta(days=1)
             last.save(update_fields=["ends_on"])
-        row = _build_rule_set(chosen, starts_on, ends_on, by.ref, now)
+        row = _build_time_bank_rule_set(chosen, starts_on, ends_on, by.ref, now)
         row.save()
         # Checked after saving: the refusal rolls the transaction back.
-        for first, until in list_rule_gaps(ledger_store.list_ledger_policies()):
+        for first, until in list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
             raise Refusal(
                 _("从 %(first)s 到 %(until)s 没有规则，那几天的时间记不进去。请把日期接上。")
                 % {"first": say(first), "until": say(until) if until else ""}

@@ -13,7 +13,7 @@ from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, post_ledger_commands
 from mulin.apps.timebank.models import Account, Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant, strip_ref_prefix
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -25,25 +25,25 @@ from mulin.engines.ledger import Command, Settings
 PARTNER_ACCOUNTS_ABOVE = 10  # accounts 1 to 4 are those every ledger begins with
 
 
-def may_manage_all_hours(viewer: Viewer) -> bool:
+def may_manage_whole_time_bank(viewer: Viewer) -> bool:
     """Return whether the viewer manages the time bank of the whole sub-district."""
     place = find_subdistrict()
     return place is not None and viewer.can(MANAGE_HOURS_PERMISSION, place.path)
 
 
-def list_signing_paths(viewer: Viewer) -> set[str]:
+def list_places_viewer_signs_for(viewer: Viewer) -> set[str]:
     """Return the places for which the viewer signs hour settlements; the sub-district signs for no community."""
     return {grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION}
 
 
-def _require_subdistrict_keeper(by: Viewer) -> None:
-    if not may_manage_all_hours(by):
+def _require_time_bank_manager(by: Viewer) -> None:
+    if not may_manage_whole_time_bank(by):
         raise Http404
 
 
 def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
     """Draw up a settlement of the current balances between communities; nothing is posted yet."""
-    _require_subdistrict_keeper(by)
+    _require_time_bank_manager(by)
     with transaction.atomic():
         waiting = Clearing.objects.select_for_update().filter(agreed_at=None).first()
         if waiting is not None:
@@ -51,7 +51,7 @@ def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
         lines = {one.path: one.open for one in community_balances.compute_community_balances() if one.open}
         require(lines, _("社区之间现在谁也不欠谁。"))
         row = Clearing.objects.create(
-            lines=canon.to_canonical_json(lines), drawn_by=get_ledger_identity(by), drawn_at=now
+            lines=canon.to_canonical_json(lines), drawn_by=get_actor_ledger_id(by), drawn_at=now
         )
         Signature.objects.bulk_create(
             Signature(clearing=row, place=one) for one in Place.objects.filter(path__in=lines)
@@ -63,14 +63,14 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
     """Sign a community's own line of a settlement, or record its `objection` instead."""
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        line = row.signatures.filter(place__path=path).first() if path in list_signing_paths(by) else None
+        line = row.signatures.filter(place__path=path).first() if path in list_places_viewer_signs_for(by) else None
         if line is None:
             raise Http404
         require(row.agreed_at is None, _("已经结清，记进了账本。"))
-        require(not is_participant(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
+        require(not is_viewer_among_participants(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
         others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
-        require(not is_participant(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
-        line.objection, line.signed_by = collapse_whitespace(objection)[:200], get_ledger_identity(by)
+        require(not is_viewer_among_participants(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
+        line.objection, line.signed_by = collapse_whitespace(objection)[:200], get_actor_ledger_id(by)
         line.signer, line.signed_at = (
             Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first(),
             None if line.objection else now,
@@ -79,19 +79,22 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
     return line
 
 
-def post_settlement(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
+def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
     """Post a settlement that every community has signed, as one linked posting over their accounts."""
-    _require_subdistrict_keeper(by)
+    _require_time_bank_manager(by)
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
         if row.agreed_at is not None:
             return row
-        if is_participant(by, {row.drawn_by}):
+        if is_viewer_among_participants(by, {row.drawn_by}):
             raise Refusal(_("这张结算单是您做的，要请另一位同事来核对。"))
         lines = list(row.signatures.select_related("place").order_by("place__path"))
         missing = _("、").join(line.place.title for line in lines if line.signed_at is None)
         require(not missing, _("%(names)s还没有签，不能结清。") % {"names": missing})
-        require(not is_participant(by, {line.signed_by for line in lines}), _("您替社区签过字，要请另一位同事来结清。"))
+        require(
+            not is_viewer_among_participants(by, {line.signed_by for line in lines}),
+            _("您替社区签过字，要请另一位同事来结清。"),
+        )
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
         for place, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
@@ -106,25 +109,25 @@ def post_settlement(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
                         accounts[owner],
                         at=at,
                         made_by=row.drawn_by,
-                        approved_by=get_ledger_identity(by),
+                        approved_by=get_actor_ledger_id(by),
                         settings=opened,
                     )
                 )
             sides = (ledger_store.ISSUE, accounts[owner]) if minutes > 0 else (accounts[owner], ledger_store.ISSUE)
             commands.append(
                 Command(
-                    key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_ledger_identity(by)
+                    key, "clear", *sides, abs(minutes), at=at, made_by=row.drawn_by, approved_by=get_actor_ledger_id(by)
                 )
             )
         post_ledger_commands(commands, now=now)
-        row.agreed_by, row.agreed_at = get_ledger_identity(by), now
+        row.agreed_by, row.agreed_at = get_actor_ledger_id(by), now
         row.save(update_fields=["agreed_by", "agreed_at"])
     return row
 
 
 def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action is called
     """Delete a settlement that has not been posted, as when its figures are wrong or out of date."""
-    _require_subdistrict_keeper(by)
+    _require_time_bank_manager(by)
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
         require(row.agreed_at is None, _("已经结清了，不能作废。"))

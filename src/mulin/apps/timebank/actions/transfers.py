@@ -20,12 +20,12 @@ from mulin.apps.timebank.actions.accounts import (
 from mulin.apps.timebank.actions.redemptions import redeem_hours, require_redemptions_covered
 from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.apps.timebank.queries.statement import REVERSIBLE_KINDS
-from mulin.apps.timebank.rules.participants import get_ledger_identity, is_participant
+from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command
 
-__all__ = ["donate_to_pool", "redeem_hours", "repay_debt", "reverse_posting"]
+__all__ = ["donate_minutes_to_public_pool", "redeem_hours", "repay_time_bank_debt", "reverse_ledger_posting"]
 
 
 def _require_owner_or_worker(holder: Holder, by: Viewer) -> None:
@@ -34,7 +34,7 @@ def _require_owner_or_worker(holder: Holder, by: Viewer) -> None:
         raise Http404
 
 
-def donate_to_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, key: str) -> None:
+def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, key: str) -> None:
     """Donate minutes to the public pool, for neighbours who have none."""
     _require_owner_or_worker(holder, by)
     require_still_resident(holder.person)
@@ -46,14 +46,14 @@ def donate_to_pool(*, holder: Holder, minutes: int, by: Viewer, now: datetime, k
         ledger_store.POOL,
         minutes,
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=get_ledger_identity(by),
+        made_by=get_actor_ledger_id(by),
     )
     with transaction.atomic():
         post_ledger_commands([move], now=now)
         require_redemptions_covered(holder)
 
 
-def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
+def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
     """Reverse a mistaken gift, donation, use or grant with a new ledger row; the old row stays."""
     row = Posting.objects.filter(
         Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
@@ -61,7 +61,7 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
     if row is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
     require_uninvolved_worker(by, *(one.person for one in Holder.objects.filter(account__in=[row.src, row.dst])))
-    if is_participant(by, {row.approved_by or row.made_by}):
+    if is_viewer_among_participants(by, {row.approved_by or row.made_by}):
         raise Refusal(_("这一笔是您记的，要请另一位同事来更正。"))
     back = Command(
         f"{row.key}:back"[-64:],
@@ -69,13 +69,13 @@ def reverse_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -
         reverses=row.key,
         at=ledger_store.to_ledger_timestamp(now),
         made_by=row.approved_by or row.made_by,
-        approved_by=get_ledger_identity(by),
+        approved_by=get_actor_ledger_id(by),
         reason="correction",
     )
     post_ledger_commands([back], now=now)
 
 
-def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
+def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
     """Repay a card's debt from corrected hours, as far as its balance allows; return the minutes repaid."""
     _require_owner_or_worker(holder, by)
     with transaction.atomic():
@@ -83,7 +83,7 @@ def repay_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         card = Account.objects.get(pk=holder.account)
         minutes = min(card.owed, card.posted - card.held_out)
         require(minutes > 0, _("没有可以还的。"))
-        at, who = ledger_store.to_ledger_timestamp(now), get_ledger_identity(by)
+        at, who = ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
         post_ledger_commands(
             [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
             now=now,

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applications, certificates, redemptions, transfers
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_label_cell, with_staff_labels
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
 from mulin.apps.timebank.queries.person_lookup import require_card_not_lost, resolve_card_holder, select_cards_to_close
@@ -32,7 +32,7 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
-from mulin.core.people.queries import build_namesake
+from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
@@ -92,7 +92,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
             Column(_("持卡人"), build_name_cell, sort="person__name"),
             Column(_("卡号"), lambda row: str(row.number), sort="account"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("状态"), lambda row: build_state_cell(CARD_STATES, row.status)),
+            Column(_("状态"), lambda row: build_state_label_cell(CARD_STATES, row.status)),
             Column(_("开卡日期"), lambda row: to_local_date(row.opened_at), sort="opened_at"),
         ],
         export=Export(
@@ -105,7 +105,7 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
-def list_cards(request: Request) -> HttpResponse:
+def list_time_bank_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
     viewer, text = request.viewer, request.GET.get("q", "")[:120]
     found: list[Person] = []
@@ -115,7 +115,11 @@ def list_cards(request: Request) -> HttpResponse:
             found, sure = find_people_by_typed_text(text, viewer)
             if not found or (sure and len(found) == 1):
                 return redirect("timebank:account", (found[0] if found else resolve_card_holder(text, viewer)).uuid)
-    context = {"section": "find", "wrong": tried.why, "several": [build_namesake(one) for one in found[: MOST + 1]]}
+    context = {
+        "section": "find",
+        "wrong": tried.why,
+        "several": [build_namesake_details(one) for one in found[: MOST + 1]],
+    }
     response = serve_list(
         request, _build_card_listing(viewer, request.GET.get("view", ""), found), "timebank/find.html", context
     )
@@ -131,7 +135,7 @@ def _get_resident_or_404(viewer: Viewer, uuid: UUID) -> Person:
     return person
 
 
-def _build_card_record(request: Request, person: Person, holder: Holder | None) -> Record:
+def _build_card_staff_page(request: Request, person: Person, holder: Holder | None) -> Record:
     def build_context() -> dict[str, Any]:
         now = timezone.now()
         with log_access(subjects=[person.uuid], field="hours", purpose="爱心储蓄卡", by=request.viewer, now=now):
@@ -141,7 +145,7 @@ def _build_card_record(request: Request, person: Person, holder: Holder | None) 
             "person": person,
             "holder": holder,
             "card": card,
-            "state": build_state_cell(CARD_STATES, card.status) if card else None,
+            "state": build_state_label_cell(CARD_STATES, card.status) if card else None,
             "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
             "waiting": [(row, CARD_USE_LABELS[row.kind]) for row in waiting],
             "expired": compute_expired_minutes(holder.account, now) if holder else 0,
@@ -212,7 +216,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "repay": Action(
             _("用余额抵还欠时"),
-            lambda _form: transfers.repay_debt(holder=holder, **how),
+            lambda _form: transfers.repay_time_bank_debt(holder=holder, **how),
             offered=bool(state.owed and state.posted),
             icon="undo-2",
             group=group,
@@ -220,7 +224,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
         ),
         "undo": Action(
             _("冲正"),
-            lambda form: transfers.reverse_posting(holder=holder, number=form.cleaned_data["undo"], **how),
+            lambda form: transfers.reverse_ledger_posting(holder=holder, number=form.cleaned_data["undo"], **how),
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
             in_menu=False,
             intro="timebank/reversal.html",
@@ -229,7 +233,7 @@ def _build_card_actions(request: Request, holder: Holder, state: Account) -> dic
     }
 
 
-def _build_card_use_link(person: Person, what: str, group: str) -> Link:
+def _build_card_transaction_link(person: Person, what: str, group: str) -> Link:
     return Link(CARD_USE_LABELS[what], reverse("timebank:use_desk", args=[person.uuid, what]), ICONS[what], group)
 
 
@@ -247,8 +251,8 @@ def _list_card_links(person: Person, state: Account) -> list[Link]:
     )
     last_year = reverse("year-for-her", args=[person.uuid], query={"year": timezone.localdate().year - 1})
     return [
-        *(_build_card_use_link(person, what, _("代持卡人办理")) for what in uses),
-        *(_build_card_use_link(person, what, _("卡片管理")) for what, due in settling.items() if due),
+        *(_build_card_transaction_link(person, what, _("代持卡人办理")) for what in uses),
+        *(_build_card_transaction_link(person, what, _("卡片管理")) for what, due in settling.items() if due),
         *(Link(label, reverse(name, args=[person.uuid]), "printer", _("打印与证明")) for label, name in sheets),
         Link(_("打印去年的年度回顾"), last_year, "printer", _("打印与证明")),
     ]
@@ -268,20 +272,20 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     actions = {
         "open": Action(_("开卡"), open_card, offered=here and holder is None, note=note, success=done, icon="plus")
     }
-    record = _build_card_record(request, person, holder)
+    record = _build_card_staff_page(request, person, holder)
     if holder is None:
         return serve_record(
             request,
             record,
             actions,
             next_step="open",
-            links=[_build_card_use_link(person, "grant", "")] if here else [],
+            links=[_build_card_transaction_link(person, "grant", "")] if here else [],
         )
     state = Account.objects.get(pk=holder.account)
     actions |= _build_card_actions(request, holder, state)
-    next_step: str | Link = _build_card_use_link(person, "redeem", "") if state.status == "open" else "thaw"
+    next_step: str | Link = _build_card_transaction_link(person, "redeem", "") if state.status == "open" else "thaw"
     if not here and state.status != "closed":
-        next_step = _build_card_use_link(person, "close", "")
+        next_step = _build_card_transaction_link(person, "close", "")
     return serve_record(request, record, actions, next_step=next_step, links=_list_card_links(person, state))
 
 
@@ -297,12 +301,14 @@ def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> s
     return reverse("timebank:help", args=[row.uuid])
 
 
-def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -> str:
+def _submit_card_transaction(what: str, person: Person, by: Viewer, form: CardUseForm) -> str:
     """Make a donation at once, or enter an application for a colleague to decide; return the card's URL."""
     now, data, card = timezone.now(), form.cleaned_data, reverse("timebank:account", args=[person.uuid])
     if what == "donate":
         holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
-        transfers.donate_to_pool(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"])
+        transfers.donate_minutes_to_public_pool(
+            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"]
+        )
         return card
     applications.create_card_application(
         person=person,
@@ -321,7 +327,7 @@ def _submit_card_use(what: str, person: Person, by: Viewer, form: CardUseForm) -
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
-def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse:
+def enter_card_transaction_for_resident(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve the staff form for one kind of transaction on a resident's time-bank card, with only its fields."""
     person = _get_resident_or_404(request.viewer, uuid)
     if what not in CARD_USES:
@@ -332,7 +338,7 @@ def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse
         lambda form: (
             _submit_redemption(request, person, form)
             if what == "redeem"
-            else _submit_card_use(what, person, request.viewer, form)
+            else _submit_card_transaction(what, person, request.viewer, form)
         ),
         with_staff_labels(partial(CardUseForm, what)),
         note=CARD_USES[what][1],
@@ -340,24 +346,24 @@ def use_card_for_holder(request: Request, uuid: UUID, what: str) -> HttpResponse
         button="" if what in at_once else _("提交审核"),
     )
     holder = Holder.objects.filter(person=person).first()
-    return serve_action(request, _build_card_record(request, person, holder), action)
+    return serve_action(request, _build_card_staff_page(request, person, holder), action)
 
 
-def _get_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
+def _get_card_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
     return gate.get_visible_or_404(
         Holder.objects.select_related("person"), viewer, "desk", person=_get_resident_or_404(viewer, uuid)
     )
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
-def download_holder_statement(request: Request, uuid: UUID) -> HttpResponse:
+def download_time_bank_statement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's time-bank statement in large print, to take home."""
     viewer, now = request.viewer, timezone.now()
-    holder = _get_holder_or_404(viewer, uuid)
+    holder = _get_card_holder_or_404(viewer, uuid)
     return paper.render_card_statement(holder, now=now)
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_savings_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a time-bank card, to be cut out and carried."""
-    return paper.render_savings_card(request, _get_holder_or_404(request.viewer, uuid))
+    return paper.render_timebank_card(request, _get_card_holder_or_404(request.viewer, uuid))

@@ -14,7 +14,12 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.timebank.actions import applications
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, get_account_balance
-from mulin.apps.timebank.desk.labels import APPLICATION_STATES, CARD_USE_LABELS, build_state_cell, with_staff_labels
+from mulin.apps.timebank.desk.labels import (
+    APPLICATION_STATES,
+    CARD_USE_LABELS,
+    build_state_label_cell,
+    with_staff_labels,
+)
 from mulin.apps.timebank.forms.helps import DeclineApplicationForm
 from mulin.apps.timebank.models import Application, Holder
 from mulin.apps.timebank.queries import totals
@@ -61,7 +66,7 @@ def list_card_applications(request: Request) -> HttpResponse:
         request.GET = query  # type: ignore[assignment]
     listing = Listing(
         title=gettext_lazy("申请审核"),
-        subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(totals.get_pool_balance())},
+        subtitle=_("公益时间池余额：%(time)s") % {"time": format_minutes(totals.get_public_pool_balance())},
         rows=every.exclude(state=State.ASKED).order_by("-decided_at", "-pk") if past else waiting.order_by("pk"),
         views=[ListTab(_("待审核"), "?", waiting.count()), ListTab(_("已审核"), "?past=1")],
         filters=[
@@ -80,7 +85,7 @@ def list_card_applications(request: Request) -> HttpResponse:
             Column(_("时长"), lambda row: format_minutes(row.minutes) if row.minutes else "", sort="minutes"),
             Column(_("社区"), lambda row: get_community_title(row.place_path)),
             Column(_("申请日期"), lambda row: to_local_date(row.asked_at), sort="asked_at"),
-            Column(_("状态"), lambda row: build_state_cell(APPLICATION_STATES, row.state)),
+            Column(_("状态"), lambda row: build_state_label_cell(APPLICATION_STATES, row.state)),
         ],
         export=Export(
             lambda rows: Disclosure(iter_column_uuids(rows, "person__uuid"), "hours", gettext_noop("导出卡上的申请")),
@@ -125,10 +130,10 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         holder = Holder.objects.filter(person=row.person).first()
         return {
             "row": row,
-            "state": build_state_cell(APPLICATION_STATES, row.state),
+            "state": build_state_label_cell(APPLICATION_STATES, row.state),
             "had_part": had_part,
             "left": get_account_balance(holder.account) if holder else 0,
-            "pool": totals.get_pool_balance(),
+            "pool": totals.get_public_pool_balance(),
             "history": partial(_list_application_history, row),
         }
 

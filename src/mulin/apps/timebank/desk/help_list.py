@@ -51,14 +51,14 @@ State = Help.State
 EVERYTHING = "all"
 
 
-def format_help_parties(row: Help) -> str:
+def format_helper_and_recipient(row: Help) -> str:
     """Return "helper → recipient" for a session of help, with a placeholder for a missing side."""
     missing = _("待安排")
     served = row.served.name if row.served else missing if row.state == State.OFFERED else _("社区")
     return f"{row.helper.name if row.helper else missing} → {served}"
 
 
-def _build_time_cell(row: Help) -> Cell:
+def _build_help_start_time_cell(row: Help) -> Cell:
     if row.began and row.ended:
         return Cell(row.began, note=format_minutes(int((row.ended - row.began).total_seconds()) // 60))
     return Cell(row.planned_from or "")
@@ -68,7 +68,7 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
     def approve_selected_help(_form: object) -> None:
         pile = [row.uuid for row in ticked]
         for row, why in claims.approve_help_batch(uuids=pile, by=request.viewer, now=timezone.now()):
-            messages.warning(request, _("%(name)s：%(why)s") % {"name": format_help_parties(row), "why": why})
+            messages.warning(request, _("%(name)s：%(why)s") % {"name": format_helper_and_recipient(row), "why": why})
         stand = Counter(Help.objects.filter(uuid__in=pile).values_list("state", flat=True))
         if done := stand[State.CREDITED]:
             messages.success(
@@ -94,13 +94,13 @@ def list_help_records(request: Request) -> HttpResponse:
     )
     views = [
         ListTab(HELP_STATES[code][0], "?" if code == State.CONFIRMED and asked != code else f"?state={code}", count)
-        for code, count in helps.count_help_by_queue(viewer).items()
+        for code, count in helps.count_help_records_by_queue(viewer).items()
         if count or code != helps.DISPUTED
     ]
     views += [ListTab(HELP_STATES[code][0], f"?state={code}") for code in (State.CREDITED, State.REFUSED)]
     listing = Listing(
         title=gettext_lazy("爱心储蓄卡"),
-        rows=every if state == EVERYTHING else helps.select_help_in_state(viewer, state),
+        rows=every if state == EVERYTHING else helps.select_help_records_in_state(viewer, state),
         views=[*views, ListTab(_("全部"), f"?state={EVERYTHING}")],
         filters=[
             SearchFilter(_("志愿者或服务对象"), ["helper__name", "served__name"]),
@@ -111,11 +111,13 @@ def list_help_records(request: Request) -> HttpResponse:
         columns=[
             Column(
                 _("志愿者 → 服务对象"),
-                lambda row: Cell(format_help_parties(row), reverse("timebank:help", args=[row.uuid]), row.words),
+                lambda row: Cell(
+                    format_helper_and_recipient(row), reverse("timebank:help", args=[row.uuid]), row.words
+                ),
             ),
             Column(_("服务内容"), lambda row: row.get_service_display(), sort="service"),
             Column(_("社区"), lambda row: get_community_title(row.place_path), sort="place_path"),
-            Column(_("服务时间"), _build_time_cell, sort="planned_from"),
+            Column(_("服务时间"), _build_help_start_time_cell, sort="planned_from"),
             Column(
                 _("记入时长"),
                 lambda row: format_minutes(row.minutes) if row.minutes else "",
@@ -141,16 +143,16 @@ def list_help_records(request: Request) -> HttpResponse:
     return serve_list(request, listing, "timebank/list.html", context)
 
 
-def _find_open_help(request: Request) -> Help | None:
+def _find_help_request_or_offer(request: Request) -> Help | None:
     uuid = parse_uuid(request.GET.get("for", ""))
     rows = gate.filter_visible(Help.objects.select_related("helper", "served"), request.viewer, "desk")
     return rows.filter(uuid=uuid, state__in=[State.ASKED, State.OFFERED, State.PLANNED]).first() if uuid else None
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
-def arrange_help(request: Request) -> HttpResponse:
+def schedule_help_session(request: Request) -> HttpResponse:
     """Let staff schedule a session of help; the `for` parameter names the request or offer that it fulfils."""
-    viewer, row = request.viewer, _find_open_help(request)
+    viewer, row = request.viewer, _find_help_request_or_offer(request)
     initial: dict[str, Any] = {"day": timezone.localdate()}
     if row is not None:
         initial |= {name: getattr(row, name) for name in ("service", "from_card", "risky", "insurance")}
@@ -188,7 +190,9 @@ def arrange_help(request: Request) -> HttpResponse:
             if recipient
             else next(grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION)
         )
-        planned = helping.plan_help(plan=plan, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"])
+        planned = helping.schedule_help_session(
+            plan=plan, place_path=path, row=row, by=viewer, now=timezone.now(), key=data["key"]
+        )
         return reverse("timebank:help", args=[planned.uuid])
 
     action = Action(

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import claims, corrections, helping, objections
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.desk.help_list import format_help_parties
+from mulin.apps.timebank.desk.help_list import format_helper_and_recipient
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
     HelpPeopleForm,
@@ -31,8 +31,8 @@ from mulin.apps.timebank.forms.helps import (
 )
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.queries import helps
-from mulin.apps.timebank.rules.laws import compute_recording_deadline
-from mulin.apps.timebank.rules.participants import is_participant
+from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
+from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.access.person_lookup import resolve_person_field
@@ -113,20 +113,20 @@ def _is_barred_from_next_step(row: Help, viewer: Viewer) -> bool:
     if row.objected_at:
         return not corrections.may_answer_objection(row, viewer)
     if row.state == State.GIVEN:
-        return is_participant(
+        return is_viewer_among_participants(
             viewer, {str(person.uuid) for person in (row.helper, row.served) if person} | {row.recorder}
         )
-    return row.state in {State.CONFIRMED, State.HELD} and is_participant(
+    return row.state in {State.CONFIRMED, State.HELD} and is_viewer_among_participants(
         viewer, claims.list_help_participants(row) | {row.approver}
     )
 
 
-def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str, Action]:
+def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": row, "by": request.viewer, "now": now}
     # An empty state offers no step: an objection blocks everybody, an earlier part in the help blocks this viewer.
     state = "" if row.objected_at else row.state
     state_for_viewer = "" if _is_barred_from_next_step(row, request.viewer) else state
-    is_late = row.planned_from and to_local_date(now) > compute_recording_deadline(to_local_date(row.planned_from))
+    is_late = row.planned_from and to_local_date(now) > compute_deadline_to_record_help(to_local_date(row.planned_from))
     credit_note = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
@@ -181,14 +181,14 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
         ),
         "right": Action(
             _("复核通过"),
-            lambda _form: claims.review_held_help(accept=True, **action_kwargs),
+            lambda _form: claims.review_help_on_hold(accept=True, **action_kwargs),
             offered=state_for_viewer == State.HELD,
             note=credit_note,
             icon="check",
         ),
         "wrong": Action(
             _("复核不通过"),
-            lambda _form: claims.review_held_help(accept=False, **action_kwargs),
+            lambda _form: claims.review_help_on_hold(accept=False, **action_kwargs),
             offered=state_for_viewer == State.HELD,
             icon="circle-x",
             note=_("这次服务不记时长，志愿者会收到通知。"),
@@ -218,7 +218,7 @@ def _build_step_actions(request: Request, row: Help, now: datetime) -> dict[str,
     }
 
 
-def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
+def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": row, "by": viewer, "now": now}
     is_recorded, group = row.state in corrections.RECORDED, _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
@@ -275,7 +275,7 @@ def _build_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[
     }
 
 
-def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
+def _build_help_record_page_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     steps_done = STEPS_DONE.get(row.state)
     steps = (
         []
@@ -287,7 +287,7 @@ def _build_help_context(row: Help, viewer: Viewer) -> dict[str, Any]:
     )
     return {
         "row": row,
-        "sides": format_help_parties(row),
+        "sides": format_helper_and_recipient(row),
         "state": build_help_state_cell(row),
         "steps": steps,
         "where": get_community_title(row.place_path),
@@ -310,9 +310,9 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
         template="timebank/help.html",
         facts="timebank/help_facts.html",
         dated=row,
-        context=partial(_build_help_context, row, viewer),
+        context=partial(_build_help_record_page_context, row, viewer),
     )
-    actions = _build_step_actions(request, row, now) | _build_correction_actions(viewer, row, now)
+    actions = _build_help_workflow_actions(request, row, now) | _build_help_correction_actions(viewer, row, now)
     action_key = "answer" if row.objected_at else NEXT_STEPS.get(row.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
         return (
@@ -332,8 +332,8 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
-def download_help_slip(request: Request, uuid: UUID) -> HttpResponse:
+def download_help_time_slip(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF time slip that a helper takes along; its QR code names the session, so it counts once."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
-    return paper.render_help_slip(request, row)
+    return paper.render_help_time_slip(request, row)

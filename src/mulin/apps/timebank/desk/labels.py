@@ -65,7 +65,7 @@ LABELS: dict[str, Text] = {
 }
 
 
-def build_state_cell(states: dict[str, tuple[Text, str]], code: str) -> Cell:
+def build_state_label_cell(states: dict[str, tuple[Text, str]], code: str) -> Cell:
     """Build a table cell with a state's label and style."""
     label, style = states.get(code, (code, ""))
     return Cell(label, style=style)
@@ -73,7 +73,7 @@ def build_state_cell(states: dict[str, tuple[Text, str]], code: str) -> Cell:
 
 def build_help_state_cell(row: Help) -> Cell:
     """Build a table cell for the state of a session of help; an open objection takes precedence."""
-    return build_state_cell(HELP_STATES, DISPUTED if row.objected_at else row.state)
+    return build_state_label_cell(HELP_STATES, DISPUTED if row.objected_at else row.state)
 
 
 def with_staff_labels(build: Callable[..., forms.Form]) -> Callable[..., forms.Form]:

@@ -12,7 +12,7 @@ from mulin.apps.timebank.forms.administration import RuleSetForm
 from mulin.apps.timebank.models import RuleSet
 from mulin.apps.timebank.queries.rules import find_rules_end_date, summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
-from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.core.records.calendar import VERB
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Record, serve_record
@@ -21,11 +21,13 @@ ROWS = 20
 
 
 @declare_page_access(verb=VERB, post=True)
-def manage_rule_sets(request: Request) -> HttpResponse:
+def manage_timebank_rule_sets(request: Request) -> HttpResponse:
     """Show the time bank's rule sets with their dates and sources, and a form to adopt new rules."""
     choose = Action(
         _("更换规则"),
-        lambda form: rule_sets.adopt_rule_pack(by=request.viewer, now=timezone.now(), **form.get_rule_set_kwargs()),
+        lambda form: rule_sets.adopt_time_bank_rule_pack(
+            by=request.viewer, now=timezone.now(), **form.get_rule_set_kwargs()
+        ),
         RuleSetForm,
         note=_("规则公开，从生效日期起适用；以前的时长仍按以前的规则。"),
         icon="scale",
@@ -39,7 +41,7 @@ def manage_rule_sets(request: Request) -> HttpResponse:
         default_post="choose",
         context=lambda: {
             "rows": [summarise_rule_set(row) for row in RuleSet.objects.order_by("-starts_on")[:ROWS]],
-            "packs": load_rule_packs().values(),
+            "packs": load_city_rule_packs().values(),
             "rules_end": find_rules_end_date(),
             "laws": list_legal_requirements(),
         },

@@ -22,7 +22,7 @@ from mulin.apps.timebank.actions import settlements
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
-from mulin.apps.timebank.rules.participants import is_participant
+from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.access import actor_names
@@ -48,7 +48,7 @@ from mulin.core.workbench import (
 
 def _select_visible_settlements(viewer: Viewer) -> QuerySet[Clearing]:
     """Return all settlements for the sub-district, and for a community those that include it."""
-    if settlements.may_manage_all_hours(viewer):
+    if settlements.may_manage_whole_time_bank(viewer):
         return Clearing.objects.all()
     return Clearing.objects.filter(
         pk__in=gate.filter_visible(Signature.objects.all(), viewer, "read").values("clearing")
@@ -124,7 +124,7 @@ def list_settlements(request: Request) -> HttpResponse:
             Column(gettext_lazy("结清时间"), "agreed_at", sort="agreed_at"),
         ],
         export=Export(NOBODY),
-        actions={"draw": draw} if settlements.may_manage_all_hours(viewer) else {},
+        actions={"draw": draw} if settlements.may_manage_whole_time_bank(viewer) else {},
         primary="draw",
         empty=_("还没有结算单"),
     )
@@ -165,10 +165,10 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     lines = list(row.signatures.select_related("place", "signer").order_by("place__path"))
     own, waits = (
-        [line for line in lines if line.place.path in settlements.list_signing_paths(viewer)],
+        [line for line in lines if line.place.path in settlements.list_places_viewer_signs_for(viewer)],
         row.agreed_at is None,
     )
-    drew, actions = is_participant(viewer, {row.drawn_by}), {}
+    drew, actions = is_viewer_among_participants(viewer, {row.drawn_by}), {}
 
     def discard_and_redirect(_form: object) -> str:
         settlements.discard_settlement(**how)
@@ -191,15 +191,15 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             icon="triangle-alert",
             note=_("街道和有关社区都看得到。本社区签字以前，不能结清。"),
         )
-    if settlements.may_manage_all_hours(viewer):
+    if settlements.may_manage_whole_time_bank(viewer):
         actions["agree"] = Action(
             _("结清"),
-            lambda _form: settlements.post_settlement(**how),
+            lambda _form: settlements.post_settlement_to_ledger(**how),
             icon="check",
             note=_("单子上的时间马上在各社区的账之间划过去。"),
             offered=waits
             and all(line.signed_at for line in lines)
-            and not is_participant(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
+            and not is_viewer_among_participants(viewer, {row.drawn_by, *(line.signed_by for line in lines)}),
         )
         actions["discard"] = Action(
             _("作废"),
@@ -244,4 +244,4 @@ def show_settlement(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_settlement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a settlement, for the communities to sign."""
-    return group_paper.render_settlement(get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid))
+    return group_paper.render_settlement_pdf(get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid))

@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.core.forms.fields import DayField, WholeNumberField
 
 # what is typed, the figure of the rules it is, and how much one of it counts there
@@ -67,7 +67,7 @@ class RuleSetForm(forms.Form):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["pack"].choices = [(code, pack.title) for code, pack in load_rule_packs().items()]  # type: ignore[attr-defined]
+        self.fields["pack"].choices = [(code, pack.title) for code, pack in load_city_rule_packs().items()]  # type: ignore[attr-defined]
 
     def get_rule_set_kwargs(self) -> dict[str, Any]:
         """Return the cleaned data, with the sub-district's own figures converted to the ledger's units."""

@@ -8,7 +8,7 @@ from datetime import date
 
 from mulin.apps.timebank.checks import CHAIN
 from mulin.apps.timebank.models import Posting
-from mulin.core.records.queries import find_latest_sealed_day
+from mulin.core.records.queries import find_latest_day_with_checksum
 
 HASH_PREFIX_LENGTH = 16  # characters of a hash that people compare
 
@@ -23,9 +23,9 @@ class AnchoredHead:
     code: str
 
 
-def find_anchored_head() -> AnchoredHead | None:
+def find_last_sealed_ledger_hash() -> AnchoredHead | None:
     """Return the ledger's row count and last hash as sealed in the latest daily check code, or None."""
-    day = find_latest_sealed_day()
+    day = find_latest_day_with_checksum()
     end = json.loads(day.heads).get(CHAIN) if day else None
     return (
         AnchoredHead(day.date, end["seq"], end["head"][:HASH_PREFIX_LENGTH], day.code)
@@ -34,7 +34,7 @@ def find_anchored_head() -> AnchoredHead | None:
     )
 
 
-def find_row_hash(typed: str) -> tuple[int, str] | None:
+def find_ledger_row_hash(typed: str) -> tuple[int, str] | None:
     """Return the number and current hash prefix of the ledger row whose number was typed, or None."""
     if not (typed.isascii() and typed.isdecimal() and len(typed) < HASH_PREFIX_LENGTH):
         return None

@@ -19,7 +19,7 @@ WORK_QUEUES = (DISPUTED, State.CONFIRMED, State.HELD, State.GIVEN, State.ASKED, 
 CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_field=IntegerField())
 
 
-def select_help_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
+def select_help_records_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     """Return a worker's help records in one state: open ones oldest first, decided ones latest first."""
     rows = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk")
     rows = rows.filter(objected_at__isnull=False) if state == DISPUTED else rows.filter(state=state, objected_at=None)
@@ -28,7 +28,7 @@ def select_help_in_state(viewer: Viewer, state: str) -> QuerySet[Help]:
     )
 
 
-def count_help_by_queue(viewer: Viewer) -> dict[str, int]:
+def count_help_records_by_queue(viewer: Viewer) -> dict[str, int]:
     """Count the help records in each of a worker's queues."""
     rows = gate.filter_visible(Help.objects.all(), viewer, "desk").filter(
         Q(state__in=WORK_QUEUES) | Q(objected_at__isnull=False)
@@ -45,13 +45,13 @@ def select_unreported_help(viewer: Viewer, before: datetime) -> QuerySet[Help]:
     return rows.exclude(helper=None).exclude(reported=CREDITED_MINUTES).order_by("ended", "pk")
 
 
-def select_help_of_person(person: str) -> QuerySet[Help]:
+def select_help_given_or_received(person: str) -> QuerySet[Help]:
     """Return all help that a person gave or received, latest first."""
     rows = Help.objects.filter(Q(helper__uuid=person) | Q(served__uuid=person))
     return rows.select_related("helper", "served").order_by("-asked_at", "-pk")
 
 
-def list_helper_busy_spans(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
+def list_helper_busy_periods(people: Collection[int], first: datetime, last: datetime) -> list[BusyPeriod]:
     """Return when these people are planned to help between two moments, for checking availability."""
     rows = Help.objects.filter(
         helper__in=people, state=State.PLANNED, planned_from__lt=last, planned_until__gt=first

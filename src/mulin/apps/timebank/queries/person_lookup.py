@@ -77,7 +77,7 @@ def resolve_card_holder(text: str, viewer: Viewer) -> Person:
     try:
         return resolve_person_or_card(text, viewer)
     except Refusal:
-        gone = people.list_departed_by_name(text, viewer)
+        gone = people.list_former_residents_by_name(text, viewer)
         if len(gone) != 1:
             raise
         return gone[0]

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin import canon
 from mulin.apps.timebank.ledger_store import build_ledger_policy
 from mulin.apps.timebank.models import Relation, RuleSet
-from mulin.apps.timebank.rules.packs import load_rule_packs
+from mulin.apps.timebank.rules.packs import load_city_rule_packs
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.i18n.language import is_english_active
 from mulin.engines.ledger import Policy
@@ -36,7 +36,7 @@ def find_rules_end_date() -> date | None:
 
 def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
     """Describe time-bank rules: a city's preset by its own summary, local rules from their numeric limits."""
-    pack = load_rule_packs().get(row.pack)
+    pack = load_city_rule_packs().get(row.pack)
     if pack is not None:
         same = row.figures == canon.to_canonical_json(
             pack.figures
@@ -45,15 +45,19 @@ def summarise_rule_set(row: RuleSet) -> RuleSetSummary:
             row.starts_on,
             row.ends_on,
             pack.title,
-            pack.note if same else _describe_rule_figures(build_ledger_policy(row)),
+            pack.note if same else _describe_timebank_rule_limits(build_ledger_policy(row)),
             pack.source,
         )
     return RuleSetSummary(
-        row.starts_on, row.ends_on, _("本地自己定的"), _describe_rule_figures(build_ledger_policy(row)), row.source
+        row.starts_on,
+        row.ends_on,
+        _("本地自己定的"),
+        _describe_timebank_rule_limits(build_ledger_policy(row)),
+        row.source,
     )
 
 
-def _describe_rule_figures(rules: Policy) -> str:
+def _describe_timebank_rule_limits(rules: Policy) -> str:
     space, comma = (" ", ", ") if is_english_active() else ("", "、")
     said = []
     if rules.day_cap:

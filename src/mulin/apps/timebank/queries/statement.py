@@ -83,7 +83,7 @@ def compute_expired_minutes(account: int, now: datetime) -> int:
     return lapsing(rows, account, at, rules)
 
 
-def _describe_posting(row: Posting, held: dict[int, str], *, comes: bool) -> str:
+def _describe_ledger_posting(row: Posting, held: dict[int, str], *, comes: bool) -> str:
     words = str((INCOMING_LABELS if comes else OUTGOING_LABELS).get(row.kind, row.kind))
     basis = held.get(row.settles or 0, row.basis)
     if row.kind in {"earn", "exchange"} and basis:
@@ -103,7 +103,7 @@ def build_card_statement(account: int) -> CardStatement:
     lines = tuple(
         StatementLine(
             datetime.fromtimestamp(one.at, UTC),
-            _describe_posting(one, held, comes=one.dst == account),
+            _describe_ledger_posting(one, held, comes=one.dst == account),
             one.minutes if one.dst == account else -one.minutes,
             (one.dst_after if one.dst == account else one.src_after) or 0,
             one.number if one.kind in REVERSIBLE_KINDS and one.number not in back and "#" not in one.key else 0,

@@ -61,7 +61,7 @@ class HoursTotal:
         return self if self.helpers >= MIN_PUBLIC_HELPERS else None
 
 
-def compute_year_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
+def compute_yearly_help_totals(number: int) -> tuple[HoursTotal | None, list[tuple[str, HoursTotal]]]:
     """Return a year's publishable totals of help: overall, and by the helper's community."""
     rows = select_credited_postings(date(number, 1, 1), date(number, 12, 31)).order_by().values_list("dst")
     homes = dict(Holder.objects.values_list("account", "place_path"))
@@ -90,7 +90,7 @@ def filter_publishable_totals(found: dict[str, HoursTotal]) -> dict[str, HoursTo
     return safe
 
 
-def get_pool_balance() -> int:
+def get_public_pool_balance() -> int:
     """Return the minutes now in the time bank's public pool of donated hours."""
     return Account.objects.filter(kind="pool").aggregate(all=Sum("posted"))["all"] or 0
 
@@ -105,7 +105,7 @@ class PoolYear:
     helped: int | None
 
 
-def compute_pool_year(number: int) -> PoolYear:
+def compute_public_pool_yearly_totals(number: int) -> PoolYear:
     """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
     reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
     first, last = (

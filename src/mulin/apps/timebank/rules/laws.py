@@ -12,7 +12,7 @@ from mulin.core.records.calendar import get_cached_calendar
 RECORD_DAYS = 10  # working days
 
 
-def compute_recording_deadline(ended: date) -> date:
+def compute_deadline_to_record_help(ended: date) -> date:
     """Return the last day for recording a session of help that ended on a given day."""
     return get_cached_calendar().add_working_days(ended, RECORD_DAYS)
 

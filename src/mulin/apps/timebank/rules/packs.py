@@ -46,7 +46,7 @@ class RulePack:
 
 
 @cache
-def load_rule_packs() -> dict[str, RulePack]:
+def load_city_rule_packs() -> dict[str, RulePack]:
     """Return every city's preset time-bank rules by code, the default preset first."""
     found = []
     for path in sorted(FOLDER.glob("*.toml"), key=lambda path: (path.stem != DEFAULT_PACK, path.stem)):
@@ -57,6 +57,6 @@ def load_rule_packs() -> dict[str, RulePack]:
     return {pack.code: pack for pack in found}
 
 
-def list_rule_gaps(rules: Iterable[Policy]) -> list[tuple[date, date | None]]:
+def list_rule_set_gaps_and_overlaps(rules: Iterable[Policy]) -> list[tuple[date, date | None]]:
     """Return the date ranges between the first and last rule set that have no rules, or two sets."""
     return [(flaw.first, flaw.last) for flaw in flaws(rules) if flaw.code in {"gap", "overlap", "empty"}]

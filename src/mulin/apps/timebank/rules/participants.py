@@ -14,12 +14,12 @@ def strip_ref_prefix(ref: str) -> str:
     return ref.rpartition(":")[2]
 
 
-def get_ledger_identity(viewer: Viewer) -> str:
+def get_actor_ledger_id(viewer: Viewer) -> str:
     """Return the actor's identity in the ledger: the person's uuid if there is one, else the login's."""
     return viewer.person or strip_ref_prefix(viewer.ref)
 
 
-def is_participant(viewer: Viewer, participant_refs: set[str]) -> bool:
+def is_viewer_among_participants(viewer: Viewer, participant_refs: set[str]) -> bool:
     """Return whether the viewer is among these references, as a person or as a login."""
     viewer_refs = {viewer.person, strip_ref_prefix(viewer.ref)} - {""}
     return bool(viewer_refs & {strip_ref_prefix(ref) for ref in participant_refs if ref})

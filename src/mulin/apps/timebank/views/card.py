@@ -52,7 +52,7 @@ def show_own_card(request: Request) -> HttpResponse:
     holder = Holder.objects.filter(person=person).first()
     card = build_card_statement(holder.account) if holder else None
     over = Q(state__in=[State.CREDITED, State.DROPPED], objected_at=None)
-    under_way = helps.select_help_of_person(viewer.person).filter(
+    under_way = helps.select_help_given_or_received(viewer.person).filter(
         ~over | Q(served=person, decided_at__gt=now - OBJECTION_DISPLAY_PERIOD)
     )
     under_way = under_way.order_by(F("decided_at").desc(nulls_first=True), "-asked_at", "-pk")
@@ -61,7 +61,7 @@ def show_own_card(request: Request) -> HttpResponse:
         "holder": holder,
         "card": card,
         "page": Paginator(card.lines if card else (), ROWS).get_page(request.GET.get("page")),
-        "helps": [(row, _get_role_in_help(row, person)) for row in under_way[:ROWS]],
+        "helps": [(row, _get_helper_or_recipient_role(row, person)) for row in under_way[:ROWS]],
         "form": form,
         "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
         "moves": [
@@ -73,7 +73,7 @@ def show_own_card(request: Request) -> HttpResponse:
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
 
-def _get_role_in_help(row: Help, person: Person) -> str:
+def _get_helper_or_recipient_role(row: Help, person: Person) -> str:
     """Return whether a person is the helper (`helper`) or the recipient (`served`) in a session of help."""
     return "helper" if row.helper_id == person.pk else "served"
 
@@ -101,7 +101,7 @@ def download_own_statement(request: Request) -> HttpResponse:
     return paper.render_card_statement(holder, now=timezone.now())
 
 
-def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -> None:
+def _confirm_cancel_or_record_help(what: str, row: Help, form: HelpTimesForm, by: Viewer) -> None:
     """Confirm or cancel a session of help, or record its times, according to the pressed button."""
     now = timezone.now()
     if what == "confirm":
@@ -117,11 +117,11 @@ def _handle_help_button(what: str, row: Help, form: HelpTimesForm, by: Viewer) -
 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
-def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
+def show_own_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show the viewer's session of help, where the helper records times and the recipient confirms or objects."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
-    row = gate.get_visible_or_404(helps.select_help_of_person(viewer.person), viewer, "read", uuid=uuid)
+    row = gate.get_visible_or_404(helps.select_help_given_or_received(viewer.person), viewer, "read", uuid=uuid)
     form = HelpTimesForm.for_help(row, request.POST if "day" in request.POST else None)
     objection = ObjectionForm(request.POST if request.POST.get("do") == "object" else None)
     with catch_refusal() as tried:
@@ -130,12 +130,12 @@ def show_own_help(request: Request, uuid: UUID) -> HttpResponse:
                 objections.object_to_help(row=row, by=viewer, now=timezone.now(), **objection.cleaned_data)
                 messages.success(request, _("记下了，社工今天会来问清楚。"))
                 return redirect("timebank:own_help", uuid)
-            _handle_help_button(request.POST.get("do", ""), row, form, viewer)
+            _confirm_cancel_or_record_help(request.POST.get("do", ""), row, form, viewer)
             messages.success(request, _("记下了，谢谢您。"))
             return redirect("timebank:mine")
     context = {
         "row": row,
-        "side": _get_role_in_help(row, person),
+        "side": _get_helper_or_recipient_role(row, person),
         "form": form,
         "wrong": "" if form.errors else tried.why,
         "objection": objection if objections.can_object_to_help(row, timezone.now()) else None,

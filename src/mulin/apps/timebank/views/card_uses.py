@@ -21,12 +21,14 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 
-def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: Request) -> str:
+def _submit_donation_or_application(what: str, person: Person, form: CardUseForm, request: Request) -> str:
     """Donate the viewer's time-bank hours or enter a card application, and return the message to show."""
     by, now, data = request.viewer, timezone.now(), form.cleaned_data
     if what == "donate":
         holder = get_own_card(person)
-        transfers.donate_to_pool(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"])
+        transfers.donate_minutes_to_public_pool(
+            holder=holder, minutes=form.get_total_minutes(), by=by, now=now, key=data["key"]
+        )
         return _("捐进公益时间池了，谢谢您。")
     applications.create_card_application(
         person=person,
@@ -45,7 +47,7 @@ def _submit_own_card_use(what: str, person: Person, form: CardUseForm, request: 
 
 @declare_page_access(signed_in=True, post=True)
 @never_cache
-def use_own_card(request: Request, what: str) -> HttpResponse:
+def use_own_timebank_hours(request: Request, what: str) -> HttpResponse:
     """Serve the form in which residents donate their own time-bank hours or apply to use them."""
     viewer = request.viewer
     person = get_signed_in_resident(viewer)
@@ -54,7 +56,7 @@ def use_own_card(request: Request, what: str) -> HttpResponse:
     form = CardUseForm(what, request.POST or None, own=True)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form):
-            messages.success(request, _submit_own_card_use(what, person, form, request))
+            messages.success(request, _submit_donation_or_application(what, person, form, request))
             return redirect("timebank:mine")
     title, about, _fields = CARD_USES[what]
     return render(
@@ -66,7 +68,7 @@ def use_own_card(request: Request, what: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def redirect_from_card_code(request: Request, number: int) -> HttpResponse:
+def redirect_scanned_timebank_card(request: Request, number: int) -> HttpResponse:
     """Redirect a scanned card: a worker to that card, anybody else to their own or the public page."""
     viewer = request.viewer
     if viewer is not ANONYMOUS:

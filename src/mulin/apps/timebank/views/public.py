@@ -13,7 +13,7 @@ from mulin.apps.timebank import group_paper, ledger_store, paper
 from mulin.apps.timebank.forms.administration import CertificateNumberForm
 from mulin.apps.timebank.models import Head, Proof, RuleSet
 from mulin.apps.timebank.queries import totals
-from mulin.apps.timebank.queries.anchored_head import find_row_hash
+from mulin.apps.timebank.queries.anchored_head import find_ledger_row_hash
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.queries.rules import summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
@@ -30,29 +30,29 @@ def show_timebank_overview(request: Request) -> HttpResponse:
     today = to_local_date(timezone.now())
     number = parse_year(request.GET.get("year", ""), today)
     rules = RuleSet.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
-    whole, places = totals.compute_year_totals(number)
+    whole, places = totals.compute_yearly_help_totals(number)
     context = {
         "year": number,
         "before": number - 1,
         "whole": whole,
         "places": places,
-        "pool": totals.get_pool_balance(),
-        "pool_year": totals.compute_pool_year(number),
+        "pool": totals.get_public_pool_balance(),
+        "pool_year": totals.compute_public_pool_yearly_totals(number),
         "least": totals.MIN_PUBLIC_HELPERS,
         "rules": summarise_rule_set(rules) if rules else None,
         "laws": list_legal_requirements(),
         "head": Head.objects.first(),
-        "asked_row": find_row_hash(request.GET.get("row", "")),
+        "asked_row": find_ledger_row_hash(request.GET.get("row", "")),
         "form": CertificateNumberForm(),
     }
     return render(request, "timebank/bank.html", context)
 
 
 @declare_page_access(everybody=True)
-def download_year_poster(request: Request) -> HttpResponse:
+def download_yearly_hours_poster(request: Request) -> HttpResponse:
     """Return the PDF of the time bank's yearly totals, for the notice board."""
     today = to_local_date(timezone.now())
-    return group_paper.render_year_poster(request, parse_year(request.GET.get("year", ""), today), today=today)
+    return group_paper.render_yearly_hours_poster(request, parse_year(request.GET.get("year", ""), today), today=today)
 
 
 def _normalise_certificate_number(typed: str) -> str:
@@ -61,7 +61,7 @@ def _normalise_certificate_number(typed: str) -> str:
 
 
 @declare_page_access(everybody=True)
-def check_certificate(request: Request) -> HttpResponse:
+def check_printed_certificate(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
     form, row, holds = CertificateNumberForm(request.GET or None), None, False
     now_stands: int | None = 0

@@ -48,7 +48,7 @@ def recategorise_matter(*, number: str, category: str, reason: str, by: Viewer, 
         return locked.save_and_notify()
 
 
-def set_category(
+def create_or_reword_category(
     *,
     code: str,
     name: str,
@@ -70,7 +70,7 @@ def set_category(
     today = to_local_date(now)
     if ends_on is not None and ends_on < today:
         raise Refusal(_("停用的日子不能在今天以前。"))
-    if any(row.name == name and row.code != code for row in categories.list_categories_on(today)):
+    if any(row.name == name and row.code != code for row in categories.list_categories_on_date(today)):
         raise Refusal(_("已经有一个叫“%(name)s”的类别。") % {"name": name})
     with transaction.atomic():
         row, _new = Category.objects.update_or_create(

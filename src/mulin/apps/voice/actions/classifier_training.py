@@ -43,7 +43,7 @@ def iter_training_examples(codes: set[str]) -> Iterator[Example]:
         seen.add(matter)
 
 
-def list_versions_with_erased_words() -> QuerySet[Learnt]:
+def list_classifiers_using_erased_text() -> QuerySet[Learnt]:
     """Return the classifier versions trained on words that were shredded afterwards."""
     shredded = Voice.objects.filter(
         thread__matter__decisions__pk__lte=OuterRef("last_decision"),
@@ -55,13 +55,13 @@ def list_versions_with_erased_words() -> QuerySet[Learnt]:
 def train_category_classifier(work: JobRun) -> None:
     """Retrain the classifier after new decisions or erasures, and activate it unless an older version is pinned."""
     now = work.now()
-    erased = list(list_versions_with_erased_words().values_list("version", flat=True))
+    erased = list(list_classifiers_using_erased_text().values_list("version", flat=True))
     newest = Learnt.objects.order_by("-version").defer("data").first()
     last = Decision.objects.aggregate(last=Max("pk"))["last"] or 0
     work.report_counters(examples=newest.examples if newest else 0, erased=len(erased))
     if not erased and newest is not None and newest.last_decision == last:
         return
-    taxonomy = categories.build_category_keywords(categories.list_categories_on(to_local_date(now)))
+    taxonomy = categories.build_category_keywords(categories.list_categories_on_date(to_local_date(now)))
     with work.keep_lease_alive():
         lesson = list(iter_training_examples(set(taxonomy)))
         model = train(lesson, taxonomy) if len(lesson) >= MIN_TRAINING_EXAMPLES else None
@@ -94,7 +94,7 @@ def _save_classifier_version(model: Model, *, number: int, last: int, now: datet
         sha256=hashlib.sha256(data).hexdigest(),
         data=data,
         in_use=use,
-        **_build_quality_fields(model),
+        **_build_classifier_accuracy_fields(model),
     )
 
 
@@ -102,7 +102,7 @@ def _to_thousandths(share: float) -> int:
     return round(share * 1000)
 
 
-def _build_quality_fields(model: Model) -> dict[str, object]:
+def _build_classifier_accuracy_fields(model: Model) -> dict[str, object]:
     quality: Quality | None = model.qualities.get(KIND)
     if quality is None:
         return {}

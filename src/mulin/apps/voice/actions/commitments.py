@@ -76,7 +76,7 @@ def is_same_wording(one: str, other: str) -> bool:
     return [*filter(str.isalnum, normalize_input(one))] == [*filter(str.isalnum, normalize_input(other))]
 
 
-def compute_latest_unapproved_date(locked: MatterTransaction, now: datetime) -> date:
+def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) -> date:
     """Return the latest due date that a unit may set without the community's approval.
 
     A unit that is late with its answer or its plan is held to the missed date. The limit counts from the day
@@ -100,7 +100,7 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
         if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
             reschedule_commitment(locked, promise, due, "", now)
             return
-    commitment_id, latest_allowed = str(uuid.uuid4()), compute_latest_unapproved_date(locked, now)
+    commitment_id, latest_allowed = str(uuid.uuid4()), compute_max_date_without_approval(locked, now)
     late_payload = {"late": True} if latest_allowed < to_local_date(now) else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
     if due > latest_allowed:

@@ -12,7 +12,7 @@ from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import Refusal
 
 
-def conceal_caller(voice: Voice) -> None:
+def unlink_confidential_caller(voice: Voice) -> None:
     """Unlink a voice from its speaker and home, without saving; name and phone stay on it for the call back."""
     if voice.speaker is not None:
         voice.speaker_name, voice.speaker_phone = voice.speaker.name, voice.telephone
@@ -33,7 +33,7 @@ def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Vo
         raise Refusal(_("来电人要求保密。这里写的大家都看得到，请去掉来电人的姓名和电话。"))
 
 
-def forbid_naming_matter_callers(matter: int, *texts: str) -> None:
+def forbid_exposing_matter_hotline_callers(matter: int, *texts: str) -> None:
     """Refuse public texts that contain the name or phone number of one of a matter's confidential callers."""
     forbid_naming_confidential_callers(
         texts, Voice.objects.filter(links__matter=matter, links__undone_at=None, confidential=True)

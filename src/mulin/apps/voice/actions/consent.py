@@ -38,7 +38,7 @@ def on_consent_withdrawn(said: ConsentWithdrawn) -> None:
             writer.add_entry(voice.thread, "consent_withdrawn", {})
 
 
-def set_words_public(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
+def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now: datetime) -> Voice:
     """Give or withdraw consent to showing a voice's words on the public page."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)

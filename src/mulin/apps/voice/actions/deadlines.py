@@ -46,7 +46,7 @@ def clean_due_date(day: date, now: datetime) -> str:
     return day.isoformat()
 
 
-def get_response_class_on(code: str, day: date) -> ResponseClass:
+def get_response_class_on_date(code: str, day: date) -> ResponseClass:
     """Return the version of a response class (a matter's time limit) that is in force on a day."""
     rows = ResponseClass.objects.filter(code=code, starts_on__lte=day).exclude(ends_on__lt=day)
     row = rows.order_by("-starts_on").first()
@@ -112,11 +112,11 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
 def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
     """Resume the paused clock of a matter."""
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        _apply_resume(locked, now)
+        _resume_locked_matter_clock(locked, now)
         return locked.save_and_notify()
 
 
-def _apply_resume(locked: MatterTransaction, now: datetime) -> None:
+def _resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
     state = locked.state
     fact: dict[str, Any] = {"due": ""}
     if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
@@ -150,7 +150,7 @@ def resume_expired_pauses(*, now: datetime) -> int:
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
             if locked.state.paused_until is not None and end_of_day(locked.state.paused_until) <= now:
-                _apply_resume(locked, now)
+                _resume_locked_matter_clock(locked, now)
                 locked.save_and_notify()
                 ended += 1
     return ended
@@ -167,13 +167,13 @@ def escalate_overdue_matters(*, now: datetime) -> int:
     versions = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()} if late else {}
     steps = 0
     for number, code, version, due, told in late:
-        if deadlines.is_escalation_due(due, told, _get_escalation_hours(versions[code, version]), now=now):
+        if deadlines.is_escalation_due(due, told, _get_escalation_threshold_hours(versions[code, version]), now=now):
             with write_to_register(by=SYSTEM, now=now) as writer:
-                steps += _escalate_one_step(lock_matter(writer, number), now)
+                steps += _escalate_overdue_matter_one_level(lock_matter(writer, number), now)
     return steps
 
 
-def _list_missed_commitment_matters(now: datetime, today: date) -> QuerySet[Matter, str]:
+def _list_matters_with_missed_commitment(now: datetime, today: date) -> QuerySet[Matter, str]:
     """Return the numbers of matters that are not overdue although one of their commitments is.
 
     An earlier version kept one clock for all commitments.
@@ -187,22 +187,22 @@ def _list_missed_commitment_matters(now: datetime, today: date) -> QuerySet[Matt
 
 def _record_missed_commitments(now: datetime) -> None:
     """Set each matter's deadline to the due date of its missed commitment, if it has one."""
-    for number in _list_missed_commitment_matters(now, to_local_date(now)):
+    for number in _list_matters_with_missed_commitment(now, to_local_date(now)):
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
             locked.apply_entry("missed", {**NEAREST}, on_behalf_of="")
             locked.save_and_notify()
 
 
-def _get_escalation_hours(row: ResponseClass) -> tuple[int, ...]:
+def _get_escalation_threshold_hours(row: ResponseClass) -> tuple[int, ...]:
     return (row.tell_community, row.tell_office, row.tell_leaders)
 
 
-def _escalate_one_step(locked: MatterTransaction, now: datetime) -> int:
+def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime) -> int:
     state, matter = locked.state, locked.matter
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE or not deadlines.is_escalation_due(
-        state.due, state.told, _get_escalation_hours(get_matter_response_class(locked)), now=now
+        state.due, state.told, _get_escalation_threshold_hours(get_matter_response_class(locked)), now=now
     ):
         return 0
     step = state.told + 1

@@ -17,13 +17,13 @@ from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice
 from mulin.apps.voice.actions.photos import Photo, store_resident_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.assessment_deadlines import is_window_over, map_own_deadlines
+from mulin.apps.voice.queries.assessment_deadlines import is_evaluation_window_over, map_voices_to_evaluation_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
-from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_verdict
+from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_joint_evaluation_verdict
 from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER, clean_limited_text
 from mulin.core import gate
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
@@ -68,13 +68,15 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, h
         raise Refusal(_("当初记录的人不能登记回访，请换一位同事打电话。"))
 
 
-def _check_lateness(
+def _check_late_evaluation_allowed(
     locked: MatterTransaction, voice_number: str, how: str, filled_on: date | None
 ) -> dict[str, object]:
     """Return the payload that lets an evaluation count after the evaluation period; empty during that period."""
     now = locked.writer.now
     own_deadline = (
-        map_own_deadlines(locked.matter).get(voice_number) if is_window_over(locked.matter, now=now) else None
+        map_voices_to_evaluation_deadlines(locked.matter).get(voice_number)
+        if is_evaluation_window_over(locked.matter, now=now)
+        else None
     )
     if own_deadline is None:
         return {}
@@ -116,7 +118,7 @@ def record_evaluation(
     """
     if not 1 <= satisfied <= 5:
         raise Refusal(_("满意程度请选 1 到 5。"))
-    checked_recording = recordings.check_recording(recording)
+    checked_recording = recordings.validate_optional_audio_recording(recording)
     comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
     with _voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         voice_row, matter_number = lock_voice(voice), locked.thread.number
@@ -127,11 +129,11 @@ def record_evaluation(
             return locked.matter
         require_active_voice(voice_row)
         _require_may_evaluate(by, voice_row, locked, how)
-        late_payload = _check_lateness(locked, voice, how, filled_on)
+        late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
         via_worker = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}
         # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
-        speaker_marks.update_speaker_marks(locked, judge=[voice] if via_worker else ())
+        speaker_marks.update_matter_evaluator_flags(locked, judge=[voice] if via_worker else ())
         on_behalf = via_worker and voice_row.speaker is not None
         locked.apply_entry(
             "judged",
@@ -163,12 +165,12 @@ def record_evaluation(
         )
         cancel_notifications_about(number=voice, about=matter_number, now=now)  # they ask for this evaluation
         if late_payload:
-            notifying.withdraw_kept_say(locked.matter, locked.state, voice, now)
+            notifying.cancel_late_evaluation_invitation(locked.matter, locked.state, voice, now)
         recompute_matter_outcome(locked)
         locked.store_result(matter_number)
         matter = locked.save_and_notify()
         # Stored last: a rollback after a refusal would leave the file behind.
-        recordings.store_recording(voice_row.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
+        recordings.store_audio_recording(voice_row.thread, checked_recording, role=EVALUATION_RECORDING, now=now)
         return matter
 
 
@@ -189,16 +191,16 @@ def _voice_matter_transaction(
     )
 
 
-def _close_or_reopen(locked: MatterTransaction, *, window_over: bool) -> None:
+def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
     state, now = locked.state, locked.writer.now
     solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
-    verdict = compute_verdict(state.speakers, solved_by_speaker, window_over=window_over)
+    verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
     if verdict is None:
         return
     number = locked.matter.thread.number
     if verdict is Verdict.NOT_SOLVED:
-        _reopen_one_level_up(locked)
+        _reopen_and_escalate_matter(locked)
         return
     explained = state.phase is Phase.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
@@ -211,14 +213,14 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
     """Recompute a matter's outcome after an evaluation arrives or reports that had been evaluated are unlinked."""
     state = locked.state
     if state.phase in JUDGING:
-        _close_or_reopen(locked, window_over=False)
+        _close_or_reopen_matter(locked, window_over=False)
         return
     if state.phase is not Phase.CLOSED:
         return
     solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
-    verdict = compute_verdict(state.speakers, solved_by_speaker, window_over=True)
+    verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=True)
     if verdict is Verdict.NOT_SOLVED:
-        _reopen_one_level_up(locked)
+        _reopen_and_escalate_matter(locked)
         return
     explained = state.outcome is Outcome.EXPLAINED
     outcome = Outcome.EXPLAINED if explained else Outcome.SOLVED if verdict is Verdict.SOLVED else Outcome.UNJUDGED
@@ -226,7 +228,7 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
     locked.apply_entry("recounted", {"outcome": str(outcome), "share": share}, on_behalf_of="")
 
 
-def _reopen_one_level_up(locked: MatterTransaction) -> None:
+def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting."""
     now, matter = locked.writer.now, locked.matter
     number = matter.thread.number
@@ -269,7 +271,7 @@ def reopen_closed_matter(
 
     `for_unit` means the speaker was told beforehand that the unit reads the text.
     """
-    checked_recording = recordings.check_recording(recording)
+    checked_recording = recordings.validate_optional_audio_recording(recording)
     clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
     if not clean_text:
         raise Refusal(_("请说一句现在是什么样。"))
@@ -298,10 +300,10 @@ def reopen_closed_matter(
         locked.writer.add_entry(
             locked.matter.thread, "said_again", payload, on_behalf_of=get_represented_speaker(by, voice_row)
         )
-        _reopen_one_level_up(locked)
+        _reopen_and_escalate_matter(locked)
         locked.store_result(matter_number)
         matter = locked.save_and_notify()
-        recordings.store_recording(voice_row.thread, checked_recording, role=ADDITION_RECORDING, now=now)
+        recordings.store_audio_recording(voice_row.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return matter
 
 
@@ -315,9 +317,9 @@ def close_evaluation_windows(*, now: datetime) -> int:
             window_ends = locked.state.window_ends
             # Checked again under the lock: an evaluation may have decided the matter since the query.
             if locked.state.phase in {Phase.DONE, Phase.EXPLAINED} and window_ends is not None and window_ends <= now:
-                _close_or_reopen(locked, window_over=True)
+                _close_or_reopen_matter(locked, window_over=True)
                 if locked.save_and_notify().phase == Phase.CLOSED:
-                    notifying.notify_of_kept_say(locked.matter, locked.state, now)
+                    notifying.send_late_evaluation_invitations(locked.matter, locked.state, now)
                 count += 1
     return count
 

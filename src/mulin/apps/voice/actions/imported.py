@@ -29,7 +29,7 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
         writer.update_thread(voice.thread, state=state, due=None)
 
 
-def is_closed_as_imported(voice: Voice) -> bool:
+def is_voice_closed_by_import(voice: Voice) -> bool:
     """Return whether a voice was closed by its import and has had no entry since."""
     last = Entry.objects.filter(thread=voice.thread_id).order_by("-seq").first()
     return last is not None and last.verb == voice.state and ELSEWHERE in json.loads(last.payload)

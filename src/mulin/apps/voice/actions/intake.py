@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import notifying, receipts, recordings, speakers
-from mulin.apps.voice.actions.consent import require_guardian_consent, set_words_public
+from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
@@ -99,10 +99,10 @@ def clean_voice_text(words: str) -> str:
 
 def clean_voice_text_and_time(words: str, heard_at: datetime | None, now: datetime) -> tuple[str, datetime]:
     """Return the text of a resident's report (voice) and the time it was received, both cleaned for storing."""
-    return clean_voice_text(words), clean_heard_time(heard_at, now)
+    return clean_voice_text(words), clean_voice_received_time(heard_at, now)
 
 
-def clean_heard_time(heard_at: datetime | None, now: datetime) -> datetime:
+def clean_voice_received_time(heard_at: datetime | None, now: datetime) -> datetime:
     """Return when a resident's report was received, by default now; refuse the future or over 60 years ago."""
     heard = heard_at or now
     if heard > now + timedelta(minutes=5):
@@ -150,9 +150,9 @@ def record_voice(
     BadSound
         The recording is invalid.
     """
-    checked_recording = recordings.check_recording(recording)
+    checked_recording = recordings.validate_optional_audio_recording(recording)
     text, heard_time = (
-        (clean_limited_text(words), clean_heard_time(heard_at, now))
+        (clean_limited_text(words), clean_voice_received_time(heard_at, now))
         if checked_recording or name_file
         else clean_voice_text_and_time(words, heard_at, now)
     )
@@ -232,12 +232,12 @@ def record_voice(
         )
         search_text = search.join_search_text(sealed.text, location_fields["where"])
         search_index.index_search_text(
-            search.VOICE, voice.pk, search_text, marks=search.build_community_tags(place.path)
+            search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
         )
         receipt = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
-        recordings.store_recording(thread, checked_recording, role=REPORT_RECORDING, now=now)
+        recordings.store_audio_recording(thread, checked_recording, role=REPORT_RECORDING, now=now)
     return receipt
 
 
@@ -263,7 +263,7 @@ def add_voice_supplement(
     BadSound
         The recording is invalid.
     """
-    checked_recording = recordings.check_recording(recording)
+    checked_recording = recordings.validate_optional_audio_recording(recording)
     text = (clean_limited_text(words) or RECORDING_PLACEHOLDER) if checked_recording else clean_voice_text(words)
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -281,11 +281,11 @@ def add_voice_supplement(
         idempotency.store_form_token_result(key, number)
         correction = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
-        recordings.store_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
+        recordings.store_audio_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return correction
 
 
-def confirm_recorded_words(*, number: str, by: Viewer, now: datetime) -> Voice:
+def confirm_transcribed_voice_text(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Confirm that the words somebody else recorded are the speaker's; confirming again changes nothing."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
@@ -344,7 +344,7 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
-        speakers.forbid_interested_withdrawal(by, voice, locked_matter)
+        speakers.forbid_withdrawal_by_interested_staff(by, voice, locked_matter)
         voice.state, voice.due_at = Voice.State.WITHDRAWN, None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
@@ -362,7 +362,7 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
             WeChatLink.erase_for_voice(voice)
             Posted.erase_for_voice(voice)
             delete_resident_attachments(voice, by=by, now=now)
-        speakers.refresh_matter_speakers([voice], writer)
+        speakers.refresh_matter_evaluators([voice], writer)
     return voice
 
 
@@ -373,11 +373,11 @@ __all__ = [
     "add_voice_supplement",
     "answer_voice_directly",
     "close_waiting_voice",
-    "confirm_recorded_words",
+    "confirm_transcribed_voice_text",
     "get_represented_speaker",
     "lock_voice",
     "record_voice",
     "refer_voice_elsewhere",
-    "set_words_public",
+    "set_voice_publication_consent",
     "withdraw_voice",
 ]

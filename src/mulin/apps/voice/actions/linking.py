@@ -39,7 +39,7 @@ SELF_LINK_REASON = "本人说是同一件事"
 MAX_IDENTICAL_VOICES = 2000  # letter-for-letter equal voices that one press joins
 
 
-def build_link_payload(
+def build_voice_link_payload(
     locked: MatterTransaction, voice: Voice, reason: str, same: dict[str, str], *, follows: bool
 ) -> dict[str, Any]:
     """Build the entry payload for linking a voice; `same` maps repeat speakers' voices to their first ones."""
@@ -64,7 +64,7 @@ def is_speaker_unverified(voice: Voice) -> bool:
     return voice.speaker is None and voice.speaker_group is None and not voice.recorded_by.startswith("login:")
 
 
-def _require_waiting(voice: Voice) -> None:
+def _require_voice_still_waiting(voice: Voice) -> None:
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.get_state_display()})
 
@@ -94,7 +94,7 @@ def attach_voices_to_matter(
         locked, [voice for voice in voices if not (herself and is_speaker_unverified(voice))]
     )
     for voice in voices:
-        payload = build_link_payload(
+        payload = build_voice_link_payload(
             locked, voice, reason, repeat_speakers, follows=herself and is_speaker_unverified(voice)
         )
         locked.apply_entry("linked", payload | build_hotline_deadline_payload(voice.hotline_limit))
@@ -121,11 +121,13 @@ def link_voice_to_matter(
         elsewhere = get_community_path(row.place_path) != get_community_path(locked.matter.place_path)
         if elsewhere and not gate.has_permission(by, "matter.open", locked.matter):
             raise Refusal(_("那件事是别的社区的。请把这条转给那个社区，或者请街道办来归。"))
-        _require_waiting(row)
-        return attach_voices_to_matter(writer, locked, [row, *lock_accompanying_voices(row, by=by, same=same)], reason)
+        _require_voice_still_waiting(row)
+        return attach_voices_to_matter(
+            writer, locked, [row, *lock_voices_to_link_together(row, by=by, same=same)], reason
+        )
 
 
-def lock_accompanying_voices(
+def lock_voices_to_link_together(
     voice: Voice, *, by: Viewer, together: Sequence[str] = (), same: bool = False
 ) -> list[Voice]:
     """Lock and return the waiting voices to be linked together with this one.
@@ -136,7 +138,7 @@ def lock_accompanying_voices(
     for number in sorted({*together} - {voice.thread.number}):
         row = lock_voice(number)
         gate.require_permission(by, "matter.open", row)
-        _require_waiting(row)
+        _require_voice_still_waiting(row)
         rows[row.pk] = row
     if same:
         keys = list(list_identical_voices(voice, by).values_list("pk", flat=True)[:MAX_IDENTICAL_VOICES])
@@ -145,7 +147,7 @@ def lock_accompanying_voices(
     return [rows[key] for key in sorted(rows)]
 
 
-def link_own_voice(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
+def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: datetime) -> Matter:
     """Link a resident's own voice to an existing matter at once, marked as the resident's own choice.
 
     Allowed only while the matter is in progress: whoever joins will evaluate it, and nobody may join just to
@@ -155,7 +157,7 @@ def link_own_voice(*, voice: str, matter: str, by: Viewer, now: datetime) -> Mat
         locked = lock_matter(writer, matter)
         row = lock_voice(voice)
         gate.require_permission(by, "own", row)
-        _require_waiting(row)
+        _require_voice_still_waiting(row)
         _require_joinable_matter(locked, row)
         return attach_voices_to_matter(writer, locked, [row], SELF_LINK_REASON, herself=True)
 
@@ -171,7 +173,7 @@ def _require_joinable_matter(locked: MatterTransaction, voice: Voice) -> None:
 def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: Viewer, now: datetime) -> Receipt:
     """Record a resident's voice with the `record` callback and link it to an existing matter at once.
 
-    A voice that cannot be linked (see `link_own_voice`) waits for a worker on its own.
+    A voice that cannot be linked (see `link_own_voice_to_matter`) waits for a worker on its own.
     """
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, about)
@@ -183,7 +185,7 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
     return receipt
 
 
-def build_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
+def build_voice_unlink_payload(locked: MatterTransaction, voice: Voice, reason: str) -> dict[str, Any]:
     """Build the payload for unlinking a report from a matter; the deadline then counts from the oldest left."""
     state = locked.state
     payload: dict[str, Any] = {"voice": voice.thread.number, "reason": reason}
@@ -215,7 +217,7 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         gate.require_permission(by, "matter.open", row)
         if Matter.objects.filter(thread__number=voice).exists():
             raise Refusal(_("有一个事项就是从这条诉求立起来、后来并进来的：请用“取消合并”把它整件分出去。"))
-        locked.apply_entry("unlinked", build_unlink_payload(locked, row, reason.strip()))
+        locked.apply_entry("unlinked", build_voice_unlink_payload(locked, row, reason.strip()))
         if locked.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(locked)
         undo_voice_links(locked.matter, [row], now=now)

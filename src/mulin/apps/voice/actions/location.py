@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import notifying
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
-from mulin.apps.voice.actions.transition import forbid_speaker_addresses
+from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.location import find_place_by_description
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
@@ -108,7 +108,7 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
         if community.path == home or community.kind not in COMMUNITIES:
             raise Refusal(_("请选另一个社区或村。"))
         fact = {"from": home, "to": community.path, "to_name": community.name, "text": text.strip()}
-        forbid_speaker_addresses(fact, Voice.objects.filter(pk=voice.pk))
+        forbid_publishing_speaker_addresses(fact, Voice.objects.filter(pk=voice.pk))
         if voice.place.path != home:
             voice.address = voice.address or format_full_address(voice.place)[:200]
         if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:  # not in her own home

@@ -12,16 +12,16 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
-from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
-from mulin.apps.voice.actions.transition import MatterTransaction, forbid_speaker_addresses, lock_matter
+from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publishing_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.places.queries import coarsen_to_building
+from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records import search as search_index
 from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter
@@ -77,7 +77,7 @@ def create_matter(
     The clock starts when that voice was recorded.
     """
     first = voices[0]
-    response_class = get_response_class_on(text.klass, to_local_date(writer.now))
+    response_class = get_response_class_on_date(text.klass, to_local_date(writer.now))
     due = compute_response_deadline(response_class, first.recorded_at)
     numbers = [voice.thread.number for voice in voices]
     hotline_deadlines = extra_payload.pop(
@@ -105,10 +105,10 @@ def create_matter(
         [number for number in numbers if number not in extra_payload.get("follow", ())]
     ):
         payload["same"] = repeat_speakers
-    forbid_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
+    forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
     opened_entry = writer.add_entry(first.thread, "opened", payload)
     # A matter is public, and the exact place may be a speaker's own door.
-    public_place = coarsen_to_building(first.spot or first.place)
+    public_place = coarsen_place_to_building(first.spot or first.place)
     writer.update_thread(first.thread, place_path=public_place.path)
     matter = Matter.objects.create(
         thread=first.thread,

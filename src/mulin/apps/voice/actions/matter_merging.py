@@ -21,8 +21,8 @@ from mulin.apps.voice.actions.evaluations import recompute_matter_outcome
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import (
     build_hotline_deadline_payload,
-    build_link_payload,
-    build_unlink_payload,
+    build_voice_link_payload,
+    build_voice_unlink_payload,
     find_repeat_speakers,
     undo_voice_links,
 )
@@ -73,14 +73,14 @@ def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransac
     if any(one.id in resolved for one in state.open_promises):
         raise Refusal(_("这件事上有会上定下、还没办完的承诺，不能并走。可以把 %(into)s 并进这一件。") % {"into": into})
     if (other.own_due is None or due < other.own_due) and (other.phase in PHASES_WITH_DUE_DATE or due <= now):
-        raise _build_postponement_refusal(due, into)
+        raise _build_merge_delays_deadline_refusal(due, into)
 
 
 def _is_resolution_commitment(line: EntryData) -> bool:
     return line.verb == "promised" and "resolution" in line.payload
 
 
-def _build_postponement_refusal(due: datetime, into: str) -> Refusal:
+def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
     said = _("这件事%(day)s到期，比 %(into)s 早，并过去就拖后了。请反过来：把 %(into)s 并进这一件。")
     return Refusal(said % {"day": format_short_date(deadlines.to_deadline_day(due)), "into": into})
 
@@ -107,12 +107,12 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         follow = away.state.following
         same = find_repeat_speakers(home, [row for row in voices if row.thread.number not in follow])
         for row in voices:
-            facts = build_link_payload(home, row, reason.strip(), same, follows=row.thread.number in follow)
+            facts = build_voice_link_payload(home, row, reason.strip(), same, follows=row.thread.number in follow)
             home.apply_entry("linked", facts | build_hotline_deadline_payload(away.state.limits.get(row.thread.number)))
         # Checked only after linking, because an older voice may just have brought the surviving matter's deadline
         # forward.
         if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:
-            raise _build_postponement_refusal(due, into)
+            raise _build_merge_delays_deadline_refusal(due, into)
         _move_voice_links(voices, away=away.matter, home=home.matter, by=by, now=now, reason=reason.strip())
         away.save_and_notify()
         return home.save_and_notify()
@@ -141,7 +141,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
             away.apply_entry("unlinked", {"voice": name, "reason": reason.strip()})
         judged = len(home.state.counted)
         for row in voices:
-            home.apply_entry("unlinked", build_unlink_payload(home, row, reason.strip()) | {"back_to": number})
+            home.apply_entry("unlinked", build_voice_unlink_payload(home, row, reason.strip()) | {"back_to": number})
         _move_voice_links(voices, away=home.matter, home=away.matter, by=by, now=now, reason=reason.strip())
         for name in (row.thread.number for row in voices):  # a hotline's deadline may have changed meanwhile
             if (end := home.state.limits.get(name)) != away.state.limits.get(name):
@@ -149,7 +149,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str) -> Ma
         due = away.state.stood_due or compute_response_deadline(get_matter_response_class(away), away.state.clock_start)
         phase = str(away.state.stood or Phase.OPEN)
         away.apply_entry("unmerged", {"due": due.isoformat(), "phase": phase, "reason": reason.strip()})
-        speaker_marks.update_speaker_marks(away, judge=away.state.following - home.state.following)
+        speaker_marks.update_matter_evaluator_flags(away, judge=away.state.following - home.state.following)
         away.saved_marks = {}  # its voices are tied anew
         if judged != len(home.state.counted) or home.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(home)
@@ -187,7 +187,7 @@ def split_matter(
             raise Refusal(_("有一个事项就是从其中一条诉求立起来的，它不能单独拆出去。"))
         follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
         for row in rows:
-            old.apply_entry("unlinked", build_unlink_payload(old, row, reason))
+            old.apply_entry("unlinked", build_voice_unlink_payload(old, row, reason))
         first, level = rows[0], old.state.level
         new = first.thread.number
         old.writer.add_entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})

@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
-from mulin.apps.voice.actions.confidential import forbid_naming_matter_callers
+from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.intake import lock_voice
-from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_accompanying_voices
+from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates
@@ -73,17 +73,17 @@ def open_matter(
         locked = create_matter(writer, [voice], text, holder=get_community_committee(voice.place_path))
         record_category_decision(locked.matter, category, suggested=suggested, by=by, now=now)
         if ask is not None:
-            _apply_assignment(locked, ask, message, why)
+            _apply_unit_assignment(locked, ask, message, why)
         # This also saves the matter and notifies its speakers.
         attach_voices_to_matter(
-            writer, locked, lock_accompanying_voices(voice, by=by, together=together, same=same), ""
+            writer, locked, lock_voices_to_link_together(voice, by=by, together=together, same=same), ""
         )
         idempotency.store_form_token_result(key, number)
         publish_event(MatterOpened(number, text.title, locked.matter.place_path, now))
     return locked.matter
 
 
-def _apply_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
+def _apply_unit_assignment(locked: MatterTransaction, unit: Group, message: str, why: AssignmentReason | None) -> None:
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
     payload = {
@@ -94,7 +94,7 @@ def _apply_assignment(locked: MatterTransaction, unit: Group, message: str, why:
         "why": why or "",
     }
     if message.strip():
-        forbid_naming_matter_callers(locked.matter.pk, message)
+        forbid_exposing_matter_hotline_callers(locked.matter.pk, message)
     locked.apply_entry("asked", payload)
 
 
@@ -117,7 +117,7 @@ def edit_matter_text(
         if where is not None:
             locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
             locked.matter.save(update_fields=["where"])
-        forbid_naming_matter_callers(locked.matter.pk, *payload.values())
+        forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
         locked.apply_entry("edited", payload)
         locked.matter.description = description.strip()
         edited = locked.save_and_notify()
@@ -143,7 +143,7 @@ def assign_matter_to_unit(
             return locked.matter
         if locked.state.phase in HANDOVER_PHASES:
             raise Refusal(_("已经有单位签收，先接的负责到底；要换一家，请用“转派”，等对方签收。"))
-        _apply_assignment(locked, unit, message, why)
+        _apply_unit_assignment(locked, unit, message, why)
         locked.store_result(number)
         return locked.save_and_notify()
 

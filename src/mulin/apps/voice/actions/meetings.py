@@ -13,10 +13,10 @@ from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_ma
 from mulin.apps.voice.actions.intake import Speaker, lock_voice, record_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter
 from mulin.apps.voice.actions.matters import open_matter
-from mulin.apps.voice.actions.transition import MatterTransaction, forbid_speaker_addresses, lock_matter
+from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publishing_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Matter, Voice, VoiceKind
 from mulin.apps.voice.queries.conflicts_of_interest import is_person_in_responsible_unit, is_speaker_in_responsible_unit
-from mulin.apps.voice.queries.routes import build_meeting_reason
+from mulin.apps.voice.queries.routes import build_meeting_assignment_reason
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
 from mulin.core.events import (
@@ -45,7 +45,7 @@ MEETING_LINK_REASON = "会上说到这件事"
 
 def on_meeting_decided(event: MeetingDecided) -> None:
     """Record a meeting's decision on a matter; one awaiting a meeting returns to the office with a new deadline."""
-    number = _resolve_merged_number(event.number)
+    number = _resolve_matter_number_after_merges(event.number)
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
@@ -59,13 +59,13 @@ def on_meeting_decided(event: MeetingDecided) -> None:
         locked.save_and_notify()
 
 
-def _resolve_merged_number(number: str) -> str:
+def _resolve_matter_number_after_merges(number: str) -> str:
     """Return the number under which a matter continues after any merges, or "" if there is no such matter."""
     into = Matter.objects.filter(thread__number=number).values_list("merged_into", flat=True).first()
-    return number if into == "" else _resolve_merged_number(into) if into else ""
+    return number if into == "" else _resolve_matter_number_after_merges(into) if into else ""
 
 
-def on_remark_noted(event: RemarkNoted) -> None:
+def on_meeting_remark_recorded(event: RemarkNoted) -> None:
     """Record a remark at a meeting as a voice, linked to the agenda item's matter if that is in progress."""
     keeper = Viewer(ref=event.by, grants=(Grant("voice.record", event.place_path),))  # who keeps a meeting hears it
     with write_to_register(by=keeper, now=event.at) as writer:
@@ -83,7 +83,7 @@ def on_remark_noted(event: RemarkNoted) -> None:
             source_key=f"meeting:{event.act}",
         )
         number = receipt.voice.thread.number
-        about = _resolve_merged_number(event.about) if event.about else ""
+        about = _resolve_matter_number_after_merges(event.about) if event.about else ""
         if about and Matter.objects.filter(thread__number=about, phase__in=LIVE).exists():
             attach_voices_to_matter(writer, lock_matter(writer, about), [lock_voice(number)], MEETING_LINK_REASON)
         publish_event(RemarkHeard(event.act, number, str(receipt.voice.words.uuid), event.at))
@@ -94,7 +94,7 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
 
     A matter that is no longer in progress gets no commitment: the duty then stands alone.
     """
-    number = _resolve_merged_number(event.matter)
+    number = _resolve_matter_number_after_merges(event.matter)
     if not number:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at, on_behalf_of=f"unit:{event.unit}") as writer:
@@ -102,16 +102,16 @@ def on_resolution_in_force(event: ResolutionInForce) -> None:
         unit = Group.objects.get(uuid=event.unit)
         if locked.state.phase not in ANSWERING:
             return
-        _assign_to_resolution_unit(locked, unit, event)
-        what = _redact_duty_text(event, locked.matter)
+        _assign_unit_named_in_resolution(locked, unit, event)
+        what = _redact_address_in_resolution_duty(event, locked.matter)
         create_commitment(locked, name=event.duty, owner=unit, what=what, due=event.due, resolution=event.number)
         locked.save_and_notify()
 
 
-def _redact_duty_text(event: ResolutionInForce, matter: Matter) -> str:
+def _redact_address_in_resolution_duty(event: ResolutionInForce, matter: Matter) -> str:
     """Return the text of a resolution's task, or only a reference if it names a reporting resident's door."""
     try:
-        forbid_speaker_addresses(
+        forbid_publishing_speaker_addresses(
             {"what": event.what}, Voice.objects.filter(links__matter=matter, links__undone_at=None)
         )
     except Refusal:
@@ -122,7 +122,7 @@ def _redact_duty_text(event: ResolutionInForce, matter: Matter) -> str:
 
 def on_resolution_revoked(event: ResolutionRevoked) -> None:
     """Release the undelivered commitments of a revoked resolution and note the revocation on its matters."""
-    for number in sorted(set(map(_resolve_merged_number, event.matters)) - {""}):
+    for number in sorted(set(map(_resolve_matter_number_after_merges, event.matters)) - {""}):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             locked = lock_matter(writer, number)
             locked.apply_entry("discussed", {"meeting": event.meeting, "text": f"会上的决议撤销了：{event.reason}"})
@@ -139,20 +139,21 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
                 locked.save_and_notify()
 
 
-def list_agenda_speakers(topics: AgendaTopics) -> Iterator[Recipient]:
+def list_reporters_of_agenda_matters(topics: AgendaTopics) -> Iterator[Recipient]:
     """Yield, as notification recipients, the residents whose reports or matters are on a meeting's agenda."""
-    homes = {number: _resolve_merged_number(number) for number in topics.numbers}
+    homes = {number: _resolve_matter_number_after_merges(number) for number in topics.numbers}
     if matters := [home for home in homes.values() if home]:
         behind = notifying.ACTIVE_VOICES.filter(links__matter__thread__number__in=matters, links__undone_at=None)
         yield from (
-            Recipient(draft, notifying.APP, follows_matter=True) for draft in notifying.build_speaker_drafts(behind)
+            Recipient(draft, notifying.APP, follows_matter=True)
+            for draft in notifying.build_speaker_notification_drafts(behind)
         )
     if others := [number for number, home in homes.items() if not home]:
         alone = notifying.ACTIVE_VOICES.filter(thread__number__in=others)
-        yield from (Recipient(draft, notifying.APP) for draft in notifying.build_speaker_drafts(alone))
+        yield from (Recipient(draft, notifying.APP) for draft in notifying.build_speaker_notification_drafts(alone))
 
 
-def _assign_to_resolution_unit(locked: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
+def _assign_unit_named_in_resolution(locked: MatterTransaction, unit: Group, event: ResolutionInForce) -> None:
     """Assign a matter to the unit named in a resolution, unless the matter already has commitments."""
     if locked.state.phase is Phase.PROMISED or locked.state.holder == event.unit:
         return
@@ -161,7 +162,7 @@ def _assign_to_resolution_unit(locked: MatterTransaction, unit: Group, event: Re
         "to_name": unit.name,
         "level": unit.level,
         "text": "",
-        "why": build_meeting_reason(event.number),
+        "why": build_meeting_assignment_reason(event.number),
     }
     locked.apply_entry("asked", fact)
 
@@ -172,7 +173,7 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
     The voice's recorder cannot enter it, nor can the staff of a unit that held the matter or made a
     commitment on it; in those cases somebody else calls the speaker.
     """
-    home = _resolve_merged_number(event.number)
+    home = _resolve_matter_number_after_merges(event.number)
     if not home:
         return
     with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
@@ -219,15 +220,15 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
 def subscribe_to_meeting_events() -> None:
     """Subscribe to meeting, resolution and election events, and register speakers as a meeting's audience."""
     events.subscribe(MeetingDecided, on_meeting_decided)
-    events.subscribe(RemarkNoted, on_remark_noted)
+    events.subscribe(RemarkNoted, on_meeting_remark_recorded)
     events.subscribe(ResolutionInForce, on_resolution_in_force)
     events.subscribe(CommitmentAppraised, on_commitment_appraised)
     events.subscribe(ResolutionRevoked, on_resolution_revoked)
-    events.subscribe(PledgeMade, on_pledge_made)
-    audience.register("voice", list_agenda_speakers)
+    events.subscribe(PledgeMade, on_election_pledge_made)
+    audience.register("voice", list_reporters_of_agenda_matters)
 
 
-def on_pledge_made(event: PledgeMade) -> None:
+def on_election_pledge_made(event: PledgeMade) -> None:
     """Turn an election pledge into a matter with a commitment.
 
     The voice has no speaker, so the pledger cannot evaluate it; neighbours who join the matter can. If the

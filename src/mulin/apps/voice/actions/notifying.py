@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import timeline
-from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_own_deadlines
+from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_voices_to_evaluation_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
@@ -62,7 +62,7 @@ ACTIVE_VOICES = (
 )
 
 
-def _describe_step_parts(entry: EntryData) -> tuple[str, str]:
+def _describe_entry_headline_and_detail(entry: EntryData) -> tuple[str, str]:
     """Return an entry's headline and detail text; "reports progress" alone tells a resident nothing."""
     headline, text = timeline.describe_voice_entry(entry)
     if entry.verb == "explained":  # speakers evaluate an explanation too
@@ -74,18 +74,18 @@ def _join_sentences(parts: Iterable[str]) -> str:
     return "".join(part if part[-1] in "。！？…" else f"{part}。" for part in parts if part)
 
 
-def _describe_step(entry: EntryData) -> str:
-    return _join_sentences(_describe_step_parts(entry))
+def _describe_entry_for_notification(entry: EntryData) -> str:
+    return _join_sentences(_describe_entry_headline_and_detail(entry))
 
 
 def _build_notification_details(entries: Sequence[EntryData], title: str, link: str) -> MessageDetails:
     """Build a notification's short form from the entries' headlines, with their detail texts as its note."""
-    steps = [_describe_step_parts(entry) for entry in entries]
+    steps = [_describe_entry_headline_and_detail(entry) for entry in entries]
     news, note = (_join_sentences(parts).removesuffix("。") for parts in zip(*steps, strict=True))
     return MessageDetails(short=ShortMessage(news.replace(" ", ""), title=title, note=note), link=link)
 
 
-def build_speaker_drafts(voices: Iterable[Voice]) -> list[Addressee]:
+def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice."""
     rows = sorted(voices, key=lambda voice: voice.pk)
     people_by_voice = map_voices_to_people(rows)
@@ -119,26 +119,28 @@ def _remove_evaluation_request(number: str) -> None:
     Notification.objects.bulk_update(rows, ["text", "short"])
 
 
-def _list_kept_say_messages(matter: Matter) -> QuerySet[Notification]:
+def _list_late_evaluation_invitations(matter: Matter) -> QuerySet[Notification]:
     return Notification.objects.filter(about=matter.thread.number, kind=KEPT_SAY.name)
 
 
-def withdraw_kept_say(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
+def cancel_late_evaluation_invitation(matter: Matter, state: MatterState, voice: str, now: datetime) -> None:
     """Cancel pending messages inviting a resident to evaluate a closed matter, under any of their reports."""
     own_voices = [number for number in state.voices if state.get_speaker_key(number) == state.get_speaker_key(voice)]
-    delivery_records.expire_pending_notifications(_list_kept_say_messages(matter).filter(number__in=own_voices), now)
+    delivery_records.expire_pending_notifications(
+        _list_late_evaluation_invitations(matter).filter(number__in=own_voices), now
+    )
 
 
-def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> None:
+def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: datetime) -> None:
     """Tell residents whose own evaluation deadline has not passed that they may evaluate the closed matter."""
     deadlines = {
         number: deadline
-        for number, deadline in map_own_deadlines(matter).items()
+        for number, deadline in map_voices_to_evaluation_deadlines(matter).items()
         if now < deadline.ends and state.get_speaker_key(number) not in state.counted
     }
     voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
     messages = []
-    for draft in build_speaker_drafts(
+    for draft in build_speaker_notification_drafts(
         voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
     ):
         ends, was_notified = deadlines[draft.number].ends, deadlines[draft.number].told
@@ -151,7 +153,7 @@ def notify_of_kept_say(matter: Matter, state: MatterState, now: datetime) -> Non
         )
         text = f"“{matter.title}”：{span}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
         messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, details)))
-    notifications.save_routed_notifications(messages, now)
+    notifications.save_deliverable_notifications(messages, now)
 
 
 def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
@@ -163,16 +165,19 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     if event_types & ENDS_ASSESSMENT:
         _remove_evaluation_request(matter.thread.number)
     if "reopened" in event_types:
-        delivery_records.expire_pending_notifications(_list_kept_say_messages(matter), writer.now)
+        delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), writer.now)
     voices = _list_matter_voices(matter.pk)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
     with translation.override("zh-hans"):
-        text = _("“%(title)s”：%(steps)s") % {"title": matter.title, "steps": "".join(map(_describe_step, announced))}
+        text = _("“%(title)s”：%(steps)s") % {
+            "title": matter.title,
+            "steps": "".join(map(_describe_entry_for_notification, announced)),
+        }
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
         details = _build_notification_details(announced, matter.title, link)
-    speakers = build_speaker_drafts(voices)
+    speakers = build_speaker_notification_drafts(voices)
     speaker_details = replace(details, kind=ASSESSMENT.name) if event_types & OPENS_ASSESSMENT else details
     notifications.queue_notifications(
         app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=speaker_details
@@ -189,11 +194,16 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
 def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter) -> None:
     """Notify the author of a report (voice) of a new register entry on that report itself."""
     with translation.override("zh-hans"):
-        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_step(entry)}
+        text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_entry_for_notification(entry)}
         details = _build_notification_details([entry], "", reverse("voice:slip", args=[voice.thread.number]))
     number = voice.thread.number
     notifications.queue_notifications(
-        app=APP, about=number, text=text, drafts=build_speaker_drafts([voice]), now=writer.now, details=details
+        app=APP,
+        about=number,
+        text=text,
+        drafts=build_speaker_notification_drafts([voice]),
+        now=writer.now,
+        details=details,
     )
 
 

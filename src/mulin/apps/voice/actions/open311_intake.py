@@ -20,7 +20,7 @@ from mulin.core.access.models import ApiKey
 from mulin.core.gate import Viewer
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
-from mulin.core.places.queries import coarsen_to_building, get_community_path
+from mulin.core.places.queries import coarsen_place_to_building, get_community_path
 from mulin.core.records.writing import write_to_register
 
 DUPLICATE_WINDOW = timedelta(days=1)  # the same post of the same program within a day is the same voice
@@ -81,7 +81,7 @@ def record_open311_request(*, sent: Open311Request, key: ApiKey, now: datetime) 
             now=now,
             words=sent.said,
             channel=Channel.OPEN311,
-            place=coarsen_to_building(sent.place),
+            place=coarsen_place_to_building(sent.place),
             where=ProblemLocation(sent.address[:MAX_LOCATION_LENGTH], known, sent.point, for_unit=True),
             kind=VoiceKind.COMPLAINT,
             speaker=Speaker(name=sent.name, phone=sent.phone),

@@ -34,7 +34,7 @@ class Typed(Refusal):
         self.number = number
 
 
-def create_paper_sheets(
+def create_coded_paper_forms(
     *, form: str, place: Place, copies: int, by: Viewer, now: datetime, voice: Voice | None = None
 ) -> list[Sheet]:
     """Create paper forms with new codes, either blank or for one voice."""
@@ -57,7 +57,7 @@ def create_paper_sheets(
     )
 
 
-def type_in_sheet(*, code: str, act: Callable[[Sheet], str], by: Viewer, now: datetime) -> str:
+def process_paper_form_once(*, code: str, act: Callable[[Sheet], str], by: Viewer, now: datetime) -> str:
     """Run a paper form's action `act` exactly once and return the register number that it produced.
 
     Raises

@@ -60,12 +60,12 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
             _("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state},
         )
         day = to_local_date(voice.heard_at)
-        state = rules.fold_petition_entries(
+        state = rules.compute_petition_state_from_entries(
             [
                 writer.add_entry(
                     voice.thread,
                     rules.RECEIVED,
-                    {"on": day.isoformat(), "limits": list(queries.get_petition_limits_on(day))},
+                    {"on": day.isoformat(), "limits": list(queries.get_petition_time_limits(day))},
                 )
             ]
         )
@@ -90,7 +90,7 @@ def _lock_petition(number: str, by: Viewer) -> Petition:
 
 def _apply_petition_entry(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
     writer.add_entry(row.voice.thread, verb, fact)
-    state = rules.fold_petition_entries(writer.list_thread_entries(row.voice.thread))
+    state = rules.compute_petition_state_from_entries(writer.list_thread_entries(row.voice.thread))
     row.stage, row.due_on = state.stage, state.due_on
     row.save(update_fields=["stage", "due_on"])
     writer.update_thread(row.voice.thread)
@@ -129,7 +129,9 @@ def issue_petition_letter(
         _notify_petitioner(row.voice, "街道办有一份文书要交给您，凭回执也能看。", now)
 
 
-def record_letter_served(*, number: str, on: date, way: str, by: Viewer, now: datetime, key: str = "") -> None:
+def record_petition_letter_delivery(
+    *, number: str, on: date, way: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
     """Record when and how a petition's latest letter reached the speaker."""
     with write_to_register(by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is None:
@@ -148,7 +150,7 @@ def recuse_petition_staff(*, number: str, aside: Sequence[str], by: Viewer, now:
         row.save(update_fields=["aside"])
 
 
-def set_petition_limits(
+def set_petition_time_limits(
     *, limits: rules.PetitionLimits, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> PetitionRule:
     """Set local time limits for petitions from a date on; the row, not an entry, records who set them and when."""

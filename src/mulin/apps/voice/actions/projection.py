@@ -16,7 +16,7 @@ from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import RegisterWriter, group_entries_by_thread
 
 
-def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
+def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
     """Return a matter's database values from its state, except the responsible unit, which is a foreign key."""
     return {
         "title": state.title,
@@ -46,7 +46,7 @@ def build_matter_columns(state: rules.MatterState) -> dict[str, Any]:
     }
 
 
-def build_round_columns(round_state: RoundState) -> dict[str, Any]:
+def build_matter_round_db_values(round_state: RoundState) -> dict[str, Any]:
     """Return the database values of one handling round of a matter, except the unit, which is a foreign key."""
     return {
         "started_at": round_state.started_at,
@@ -73,7 +73,7 @@ def save_matter_rounds(matter: Matter, round_states: Iterable[RoundState]) -> No
     for round_state in round_states:
         is_holder = str(matter.holder.uuid) == round_state.unit
         unit = matter.holder if is_holder else Group.objects.get(uuid=round_state.unit)
-        columns = build_round_columns(round_state) | {"unit": unit, "place_path": matter.place_path}
+        columns = build_matter_round_db_values(round_state) | {"unit": unit, "place_path": matter.place_path}
         if not Round.objects.filter(matter_id=matter.pk, number=round_state.number).update(**columns):
             Round.objects.create(matter=matter, number=round_state.number, **columns)
 
@@ -82,7 +82,7 @@ def save_matter_state(
     writer: RegisterWriter, matter: Matter, state: rules.MatterState, saved_rounds: Collection[RoundState] = ()
 ) -> None:
     """Save a matter's state to its own row, its thread's row, and those of its handling rounds that changed."""
-    changed = {name: value for name, value in build_matter_columns(state).items() if getattr(matter, name) != value}
+    changed = {name: value for name, value in build_matter_db_values(state).items() if getattr(matter, name) != value}
     for name, value in changed.items():
         setattr(matter, name, value)
     if str(matter.holder.uuid) != state.holder:
@@ -114,8 +114,8 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
             row.save(update_fields=["due_on", "first_on", "wanted_on"])
 
 
-def _round_matches_state(row: Round, round_state: RoundState) -> bool:
-    expected = build_round_columns(round_state)
+def _round_row_matches_replayed_state(row: Round, round_state: RoundState) -> bool:
+    expected = build_matter_round_db_values(round_state)
     return str(row.unit.uuid) == round_state.unit and all(
         getattr(row, name) == value for name, value in expected.items()
     )
@@ -123,7 +123,7 @@ def _round_matches_state(row: Round, round_state: RoundState) -> bool:
 
 def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
     """Yield a message for each difference between a matter's rows and the state replayed from its entries."""
-    for name, value in build_matter_columns(state).items():
+    for name, value in build_matter_db_values(state).items():
         stored = getattr(matter, name)
         if stored != value:
             yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
@@ -134,7 +134,7 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
         {round_state.number: round_state for round_state in state.rounds},
     )
     if stored.keys() != round_states.keys() or not all(
-        _round_matches_state(stored[number], round_state) for number, round_state in round_states.items()
+        _round_row_matches_replayed_state(stored[number], round_state) for number, round_state in round_states.items()
     ):
         yield "各轮的答复、评议或日子"
     current = (row for row in matter.commitments.all() if row.round == state.round)
@@ -158,14 +158,14 @@ def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
     new_rounds = []
     for thread_id, thread_entries in group_entries_by_thread(entries):
-        state, matter = rules.fold_matter_entries(thread_entries), matters_by_thread[thread_id]
+        state, matter = rules.compute_matter_state_from_entries(thread_entries), matters_by_thread[thread_id]
         new_rounds += [
             Round(
                 matter=matter,
                 number=round_state.number,
                 unit=groups[round_state.unit],
                 place_path=matter.place_path,
-                **build_round_columns(round_state),
+                **build_matter_round_db_values(round_state),
             )
             for round_state in (state.rounds if state else ())
         ]

@@ -27,9 +27,9 @@ from mulin.core.records.writing import write_to_register
 CONVERT = "voice.convert_recording"
 
 
-def check_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
+def validate_optional_audio_recording(recording: bytes | ValidatedRecording | None) -> ValidatedRecording | None:
     """Validate a report's audio recording, if there is one, before any row is locked."""
-    return None if recording is None else audio.validate_recording(recording)
+    return None if recording is None else audio.validate_audio_upload(recording)
 
 
 def build_recording_payload(recording: ValidatedRecording | None) -> dict[str, str]:
@@ -47,7 +47,7 @@ def _store_recording_file(name: uuid.UUID, recording: ValidatedRecording, suffix
     }
 
 
-def store_recording(thread: Thread, recording: ValidatedRecording | None, *, role: str, now: datetime) -> None:
+def store_audio_recording(thread: Thread, recording: ValidatedRecording | None, *, role: str, now: datetime) -> None:
     """Attach a recording to a voice's thread. Call this after the last refusal: a rollback leaves the file."""
     if recording is None:
         return
@@ -57,7 +57,7 @@ def store_recording(thread: Thread, recording: ValidatedRecording | None, *, rol
     jobs.enqueue_job(CONVERT, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 
-def _convert_recording(work: JobRun) -> None:
+def _convert_recording_to_aac(work: JobRun) -> None:
     """Convert a stored recording to AAC, keeping the row's uuid, since a restore treats a missing uuid as erased."""
     row = Attachment.objects.select_related("thread").filter(uuid=work.facts["recording"]).first()
     if row is None or work.cursor.get("converted"):
@@ -91,5 +91,5 @@ def verify_recording_hashes() -> Iterator[Finding]:
             yield Finding(number, "录音和台账不一致")
 
 
-def register_conversion_job() -> None:
-    jobs.register(CONVERT, _convert_recording, title=gettext_lazy("转换录音"))
+def register_audio_conversion_job() -> None:
+    jobs.register(CONVERT, _convert_recording_to_aac, title=gettext_lazy("转换录音"))

@@ -15,7 +15,7 @@ from mulin.core.refusals import require
 STEER = "matter.steer"
 
 
-def _apply_supervision_entry(
+def _record_reminder_or_supervision(
     verb: str, number: str, *, text: str, due: date | None, by: Viewer, now: datetime, key: str
 ) -> Matter:
     with matter_transaction(number, STEER, by=by, now=now, key=key) as locked:
@@ -28,16 +28,16 @@ def _apply_supervision_entry(
         return locked.save_and_notify()
 
 
-def urge_matter_holder(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
+def remind_responsible_unit(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publicly ask a matter's responsible unit to respond by a date; the task stays until it records a step."""
-    return _apply_supervision_entry("urged", number, text=text, due=due, by=by, now=now, key=key)
+    return _record_reminder_or_supervision("urged", number, text=text, due=due, by=by, now=now, key=key)
 
 
 def supervise_matter(*, number: str, text: str, due: date, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Put a matter under the office's supervision until it is settled, or set the next review date."""
-    return _apply_supervision_entry("watched", number, text=text, due=due, by=by, now=now, key=key)
+    return _record_reminder_or_supervision("watched", number, text=text, due=due, by=by, now=now, key=key)
 
 
 def end_matter_supervision(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """End the supervision of an unsettled matter, with a reason."""
-    return _apply_supervision_entry("unwatched", number, text=text, due=None, by=by, now=now, key=key)
+    return _record_reminder_or_supervision("unwatched", number, text=text, due=None, by=by, now=now, key=key)

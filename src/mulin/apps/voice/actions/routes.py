@@ -12,7 +12,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route
-from mulin.apps.voice.queries.routes import invalidate_route_cache
+from mulin.apps.voice.queries.routes import invalidate_assignment_route_cache
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
@@ -21,7 +21,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
-def add_route(
+def add_assignment_route(
     *, place: Place, category: str, unit: Group, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> Route:
     """Make a unit responsible for a category (empty: all) at a place from a date on, ending the previous route."""
@@ -39,11 +39,11 @@ def add_route(
             if row.starts_on >= starts_on:
                 raise Refusal(
                     _("这里的这一类，已经从 %(day)s 起归%(unit)s了；请先停掉那一条。")
-                    % _build_route_message_params(row)
+                    % _build_assignment_route_message_params(row)
                 )
             row.ends_on = starts_on - timedelta(days=1)
             row.save(update_fields=["ends_on"])
-        invalidate_route_cache(to_local_date(now))
+        invalidate_assignment_route_cache(to_local_date(now))
         return Route.objects.create(
             place=place,
             place_path=place.path,
@@ -56,15 +56,15 @@ def add_route(
         )
 
 
-def _build_route_message_params(row: Route) -> dict[str, object]:
+def _build_assignment_route_message_params(row: Route) -> dict[str, object]:
     return {"day": row.starts_on, "unit": row.unit.name}
 
 
-def end_route(*, route: Route, by: Viewer, now: datetime) -> None:
+def end_assignment_route(*, route: Route, by: Viewer, now: datetime) -> None:
     """End a rule that routes matters to a unit, from today on; ending it again changes nothing."""
     if not by.can(VERB, route.place_path):
         raise Http404
     day = to_local_date(now) - timedelta(days=1)
     with transaction.atomic():
         Route.objects.filter(pk=route.pk, ends_on=None).update(ends_on=max(day, route.starts_on - timedelta(days=1)))
-        invalidate_route_cache(to_local_date(now))
+        invalidate_assignment_route_cache(to_local_date(now))

@@ -40,7 +40,7 @@ class ResponseClassValues:
     promise_days: int = 60
 
 
-def set_response_class(
+def add_response_class_version(
     *, code: str, version: ResponseClassValues, starts_on: date, source: str, by: Viewer, now: datetime
 ) -> ResponseClass:
     """Add a version of a response class from a date on; matters opened earlier keep their version."""
@@ -79,7 +79,7 @@ def set_response_class(
     return made
 
 
-def set_minimum_sample(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
+def set_minimum_sample_size(*, least: int, starts_on: date, source: str, by: Viewer, now: datetime) -> RateRule:
     """Set, from a date on, the smallest number of cases for which a percentage is shown."""
     if not by.can_somewhere(VERB):
         raise Http404

@@ -29,7 +29,7 @@ class SpeakerAction(models.TextChoices):
 WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
 
 
-def run_speaker_action(
+def run_action_on_own_voice(
     *, number: str, what: str, text: str, by: Viewer, now: datetime, for_unit: bool = False, key: str = ""
 ) -> None:
     """Run a resident's action on their own report; `for_unit` means they were told the unit reads the text."""
@@ -39,12 +39,12 @@ def run_speaker_action(
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
             number=number, words=text, for_unit=for_unit, by=by, now=now, key=key
         ),
-        SpeakerAction.CONFIRM: lambda: intake.confirm_recorded_words(number=number, by=by, now=now),
+        SpeakerAction.CONFIRM: lambda: intake.confirm_transcribed_voice_text(number=number, by=by, now=now),
         SpeakerAction.AGAIN: lambda: evaluations.reopen_closed_matter(
             voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key
         ),
-        SpeakerAction.SHOW: lambda: intake.set_words_public(number=number, public=True, by=by, now=now),
-        SpeakerAction.HIDE: lambda: intake.set_words_public(number=number, public=False, by=by, now=now),
+        SpeakerAction.SHOW: lambda: intake.set_voice_publication_consent(number=number, public=True, by=by, now=now),
+        SpeakerAction.HIDE: lambda: intake.set_voice_publication_consent(number=number, public=False, by=by, now=now),
         SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now),
         SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True),
     }

@@ -52,7 +52,7 @@ def _find_removable_evaluation(
     return rows.select_related("comment").first()
 
 
-def _forbid_unit_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
+def _forbid_unit_edits_during_evaluation(by: Viewer, held: MatterTransaction | None) -> None:
     if held is not None and held.state.phase in JUDGING and is_viewer_in_responsible_unit(by, held.matter, held.state):
         raise Refusal(_("正在请大家评这件事：办事的单位不能改是谁说的，也不能去掉评议。"))
 
@@ -74,7 +74,7 @@ def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter)
         erase_sealed_text(comment, now=writer.now)
 
 
-def _move_to_new_speakers_home(voice: Voice, person: Person) -> None:
+def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
     """Replace the wrong speaker's home, as a voice's place and problem location, with the right speaker's."""
     if voice.speaker is None or voice.place_id != voice.speaker.place_id:
         return
@@ -99,13 +99,13 @@ def reassign_voice_speaker(
         gate.require_permission(by, "voice.record", voice)
         gate.require_permission(by, "read", person)
         require_active_voice(voice)
-        _forbid_unit_during_evaluation(by, held)
+        _forbid_unit_edits_during_evaluation(by, held)
         if voice.confidential:
             raise Refusal(_("来电人要求保密，这条诉求不能记到居民名下。"))
         if voice.speaker_id == person.pk:
             raise Refusal(_("这条诉求记的就是这一位。"))
         was = str(voice.speaker.uuid) if voice.speaker else ""
-        _move_to_new_speakers_home(voice, person)
+        _move_voice_to_corrected_address(voice, person)
         judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
         voice.speaker, voice.speaker_group, voice.speaker_name, voice.confirmed_at = person, None, "", None
         if voice.spoken_by_id == person.pk:
@@ -118,20 +118,20 @@ def reassign_voice_speaker(
             {"was": was, "now": str(person.uuid), "slip_stopped": slip_astray},
             on_behalf_of="",
         )
-        if voice.words_public and not _may_publish_words(voice, number, now):
+        if voice.words_public and not _may_publish_voice_text(voice, number, now):
             voice.words_public = False
             writer.add_entry(voice.thread, "consent_withdrawn", {}, on_behalf_of="")
         voice.save()
         if judged is not None:
             _delete_evaluation(judged, voice, writer)
-        speakers.refresh_matter_speakers([voice], writer, unjudged=[number] if judged else ())
+        speakers.refresh_matter_evaluators([voice], writer, unjudged=[number] if judged else ())
         notifications.readdress_pending_notifications(
             Addressee(number, person, voice.place_path, phone=bool(voice.speaker_phone)), now=now
         )
     return voice
 
 
-def _may_publish_words(voice: Voice, number: str, now: datetime) -> bool:
+def _may_publish_voice_text(voice: Voice, number: str, now: datetime) -> bool:
     """Return whether the speaker's words may stay public; under 14 that needs a guardian's consent."""
     person = voice.speaker
     child = person is not None and people.needs_guardian_consent(person, now=now)
@@ -148,10 +148,10 @@ def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -
         held = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         gate.require_permission(by, "voice.judge", voice)
-        _forbid_unit_during_evaluation(by, held)
+        _forbid_unit_edits_during_evaluation(by, held)
         judged = _find_removable_evaluation(held, voice, STAFF_RECORDED_METHODS)
         if judged is None:
             raise Refusal(_("没有能去掉的评议。已经了结的，本人可以说“又出问题了”。"))
         _delete_evaluation(judged, voice, writer)
-        speakers.refresh_matter_speakers([voice], writer, unjudged=[number])
+        speakers.refresh_matter_evaluators([voice], writer, unjudged=[number])
     return voice

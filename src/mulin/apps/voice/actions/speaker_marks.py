@@ -52,13 +52,13 @@ def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdenti
 def map_repeat_speakers(numbers: Sequence[str], *, before: Sequence[str] = ()) -> dict[str, str]:
     """Map each further report by the same person to their first one; `before` are the reports already linked."""
     return (
-        speakers.map_repeats_to_first_voice(_load_speaker_identities([*before, *numbers])[0])
+        speakers.map_repeat_voices_to_first(_load_speaker_identities([*before, *numbers])[0])
         if len(numbers) + len(before) > 1
         else {}
     )
 
 
-def update_speaker_marks(
+def update_matter_evaluator_flags(
     locked: FoldedTransaction[rules.MatterState], *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> bool:
     """Record any change in which of a matter's reports share an author or may evaluate; return True if changed.
@@ -75,16 +75,18 @@ def update_speaker_marks(
         *judge,
         *(identity.voice for identity in identities if identity.person and identity.voice in state.following),
     }
-    payload = speakers.build_speaker_marks_payload(state, identities, gone, judge)
+    payload = speakers.build_evaluator_flags_payload(state, identities, gone, judge)
     if undone := sorted({*unjudged} & state.judged.keys()):
         payload["unjudged"] = undone
     if payload:
-        after = speakers.apply_speaker_marks(state, payload)
+        after = speakers.apply_evaluator_flag_changes(state, payload)
         locked.apply_entry("speakers_marked", {**payload, "speakers": len(after.speakers)}, on_behalf_of="")
     return bool(payload)
 
 
-def save_speaker_marks(matter: Matter, before: dict[str, SpeakerMark], after: dict[str, SpeakerMark]) -> None:
+def save_evaluator_flags_to_links(
+    matter: Matter, before: dict[str, SpeakerMark], after: dict[str, SpeakerMark]
+) -> None:
     """Copy a matter's changed evaluator flags (may evaluate, same author as) to its `VoiceLink` rows."""
     changed = [voice for voice in before.keys() | after.keys() if before.get(voice) != after.get(voice)]
     if not changed:
@@ -96,12 +98,12 @@ def save_speaker_marks(matter: Matter, before: dict[str, SpeakerMark], after: di
         VoiceLink.objects.filter(matter=matter, voice=pks[voice]).update(same_as=pks.get(first), judges=judges)
 
 
-def find_speaker_mark_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
+def find_evaluator_flag_mismatches(matter: Matter, state: rules.MatterState) -> Iterator[str]:
     """Yield a message if a matter's stored evaluator flags differ from its entries; load `matter` with `LINKS`."""
     stored = {
         link.voice.thread.number: SpeakerMark(link.same_as.thread.number if link.same_as else "", link.judges)
         for link in matter.links.all()
     }
-    expected = {} if state.phase is rules.Phase.MERGED else speakers.compute_speaker_marks(state)
+    expected = {} if state.phase is rules.Phase.MERGED else speakers.compute_evaluator_flags(state)
     if stored != {voice: mark for voice, mark in expected.items() if voice in state.voices}:
         yield "哪几条民声是一个人说的，或者谁参加评议"

@@ -36,7 +36,7 @@ def _list_unsettled_matter_numbers(voices: Iterable[Voice]) -> list[str]:
     return sorted(set(Matter.objects.filter(here, UNSETTLED).values_list("thread__number", flat=True)))
 
 
-def refresh_matter_speakers(
+def refresh_matter_evaluators(
     voices: Iterable[Voice], writer: RegisterWriter, *, judge: Collection[str] = (), unjudged: Collection[str] = ()
 ) -> None:
     """Recompute who may evaluate the unsettled matters of reports whose authors have changed.
@@ -46,7 +46,7 @@ def refresh_matter_speakers(
     """
     for number in _list_unsettled_matter_numbers(voices):
         locked = lock_matter(writer, number)
-        if speaker_marks.update_speaker_marks(locked, judge=judge, unjudged=unjudged):
+        if speaker_marks.update_matter_evaluator_flags(locked, judge=judge, unjudged=unjudged):
             if locked.state.phase in JUDGING:
                 evaluations.recompute_matter_outcome(locked)
             locked.save_and_notify()
@@ -59,7 +59,7 @@ def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransacti
     return lock_matter(writer, found) if found else None
 
 
-def forbid_interested_withdrawal(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
+def forbid_withdrawal_by_interested_staff(by: Viewer, voice: Voice, held: MatterTransaction | None) -> None:
     """Refuse to let the responsible unit or a report's recorder withdraw it for its author during evaluation.
 
     A withdrawal would remove an evaluation.
@@ -91,7 +91,7 @@ def promote_follower_to_evaluator(*, number: str, by: Viewer, now: datetime) -> 
         if by.person and voice.speaker is None and number in by.slips and not voice.confidential:
             voice.speaker = Person.objects.get(uuid=by.person)
             voice.save(update_fields=["speaker"])
-        refresh_matter_speakers([voice], writer, judge=[number])
+        refresh_matter_evaluators([voice], writer, judge=[number])
     return voice
 
 
@@ -99,17 +99,17 @@ def promote_followers_to_evaluators(voices: Iterable[Voice], writer: RegisterWri
     """Let these reports' authors evaluate their matter instead of only following it, as staff have met them."""
     rows = Voice.objects.filter(pk__in=[voice.pk for voice in voices], links__judges=False, links__undone_at=None)
     if follow := list(rows.select_related("thread").distinct()):
-        refresh_matter_speakers(follow, writer, judge=[voice.thread.number for voice in follow])
+        refresh_matter_evaluators(follow, writer, judge=[voice.thread.number for voice in follow])
 
 
-def on_people_moved(event: PeopleMoved) -> None:
+def on_person_identities_changed(event: PeopleMoved) -> None:
     """Refresh matters' speakers after person records were merged or split, or a name or phone number changed."""
     voices = Voice.objects.filter(speaker__uuid__in=event.people, links__undone_at=None)
     standing = list(voices.filter(links__matter__phase__in=[*LIVE, *JUDGING]).distinct())
     if standing:
         with write_to_register(by=SYSTEM, now=event.at) as writer:
-            refresh_matter_speakers(standing, writer)
+            refresh_matter_evaluators(standing, writer)
 
 
 def subscribe_to_people_events() -> None:
-    events.subscribe(PeopleMoved, on_people_moved)
+    events.subscribe(PeopleMoved, on_person_identities_changed)

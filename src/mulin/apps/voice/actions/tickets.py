@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, speakers
-from mulin.apps.voice.actions.confidential import conceal_caller
+from mulin.apps.voice.actions.confidential import unlink_confidential_caller
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME, Speaker
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
@@ -42,7 +42,7 @@ class HotlineTicket:
     confidential: bool = False
 
 
-def _check_ticket(ticket: HotlineTicket, now: datetime, voice: Voice | None = None) -> str:
+def _validate_hotline_ticket(ticket: HotlineTicket, now: datetime, voice: Voice | None = None) -> str:
     """Validate a hotline ticket and return its normalised number."""
     number = normalise_ticket_number(ticket.number)
     if not number or len(number) > LONGEST_NUMBER:
@@ -65,7 +65,7 @@ def _check_ticket(ticket: HotlineTicket, now: datetime, voice: Voice | None = No
     return number
 
 
-def record_ticket(
+def record_hotline_ticket(
     *,
     ticket: HotlineTicket,
     words: str,
@@ -96,7 +96,7 @@ def record_ticket(
                 where, find_place_by_description(community.path, where) if where else None, for_unit=True
             ),
             with_slip=False,
-            ticket=_check_ticket(ticket, now),
+            ticket=_validate_hotline_ticket(ticket, now),
             ticket_due_at=ticket.due_at,
             handed_at=ticket.handed_at,
             confidential=ticket.confidential,
@@ -105,7 +105,7 @@ def record_ticket(
     return voice
 
 
-def _save_and_update_deadline(
+def _save_voice_with_hotline_deadline(
     writer: RegisterWriter, voice: Voice, held: MatterTransaction | None, was: datetime | None
 ) -> None:
     """Save a voice and update its own or its matter's deadline to follow the hotline's."""
@@ -119,7 +119,7 @@ def _save_and_update_deadline(
         held.save_and_notify()
 
 
-def correct_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datetime) -> Voice:
+def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datetime) -> Voice:
     """Set or correct a voice's hotline ticket details; a new deadline requires a new reply."""
     with write_to_register(by=by, now=now) as writer:
         # The matter is locked before the voice, as in every other action.
@@ -127,7 +127,7 @@ def correct_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datet
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         require_active_voice(voice)
-        checked = _check_ticket(ticket, now, voice)
+        checked = _validate_hotline_ticket(ticket, now, voice)
         if ticket == HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
             return voice
         was, concealing = voice.hotline_limit, ticket.confidential and not voice.confidential
@@ -138,20 +138,20 @@ def correct_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, now: datet
         if concealing:
             if voice.words_public:
                 writer.add_entry(voice.thread, "consent_withdrawn", {})
-            conceal_caller(voice)
+            unlink_confidential_caller(voice)
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, place_path=voice.place_path)
         writer.add_entry(voice.thread, "ticket_noted", {})
-        _save_and_update_deadline(writer, voice, held, was)
+        _save_voice_with_hotline_deadline(writer, voice, held, was)
         if concealing:
-            speakers.refresh_matter_speakers([voice], writer)
+            speakers.refresh_matter_evaluators([voice], writer)
             search_index.refresh_search_index(search.VOICE, [voice.pk])
             draft = notifications.Addressee(number, None, voice.place_path, phone=bool(voice.speaker_phone))
             notifications.readdress_pending_notifications(draft, now=now)
     return voice
 
 
-def _lock_ticket_voice(number: str, by: Viewer) -> Voice:
+def _lock_hotline_ticket_voice(number: str, by: Viewer) -> Voice:
     voice = lock_voice(number)
     gate.require_permission(by, "matter.open", voice)
     if not voice.ticket or voice.state == Voice.State.MISTAKE:
@@ -162,7 +162,7 @@ def _lock_ticket_voice(number: str, by: Viewer) -> Voice:
 def save_ticket_reply(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Voice:
     """Save the worker's reply to a hotline ticket as sealed text; an empty one restores the generated draft."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _lock_ticket_voice(number, by)
+        voice = _lock_hotline_ticket_voice(number, by)
         if idempotency.claim_form_token(key, now=now) is None:
             writer.add_entry(
                 voice.thread,
@@ -177,9 +177,9 @@ def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool
     """Mark a ticket's reply as sent to the hotline, which lifts the hotline's deadline, or undo that."""
     with write_to_register(by=by, now=now) as writer:
         held = speakers.lock_matter_of_voice(writer, number)
-        voice = _lock_ticket_voice(number, by)
+        voice = _lock_hotline_ticket_voice(number, by)
         if replied != (voice.replied_at is not None):
             was, voice.replied_at = voice.hotline_limit, now if replied else None
             writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
-            _save_and_update_deadline(writer, voice, held, was)
+            _save_voice_with_hotline_deadline(writer, voice, held, was)
     return voice

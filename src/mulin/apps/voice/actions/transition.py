@@ -15,8 +15,8 @@ from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.projection import save_matter_state
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.door_numbers import find_disclosed_door_path, find_door_numbers, find_doors_in_payload
-from mulin.apps.voice.rules.speakers import SpeakerMark, compute_speaker_marks
+from mulin.apps.voice.rules.door_numbers import find_door_numbers, find_doors_in_payload, find_mentioned_speaker_door
+from mulin.apps.voice.rules.speakers import SpeakerMark, compute_evaluator_flags
 from mulin.apps.voice.rules.state import RoundState
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -28,7 +28,7 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 from mulin.core.refusals import Refusal
 
 
-def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
+def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]) -> None:
     """Refuse public text that names a reporting resident's door; `voices` is queried only if it names any door."""
     doors = find_doors_in_payload(payload)
     if not doors:
@@ -40,7 +40,7 @@ def forbid_speaker_addresses(payload: Mapping[str, Any], voices: QuerySet[Voice]
             door_path for place_kind, door_path in ((kind, path), (home_kind, home_path)) if place_kind == Kind.DOOR
         }
         addresses += f"{address}\n"
-    if find_disclosed_door_path(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
+    if find_mentioned_speaker_door(doors, paths) or {*doors} & {*find_door_numbers(addresses)}:
         raise Refusal(_("这里大家都看得到，不能写反映人的门牌。写到楼栋就行；要上门的人另外看得到地方。"))
 
 
@@ -55,7 +55,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     saved_marks: dict[str, SpeakerMark] = field(init=False)
 
     def __post_init__(self) -> None:
-        self.saved_rounds, self.saved_marks = self.state.rounds, compute_speaker_marks(self.state)
+        self.saved_rounds, self.saved_marks = self.state.rounds, compute_evaluator_flags(self.state)
 
     @property
     def thread(self) -> Thread:
@@ -73,7 +73,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         after = rules.apply_matter_entry(self.state, entry)
         assert after is not None  # noqa: S101  an opened matter always has a state
         if find_doors_in_payload(entry.payload):
-            forbid_speaker_addresses(
+            forbid_publishing_speaker_addresses(
                 entry.payload, Voice.objects.filter(links__matter=self.matter, links__undone_at=None)
             )
         return after
@@ -85,9 +85,11 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
         if any(entry.verb in speaker_marks.SPEAKER_CHANGING_EVENT_TYPES for entry in self.new_entries):
-            speaker_marks.update_speaker_marks(self)
+            speaker_marks.update_matter_evaluator_flags(self)
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
-        speaker_marks.save_speaker_marks(self.matter, self.saved_marks, marks := compute_speaker_marks(self.state))
+        speaker_marks.save_evaluator_flags_to_links(
+            self.matter, self.saved_marks, marks := compute_evaluator_flags(self.state)
+        )
         self.saved_rounds, self.saved_marks = self.state.rounds, marks
         notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
@@ -97,7 +99,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 def lock_matter(writer: RegisterWriter, number: str) -> MatterTransaction:
     """Lock a matter and replay its state in an open transaction, for system steps and multi-row actions."""
     matter = lock_row_or_404(Matter, "thread", "holder", thread__number=number)
-    state = rules.fold_matter_entries(writer.list_thread_entries(matter.thread))
+    state = rules.compute_matter_state_from_entries(writer.list_thread_entries(matter.thread))
     assert state is not None  # noqa: S101  a row is created only with an `opened` entry
     return MatterTransaction(writer, state, matter)
 

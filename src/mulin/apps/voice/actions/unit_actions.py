@@ -15,7 +15,7 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import commitments
-from mulin.apps.voice.actions.confidential import forbid_naming_matter_callers
+from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.deadlines import clean_due_date
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
@@ -78,7 +78,7 @@ def _store_public_photos(locked: MatterTransaction, photos: Sequence[Photo], rol
     return [row.sha256 for row in stored]
 
 
-def _require_text(text: str, error_message: str) -> str:
+def _require_non_blank_text(text: str, error_message: str) -> str:
     if not text.strip():
         raise Refusal(error_message)
     return text.strip()
@@ -97,7 +97,7 @@ def decline_matter(
     *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None
 ) -> Matter:
     """Decline a matter with a reason; it returns to the sub-district office at once and its deadline stays."""
-    clean_reason = _require_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
+    clean_reason = _require_non_blank_text(reason, _("请写明为什么不归你们管，最好说出该找谁。"))
     with _lock_matter_for_unit(number, by, now, relayed=relayed) as locked:
         office = get_subdistrict_office()
         # The sub-district office is the last resort: there is nobody to return the matter to.
@@ -117,7 +117,7 @@ def make_commitment(
     A date beyond the response class's limit counts only once the community agrees; until then the latest
     permitted date applies.
     """
-    clean_text = _require_text(what, _("请写明承诺办什么。"))[:300]
+    clean_text = _require_non_blank_text(what, _("请写明承诺办什么。"))[:300]
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
@@ -132,7 +132,7 @@ def propose_commitment_date(
 
     A reason is required. Without `commitment`, the one that is due last is meant.
     """
-    clean_reason = _require_text(text, _("请写明延期的原因。"))
+    clean_reason = _require_non_blank_text(text, _("请写明延期的原因。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if locked.is_replay:
             return locked.matter
@@ -150,12 +150,12 @@ def set_next_milestone(
     The community must agree to a date beyond the response class's limit, to a later date for the same
     milestone, and to any date after a missed milestone.
     """
-    clean_text = _require_text(text, _("请写明下一步是什么。"))[:300]
+    clean_text = _require_non_blank_text(text, _("请写明下一步是什么。"))[:300]
     with _lock_matter_for_unit(number, by, now, key, relayed=relayed) as locked:
         if locked.is_replay:
             return locked.matter
         payload = {"text": clean_text, "due": clean_due_date(due, now)}
-        latest_allowed = commitments.compute_latest_unapproved_date(locked, now)
+        latest_allowed = commitments.compute_max_date_without_approval(locked, now)
         state = locked.state
         if state.own_due is not None and state.milestone and commitments.is_same_wording(state.milestone, clean_text):
             latest_allowed = min(latest_allowed, to_deadline_day(state.own_due))
@@ -175,7 +175,7 @@ def report_matter_progress(
     BadFile
         A photo is invalid.
     """
-    clean_text = _require_text(text, _("请写一句进展。"))
+    clean_text = _require_non_blank_text(text, _("请写一句进展。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if not locked.is_replay:
             locked.apply_entry(
@@ -205,7 +205,7 @@ def deliver_commitment(
     BadFile
         A photo is invalid.
     """
-    clean_text = _require_text(text, _("请写明办成了什么样。"))
+    clean_text = _require_non_blank_text(text, _("请写明办成了什么样。"))
     if not (photos or without_photo):
         raise Refusal(_("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
@@ -237,10 +237,10 @@ def deliver_commitment(
         return locked.save_and_notify()
 
 
-def explain_cannot_be_done(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
+def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:
     """Record why a matter cannot be resolved, and on what ground; its speakers may object."""
-    clean_reason = _require_text(text, _("请用大白话说明为什么办不了。"))
-    clean_ground = _require_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
+    clean_reason = _require_non_blank_text(text, _("请用大白话说明为什么办不了。"))
+    clean_ground = _require_non_blank_text(ground, _("请写明依据：哪条规定，或者什么实际情况。"))
     with _lock_matter_for_unit(number, by, now) as locked:
         window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
         locked.apply_entry(
@@ -254,7 +254,7 @@ def explain_cannot_be_done(*, number: str, text: str, ground: str, by: Viewer, n
 
 def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Publish a unit's reply to the evaluations; a unit that held the matter before escalation may reply too."""
-    clean_text = _require_text(text, _("请写下答复。"))
+    clean_text = _require_non_blank_text(text, _("请写下答复。"))
     with matter_transaction(number, None, by=by, now=now, key=key) as locked:
         involved_units = by.groups & locked.state.owners
         if not involved_units:
@@ -265,14 +265,16 @@ def reply_to_evaluation(*, number: str, text: str, by: Viewer, now: datetime, ke
         if locked.is_replay:
             return locked.matter
         if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
-            forbid_naming_matter_callers(locked.matter.pk, clean_text)
+            forbid_exposing_matter_hotline_callers(locked.matter.pk, clean_text)
         locked.apply_entry("replied", {"text": clean_text, "unit": unit.name})
         return locked.save_and_notify()
 
 
-def request_call_to_speaker(*, number: str, text: str, by: Viewer, now: datetime, key: str = "") -> CallRequest:
+def request_call_to_reporting_resident(
+    *, number: str, text: str, by: Viewer, now: datetime, key: str = ""
+) -> CallRequest:
     """Ask the service counter to contact a matter's speaker for the unit."""
-    clean_text = _require_text(text, _("请写明要问什么、什么时候方便。"))[:300]
+    clean_text = _require_non_blank_text(text, _("请写明要问什么、什么时候方便。"))[:300]
     with _lock_matter_for_unit(number, by, now, key) as locked:
         earlier_request = (
             CallRequest.objects.filter(matter=locked.matter, text=clean_text).order_by("-pk").first()
@@ -302,7 +304,7 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
         matter.thread.changed_at, now
     )
     state = (
-        rules.fold_matter_entries(load_thread_entries(matter.thread))
+        rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
         if just_accepted and gate.has_permission(viewer, "answer", matter)
         else None
     )
@@ -313,7 +315,7 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
     )
 
 
-def undo_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
+def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
     with matter_transaction(number, "answer", by=by, now=now) as locked:
         matter, state = locked.matter, locked.state
@@ -331,7 +333,7 @@ def undo_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
         )
 
 
-def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+def propose_matter_handover(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Ask another unit to take a matter over; until it agrees, the present unit and deadline stay."""
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title})
@@ -347,7 +349,7 @@ def propose_handover(*, number: str, unit: Group, text: str, by: Viewer, now: da
         return locked.save_and_notify()
 
 
-def answer_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
+def accept_or_refuse_handover(*, number: str, agreed: bool, text: str, by: Viewer, now: datetime) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
     with matter_transaction(number, None, by=by, now=now) as locked:
         if not locked.state.handover:

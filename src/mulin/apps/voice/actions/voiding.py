@@ -9,7 +9,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions.imported import is_closed_as_imported
+from mulin.apps.voice.actions.imported import is_voice_closed_by_import
 from mulin.apps.voice.actions.intake import close_waiting_voice
 from mulin.apps.voice.actions.locking import lock_voice
 from mulin.apps.voice.actions.receipts import Receipt
@@ -31,7 +31,7 @@ def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
         voice = lock_voice(number)
         if by.ref != SYSTEM.ref:
             gate.require_permission(by, "voice.record", voice)
-        if voice.state != Voice.State.WAITING and not is_closed_as_imported(voice):
+        if voice.state != Voice.State.WAITING and not is_voice_closed_by_import(voice):
             said = _("%(number)s 已经处理过了（%(state)s），不能撤销。")
             raise Refusal(said % {"number": number, "state": voice.get_state_display()})
         if voice.confirmed_at or voice.corrections.exists():

@@ -23,7 +23,7 @@ from mulin.core.workbench import Action
 from mulin.engines import typeset
 
 
-def read_ticked_numbers(request: Request, name: str = "n") -> list[str]:
+def read_selected_reference_numbers(request: Request, name: str = "n") -> list[str]:
     """Return the reference numbers submitted under a parameter name, skipping non-ASCII or unprintable values."""
     sent = request.POST.getlist(name) or request.GET.getlist(name)
     return [number for number in sent[:MAX_BATCH_SIZE] if number.isascii() and number.isprintable()]

@@ -42,12 +42,12 @@ from mulin.core.workbench import (
 MAX_SIDE_ROWS = 100  # follow-ups of today, and requests of units, that the page shows
 
 
-def _build_speaker_cell(voice: Any) -> Cell:
+def _build_speaker_name_cell(voice: Any) -> Cell:
     names = dict.fromkeys((get_community_title(voice.place_path), voice.place.title))
     return Cell(voice.speaker_label, note=" · ".join(names))
 
 
-def _build_attempts_cell(voice: Any) -> Cell:
+def _build_call_attempts_cell(voice: Any) -> Cell:
     text = (
         ngettext("已拨 %(n)s 次", "已拨 %(n)s 次", voice.tries) % {"n": voice.tries} if voice.tries else _("还没打过")
     )
@@ -72,10 +72,10 @@ def _build_call_list_columns(viewer: Viewer, now: datetime) -> list[Column]:
         return Cell(_("登记回访"), href=reverse("voice:judge_desk", args=[voice.thread.number]), style="button")
 
     return [
-        Column(pgettext("field", "反映人"), _build_speaker_cell, sort="place_path"),
+        Column(pgettext("field", "反映人"), _build_speaker_name_cell, sort="place_path"),
         Column(pgettext("kind", "事项"), lambda voice: Cell(voice.about, note=voice.thread.number), sort="about"),
         Column(_("回访期限"), lambda voice: build_deadline_cell(voice.last_day, now), sort="last_day"),
-        Column(_("拨打情况"), _build_attempts_cell, sort="tries"),
+        Column(_("拨打情况"), _build_call_attempts_cell, sort="tries"),
         Column(_("电话"), build_call_cell),
         Column(_("回访"), build_follow_up_cell),
     ]

@@ -14,7 +14,7 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.categories import EDIT, GO_BACK, activate_classifier_version, set_category
+from mulin.apps.voice.actions.categories import EDIT, GO_BACK, activate_classifier_version, create_or_reword_category
 from mulin.apps.voice.actions.classifier_training import VERSIONS_KEPT, parse_confusion_matrix
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
@@ -49,7 +49,9 @@ class CategoryAccuracyRow:
     of: int
 
 
-def _build_accuracy_rows(rows: list[Category], table: dict[tuple[str, str], int]) -> list[CategoryAccuracyRow]:
+def _build_classifier_accuracy_rows(
+    rows: list[Category], table: dict[tuple[str, str], int]
+) -> list[CategoryAccuracyRow]:
     return [
         CategoryAccuracyRow(
             row,
@@ -61,7 +63,7 @@ def _build_accuracy_rows(rows: list[Category], table: dict[tuple[str, str], int]
     ]
 
 
-def _list_confused_categories(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
+def _list_categories_classifier_confuses(table: dict[tuple[str, str], int]) -> list[tuple[str, str, int]]:
     wrong = sorted(((n, pair) for pair, n in table.items() if pair[0] != pair[1]), key=lambda one: (-one[0], one[1]))
     return [
         (categories.get_category_name(truth), categories.get_category_name(said), n)
@@ -82,7 +84,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
     listing = Listing(
         title=_("事项类别"),
         subtitle=_("受理时按原话提示三个类别，由社工选定"),
-        rows=_build_accuracy_rows(categories.list_categories_on(to_local_date(now)), table),
+        rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), table),
         columns=[
             Column(
                 gettext_lazy("类别"),
@@ -105,7 +107,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
     context = {
         "versions": versions,
         "current": current,
-        "pairs": _list_confused_categories(table),
+        "pairs": _list_categories_classifier_confuses(table),
         "corrections": [
             (row, categories.get_category_name(row.was), categories.get_category_name(row.category))
             for row in corrected.order_by("-at", "-pk")[:CORRECTIONS]
@@ -137,7 +139,7 @@ def edit_category(request: Request, code: str = "") -> HttpResponse:
     initial = {name: getattr(row, name) for name in fields} if row else {"order": 50}
 
     def save_category(form: CategoryForm) -> None:
-        made = set_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
+        made = create_or_reword_category(**{"code": code, **form.cleaned_data}, by=request.viewer, now=now)
         messages.success(request, _("已保存：%(name)s。今夜起按新的关键词提示。") % {"name": made.name})
 
     action = Action(

@@ -15,11 +15,11 @@ from mulin.apps.voice.actions.evaluations import record_call_attempt
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS, is_evaluation_removable
 from mulin.apps.voice.desk import saved_phrases
-from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_words_form
+from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_single_textarea_form
 from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
-from mulin.apps.voice.queries.call_list import find_recently_listed_voice, list_speakers_callable_now
+from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up, map_voices_to_people
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import build_thread_history
@@ -61,9 +61,13 @@ def _redirect_to_next_call(request: Request) -> HttpResponse:
     return redirect("voice:calls")
 
 
-def _explain_stale_call_row(request: Request, number: str) -> HttpResponse:
+def _explain_removal_from_call_list(request: Request, number: str) -> HttpResponse:
     """Explain why a voice has left the call list that the worker still sees; any other hidden voice is a 404."""
-    voice = find_recently_listed_voice(request.viewer, number, now=timezone.now()) if request.method == "POST" else None
+    voice = (
+        find_voice_from_todays_call_list(request.viewer, number, now=timezone.now())
+        if request.method == "POST"
+        else None
+    )
     if voice is None:
         raise Http404
     why = _find_reason_not_to_call(voice) or _("这一位已经不在名单上了，不用再问；这次没有保存。")
@@ -72,13 +76,13 @@ def _explain_stale_call_row(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.judge", post=True)
-def record_follow_up(request: Request, number: str) -> HttpResponse:
+def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call; neither the unit nor the voice's recorder may evaluate."""
     viewer = request.viewer
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place")
     voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
     if voice is None:
-        return _explain_stale_call_row(request, number)
+        return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
     now = timezone.now()
     missed = "rung" in request.POST
@@ -147,7 +151,7 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
     rows = Voice.objects.select_related("thread", "place", "speaker")
     voice = gate.filter_visible(rows, viewer, "read").filter(thread__number=number).first()
     if voice is None:
-        return _explain_stale_call_row(request, number)
+        return _explain_removal_from_call_list(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
     if why := _find_reason_not_to_call(voice):
         messages.warning(request, f"{number} {why}")
@@ -161,7 +165,12 @@ def show_speaker_phone(request: Request, number: str) -> HttpResponse:
         and wanted.isdigit()
         and (call := voices.list_open_call_requests(viewer).filter(pk=wanted).first())
     ):
-        shown = {"voice": voice, "digits": digits, "call": call, "form": _build_call_action(request, call).form()}
+        shown = {
+            "voice": voice,
+            "digits": digits,
+            "call": call,
+            "form": _build_record_call_outcome_action(request, call).form(),
+        }
         response = render(request, "voice/phone.html", shown)
     elif voices.find_voice_ids_awaiting_evaluation([voice]):
         form = StaffEvaluationForm(initial={"how": Evaluation.How.PHONE})
@@ -188,7 +197,7 @@ def _get_return_url(request: Request, number: str) -> str:
     return reverse("voice:voice_desk", args=[number])
 
 
-def _build_call_action(request: Request, call: CallRequest) -> Action:
+def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Action:
     def save_call_outcome(form: WordsForm) -> None:
         matter_actions.record_call_outcome(
             request=call, outcome=form.cleaned_data["text"], by=request.viewer, now=timezone.now()
@@ -197,7 +206,7 @@ def _build_call_action(request: Request, call: CallRequest) -> Action:
     action = Action(
         _("登记联系结果"),
         save_call_outcome,
-        build_words_form(_("联系的结果（不公开）"), _("办这件事的单位看得到。")),
+        build_single_textarea_form(_("联系的结果（不公开）"), _("办这件事的单位看得到。")),
         success=_("已保存，单位能看到结果。"),
         button=_("保存"),
         intro="voice/call_request.html",
@@ -221,4 +230,4 @@ def complete_call_request(request: Request, pk: int) -> HttpResponse:
             "speakers": [voice for voice in list_linked_voices(call.matter) if voice.state not in Voice.GONE],
         },
     )
-    return serve_action(request, subject, _build_call_action(request, call))
+    return serve_action(request, subject, _build_record_call_outcome_action(request, call))

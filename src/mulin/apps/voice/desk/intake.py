@@ -26,7 +26,7 @@ from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, 
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.paper_forms import (
     format_receipt_address,
-    get_receipt_subjects,
+    get_receipt_subject_lines,
     sort_receipts_for_delivery,
 )
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
@@ -48,34 +48,34 @@ from mulin.core.workbench.action_pages import get_requested_action
 ROWS = 50
 
 
-def list_recordable_communities(viewer: Viewer) -> Any:
+def list_communities_allowed_for_intake(viewer: Viewer) -> Any:
     """Return the communities in which the viewer may record voices."""
     return list_communities().filter(viewer.build_scope_filter("voice.record", "path"))
 
 
-def _compute_heard_time(form: IntakeForm, now: datetime) -> datetime:
+def _compute_voice_received_time(form: IntakeForm, now: datetime) -> datetime:
     day = form.cleaned_data["heard_on"]
     return now if day == to_local_date(now) else datetime.combine(day, time(12), tzinfo=ZONE)
 
 
-def _find_voice_to_retype(viewer: Viewer, number: str) -> Voice | None:
+def _find_mistyped_voice_to_replace(viewer: Viewer, number: str) -> Voice | None:
     """Return the voice with this number if the viewer recorded it and it is no hotline ticket."""
     rows = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
     rows = rows.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
     return rows.filter(thread__number=number.replace("\x00", "")).first() if number else None
 
 
-def _format_voice_door(voice: Voice) -> str:
+def _format_voice_door_number(voice: Voice) -> str:
     return "" if voice.place_path == get_community_path(voice.place_path) else voice.place.title
 
 
-def _build_retype_initial(voice: Voice) -> dict[str, Any]:
+def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
     """Return the intake form's initial values as they were typed for a voice."""
     return {
         "community": get_community_path(voice.place_path),
         "heard_on": to_local_date(voice.heard_at),
         "channel": voice.channel,
-        "door": _format_voice_door(voice),
+        "door": _format_voice_door_number(voice),
         "name": getattr(voice.spoken_by or voice.speaker or voice.speaker_group, "name", voice.speaker_name),
         "for_whom": voice.speaker.name if voice.spoken_by and voice.speaker else "",
         "words": voice.words.text,
@@ -110,7 +110,7 @@ def save_intake_form(
     data = form.cleaned_data
     place: Place = data["community"]
     with refusal_as_form_error(form, "door") as tried:
-        if wrong and _format_voice_door(wrong) == data["door"] and wrong.place_path.startswith(place.path):
+        if wrong and _format_voice_door_number(wrong) == data["door"] and wrong.place_path.startswith(place.path):
             place = wrong.place
         elif data["door"].strip():
             place = get_or_create_door(community=place, text=data["door"], by=viewer, now=now)
@@ -126,7 +126,7 @@ def save_intake_form(
             place=place,
             speaker=identify_speaker(form, place, viewer, now),
             where=parse_problem_location(data["where"], home=place, at_home=data["at_home"]),
-            heard_at=_compute_heard_time(form, now),
+            heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
             with_slip=False,
             stack=stack,
@@ -149,10 +149,10 @@ def _get_default_community_path(viewer: Viewer) -> str:
 
 def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpResponse:
     viewer = request.viewer
-    mine = list_recordable_communities(viewer)
+    mine = list_communities_allowed_for_intake(viewer)
     now = timezone.now()
     rows = (
-        voices.list_batch_voices(viewer, stack)
+        voices.list_intake_batch_voices(viewer, stack)
         if stack
         else voices.list_voices_typed_by(viewer)
         .filter(stack__isnull=True, recorded_at__gte=datetime.combine(to_local_date(now), time(), ZONE))
@@ -168,8 +168,10 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         "channel": last.channel if last else (Channel.PAPER if stack else Channel.COUNTER),
     }
     sticky |= _prefill_speaker(request)
-    wrong = _find_voice_to_retype(viewer, request.GET.get("anew", ""))
-    form = IntakeForm(request.POST or None, communities=mine, initial=_build_retype_initial(wrong) if wrong else sticky)
+    wrong = _find_mistyped_voice_to_replace(viewer, request.GET.get("anew", ""))
+    form = IntakeForm(
+        request.POST or None, communities=mine, initial=_prefill_form_from_mistyped_voice(wrong) if wrong else sticky
+    )
     status = 200
     if request.method == "POST":
         status = 422
@@ -200,15 +202,15 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
         "page": shown,
         "stack": stack,
         "wrong": wrong,
-        "to_print": voices.list_numbers_without_receipt(rows),
+        "to_print": voices.list_voice_numbers_without_receipt(rows),
         "print_form": TokenForm(),
-        "open_stacks": voices.list_unprinted_batches(viewer) if stack is None and not near else [],
+        "open_stacks": voices.list_batches_with_unprinted_receipts(viewer) if stack is None and not near else [],
     }
     return render(request, "voice/line.html", context, status=status)
 
 
 @declare_page_access(verb="voice.record", post=True)
-def show_counter_intake(request: Request) -> HttpResponse:
+def show_walk_in_intake_form(request: Request) -> HttpResponse:
     """Show and process the form for recording residents' reports one at a time at the service counter."""
     return _serve_intake_form(request, None)
 
@@ -225,7 +227,7 @@ def start_intake_batch(request: Request) -> HttpResponse:
 def show_intake_batch(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Show and process the intake form for a batch of paper notes, or reprint the batch's receipts."""
     return (
-        _serve_reprint(request, stack)
+        _serve_receipt_reprint_form(request, stack)
         if get_requested_action(request) == "reprint"
         else _serve_intake_form(request, stack)
     )
@@ -237,9 +239,9 @@ class ReprintForm(TokenForm):
     named_only = forms.BooleanField(label=gettext_lazy("匿名的不印"), required=False)
 
 
-def _serve_reprint(request: Request, stack: uuid.UUID) -> HttpResponse:
+def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpResponse:
     """Reprint all receipts of a batch, which invalidates those printed before."""
-    rows = voices.list_batch_voices(request.viewer, stack).order_by("pk")
+    rows = voices.list_intake_batch_voices(request.viewer, stack).order_by("pk")
     numbers = list(rows.values_list("thread__number", flat=True)[: voices.MAX_BATCH_SIZE])
     if not numbers:
         raise Http404
@@ -275,7 +277,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
             wanted = uuid.UUID(request.POST["stack"])
         except ValueError as bad:
             raise Http404 from bad
-        rows = voices.list_batch_voices(viewer, wanted).order_by("pk")
+        rows = voices.list_intake_batch_voices(viewer, wanted).order_by("pk")
         numbers = [voice.thread.number for voice in rows]
     if not numbers:
         raise Http404
@@ -298,7 +300,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
     width = request.POST.get("paper", "a5")
     if request.POST.get("as") == "pdf":
         return render_receipts_pdf(request, made, width)
-    about = get_receipt_subjects([slip.voice for slip in made])
+    about = get_receipt_subject_lines([slip.voice for slip in made])
     shown = [
         (
             slip,
@@ -317,7 +319,7 @@ def print_voice_receipts(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def show_similar_while_typing(request: Request) -> HttpResponse:
+def show_similar_items_while_typing(request: Request) -> HttpResponse:
     """Render the intake page's fragment of items similar to the text being typed, which is not stored."""
     viewer = request.viewer
     path = request.POST.get("community", "")

@@ -32,7 +32,7 @@ class CompletionFilter(DateFilter):
 
     def filter_rows(self, rows: Any, values: dict[str, Any]) -> Rows:
         """Keep the matters completed within the chosen dates."""
-        found: Rows = rows.filter(conditions.match_completed_between(values[self.first], values[self.last]))
+        found: Rows = rows.filter(conditions.match_matters_completed_between(values[self.first], values[self.last]))
         return found
 
 
@@ -44,7 +44,7 @@ def build_place_filter(request: Request, verb: str = "voice.read") -> ChoiceFilt
     return list_filters.build_place_filter(one for one in places if one.path in asked or (several and one.parent_id))
 
 
-def _list_units(request: Request) -> list[tuple[object, str]]:
+def _list_unit_filter_choices(request: Request) -> list[tuple[object, str]]:
     """Return, as choices, the units holding matters that the viewer may read, and any unit named in the URL."""
     asked = []
     for text in request.GET.getlist("unit"):
@@ -72,14 +72,14 @@ def build_search_filter() -> SearchFilter:
     return SearchFilter(_("标题或编号"), apply=search_matters, storable=True)
 
 
-def _is_filtered_to_running(request: Request) -> bool:
+def _is_filtered_to_open_matters(request: Request) -> bool:
     states = set(request.GET.getlist("state"))
     return bool(states) and not states & {"judging", "solved", "explained", "unjudged", "unsolved", "closed", ""}
 
 
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
     """Return the matters of the viewer's places: by deadline if filtered to running ones, else newest first."""
-    viewer, running = request.viewer, _is_filtered_to_running(request)
+    viewer, running = request.viewer, _is_filtered_to_open_matters(request)
     rows = list_visible_matters(viewer, MatterFilters(), now=now).filter(viewer.build_scope_filter("voice.read"))
     return rows.order_by(F("due_at").asc(nulls_last=True), "-pk") if running else rows
 
@@ -97,11 +97,13 @@ def build_matter_filters(request: Request, now: datetime, grids: GridListing | N
         build_search_filter(),
         build_state_filter(request, lambda state: conditions.match_matter_state(state, now)),
         ChoiceFilter("flag", _("标记"), conditions.FLAGS.items(), apply=flagged),
-        ChoiceFilter("unit", _("承办单位"), _list_units(request), lookup="holder__uuid"),
+        ChoiceFilter("unit", _("承办单位"), _list_unit_filter_choices(request), lookup="holder__uuid"),
         build_category_filter(request),
-        ChoiceFilter("source", _("来源"), sources, apply=build_any_choice_filter(conditions.match_matter_source)),
+        ChoiceFilter(
+            "source", _("来源"), sources, apply=build_any_choice_filter(conditions.match_matter_intake_channel)
+        ),
         build_place_filter(request),
         (grids or GridListing(request, "voice.read")).build_filter(),
         DateFilter(_("受理日期"), "opened_at__date"),
-        *(one for one in ends if not _is_filtered_to_running(request) or {one.first, one.last} & set(request.GET)),
+        *(one for one in ends if not _is_filtered_to_open_matters(request) or {one.first, one.last} & set(request.GET)),
     ]

@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import categories, deadlines, linking, matter_merging, matters, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relayed_answers
-from mulin.apps.voice.desk.relayed_answers import read_relayed_answer
+from mulin.apps.voice.desk.relayed_answers import read_who_answered_and_when
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
-from mulin.apps.voice.forms import build_words_form, matter_handling
+from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number
@@ -88,7 +88,9 @@ class MatterActions:
             note=note,
             frequent=name in FREQUENT,
             run=run_and_redirect,
-            form=lambda *data: relayed_answers.add_relay_fields(action.form(*data), name, self.matter, self.viewer),
+            form=lambda *data: relayed_answers.add_who_answered_fields(
+                action.form(*data), name, self.matter, self.viewer
+            ),
             success=action.success and _("已保存：%(what)s") % {"what": action.label},
         )
         return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
@@ -104,7 +106,7 @@ class MatterActions:
 
         def call_with_fields(form: Any) -> object:
             data = form.cleaned_data
-            relayed_kwargs = {"relayed": read_relayed_answer(data)} if relayed else {}
+            relayed_kwargs = {"relayed": read_who_answered_and_when(data)} if relayed else {}
             return action(**self.kwargs, **{name: data[name] for name in names}, **relayed_kwargs)
 
         return call_with_fields
@@ -119,7 +121,7 @@ class MatterActions:
         return {
             "urge": follow_up(
                 _("催办"),
-                self._make_callback_passing_all_fields(reminders.urge_matter_holder),
+                self._make_callback_passing_all_fields(reminders.remind_responsible_unit),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
@@ -142,7 +144,7 @@ class MatterActions:
         reply = Action(
             _("答复反映人"),
             self._make_callback_passing_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
-            build_words_form(_("答复内容（公开）")),
+            build_single_textarea_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
             icon="message-circle-heart",
@@ -163,7 +165,7 @@ class MatterActions:
             "ask": follow_up(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
                 self._make_callback_passing_all_fields(matters.assign_matter_to_unit),
-                partial(matter_forms.build_assign_form, matter),
+                partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
                 icon="send",
@@ -171,7 +173,7 @@ class MatterActions:
             "agree": follow_up(
                 _("审核延期"),
                 review_extension,
-                partial(matter_forms.build_review_form, matter),
+                partial(matter_forms.build_extension_review_form, matter),
                 offered=matter.proposal is not None and not self.is_holder,
                 note=_("审核意见公开，反映人会收到通知。已经发生的逾期仍然留在办理记录里。"),
                 intro="voice/extension_request.html",
@@ -199,7 +201,7 @@ class MatterActions:
 
     def _undo_acceptance(self, _form: Any) -> None:
         with refusal_as_message(self.request):
-            notified = unit_actions.undo_acceptance(**self.kwargs)
+            notified = unit_actions.undo_matter_acceptance(**self.kwargs)
             message = _("撤回了。已经听说的人，会再告诉一声。") if notified else _("撤回了，还没有通知过反映的人。")
             messages.success(self.request, message)
 
@@ -209,7 +211,11 @@ class MatterActions:
         def save_commitment(form: Any) -> None:
             data = form.cleaned_data
             unit_actions.make_commitment(
-                **self.kwargs, what=data["text"], due=data["due"], key=data["key"], relayed=read_relayed_answer(data)
+                **self.kwargs,
+                what=data["text"],
+                due=data["due"],
+                key=data["key"],
+                relayed=read_who_answered_and_when(data),
             )
 
         return {
@@ -224,15 +230,17 @@ class MatterActions:
             "promise": unit_action(
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
                 save_commitment,
-                partial(matter_forms.build_promise_form, matter),
+                partial(matter_forms.build_commitment_form, matter),
                 offered=matter.phase in ANSWERING,
                 note=_("承诺的内容和日期公开，反映人会收到通知。"),
                 icon="calendar-days",
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._make_callback_passing_named_fields(unit_actions.request_call_to_speaker, "text", "key"),
-                build_words_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
+                self._make_callback_passing_named_fields(
+                    unit_actions.request_call_to_reporting_resident, "text", "key"
+                ),
+                build_single_textarea_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
                 icon="phone",
@@ -263,7 +271,7 @@ class MatterActions:
                     without_photo=form.cleaned_data["without_photo"],
                     **read_text_and_photos(form),
                 ),
-                partial(matter_forms.build_deliver_form, matter),
+                partial(matter_forms.build_commitment_delivery_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("办结不等于解决：各项承诺都办结以后回访反映人，是否解决由他们确认。"),
                 icon="circle-check",
@@ -271,7 +279,7 @@ class MatterActions:
             "propose": unit_action(
                 _("申请延期"),
                 self._make_callback_passing_all_fields(unit_actions.propose_commitment_date),
-                partial(matter_forms.build_extension_form, matter),
+                partial(matter_forms.build_deadline_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
                 icon="hourglass",
@@ -286,14 +294,14 @@ class MatterActions:
                 self._make_callback_passing_named_fields(
                     unit_actions.set_next_milestone, "text", "due", "key", relayed=True
                 ),
-                partial(matter_forms.build_plan_form, matter),
+                partial(matter_forms.build_next_milestone_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
                 icon="clipboard-list",
             ),
             "handover": unit_action(
                 _("转派"),
-                self._make_callback_passing_all_fields(unit_actions.propose_handover),
+                self._make_callback_passing_all_fields(unit_actions.propose_matter_handover),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
@@ -302,16 +310,18 @@ class MatterActions:
             "decline": unit_action(
                 _("退单"),
                 lambda form: unit_actions.decline_matter(
-                    **self.kwargs, reason=form.cleaned_data["text"], relayed=read_relayed_answer(form.cleaned_data)
+                    **self.kwargs,
+                    reason=form.cleaned_data["text"],
+                    relayed=read_who_answered_and_when(form.cleaned_data),
                 ),
-                build_words_form(_("退单理由（公开）")),
+                build_single_textarea_form(_("退单理由（公开）")),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
                 note=_("退单后当天交给街道重新派单，办理时限不变。"),
                 icon="undo-2",
             ),
             "explain": unit_action(
                 _("无法办理"),
-                self._make_callback_passing_named_fields(unit_actions.explain_cannot_be_done, "text", "ground"),
+                self._make_callback_passing_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
                 matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
@@ -323,7 +333,7 @@ class MatterActions:
     def _build_handover_answer_action(self) -> Action:
         def save_handover_answer(form: Any) -> None:
             data = form.cleaned_data
-            unit_actions.answer_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
+            unit_actions.accept_or_refuse_handover(**self.kwargs, agreed=data["agreed"] == "yes", text=data["text"])
 
         own_offer = self.is_holder and self.matter.handover not in self.viewer.groups
         return Action(
@@ -355,7 +365,7 @@ class MatterActions:
             "edit": edit_action(
                 _("编辑标题和说明"),
                 self._make_callback_passing_all_fields(matters.edit_matter_text),
-                partial(matter_forms.build_edit_form, matter),
+                partial(matter_forms.build_matter_edit_form, matter),
                 offered=not merged,
                 note=_("这些内容公开，不要写姓名、门牌和电话。"),
                 button=_("保存"),
@@ -371,7 +381,7 @@ class MatterActions:
             "merge": edit_action(
                 _("合并"),
                 merge_into_other,
-                partial(matter_forms.build_merge_form, matter),
+                partial(matter_forms.build_matter_merge_form, matter),
                 offered=matter.phase in LIVE,
                 note=_("这一件并入另一件一起办，以后还能取消合并。"),
                 icon="merge",
@@ -386,7 +396,7 @@ class MatterActions:
             "split": edit_action(
                 _("拆分"),
                 self._make_callback_passing_all_fields(matter_merging.split_matter),
-                partial(matter_forms.build_split_form, matter),
+                partial(matter_forms.build_matter_split_form, matter),
                 offered=matter.voice_count > 1 and not merged,
                 note=_("勾选的诉求另立一个事项，有自己的编号。"),
                 icon="split",
@@ -394,7 +404,7 @@ class MatterActions:
             "unlink": edit_action(
                 _("移出一条诉求"),
                 unlink_voice,
-                partial(matter_forms.build_unlink_form, matter),
+                partial(matter_forms.build_voice_unlink_form, matter),
                 offered=matter.voice_count > 1,
                 note=_("移出的诉求回到诉求受理。"),
                 icon="minus",

@@ -14,7 +14,7 @@ from django.utils.translation import pgettext
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_source
+from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.core.i18n.language import format_deadline
@@ -27,7 +27,7 @@ def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     """Annotate a queryset of matters with the values that the list columns show and sort by."""
     progress = Case(*(When(phase=phase, then=n) for n, phase in enumerate(Phase)))
     rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
-    return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_source(HOTLINE))
+    return rows.annotate(channel=F("thread__voice__channel"), has_ticket=match_matter_intake_channel(HOTLINE))
 
 
 def list_matter_tags(matter: Matter) -> Iterator[tuple[str, str]]:
@@ -49,7 +49,7 @@ def _build_status_cell(matter: Matter) -> Cell:
     return Cell(status.label, style=status.style)
 
 
-def _build_source_cell(matter: Any) -> Cell:
+def _build_intake_channel_cell(matter: Any) -> Cell:
     if matter.has_ticket:
         return Cell(_("热线工单"), style="tag tag--lake")
     return Cell(Channel(matter.channel).label if matter.channel else "")
@@ -64,7 +64,9 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
     return build_deadline_cell(own or matter.due_at, now)
 
 
-def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, communities: bool = False) -> list[Column]:
+def build_matter_list_columns(
+    now: datetime, page: str = "voice:matter_desk", *, communities: bool = False
+) -> list[Column]:
     """Return the table columns of the staff list of matters; each row links to `page`."""
 
     def build_title_cell(matter: Matter) -> Cell:
@@ -77,7 +79,7 @@ def build_matter_columns(now: datetime, page: str = "voice:matter_desk", *, comm
         Column(_("状态"), _build_status_cell, sort="step"),
         Column(_("承办单位"), "holder__title", sort="holder__name"),
         Column(_("社区"), lambda matter: get_community_title(matter.place_path), sort="place_path", shown=communities),
-        Column(_("来源"), _build_source_cell),
+        Column(_("来源"), _build_intake_channel_cell),
         Column(_("受理日期"), lambda matter: to_local_date(matter.opened_at), sort="opened_at"),
         Column(_("办理时限"), lambda matter: _build_matter_deadline_cell(matter, now), sort="due"),
     ]

@@ -34,12 +34,12 @@ def _list_open_commitment_choices(
     ]
 
 
-def _describe_date_limit(matter: Matter) -> str:
+def _describe_allowed_due_dates(matter: Matter) -> str:
     """Describe which due dates a unit may set without the community's approval."""
     if matter.phase != Phase.PROMISED and matter.due_at is not None and matter.due_at <= timezone.now():
         late = _("已经过了办理时限 %(day)s：新的日子要社区同意，同意以前仍算逾期。")
         return late % {"day": format_short_date(to_deadline_day(matter.due_at))}
-    days = response_classes.get_max_promise_days(matter)
+    days = response_classes.get_max_commitment_days(matter)
     if matter.phase in {Phase.PROMISED, Phase.PLANNED}:
         return _("从第一次说定日子那天算起，超过 %(days)s 天的，或者同一件事往后推的，要社区同意。") % {"days": days}
     last = format_short_date(timezone.localdate() + timedelta(days=days))
@@ -51,37 +51,39 @@ def _list_splittable_voices(matter: Matter) -> list[tuple[str, str]]:
     return [(row.thread.number, f"{row.thread.number} · {row.place.title} · {row.words.text[:40]}") for row in rows]
 
 
-def build_promise_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_commitment_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form in which a unit commits to a due date (承诺时限)."""
-    return matter_handling.PromiseForm(*form_args, rule=_describe_date_limit(matter))
+    return matter_handling.PromiseForm(*form_args, rule=_describe_allowed_due_dates(matter))
 
 
-def build_plan_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_next_milestone_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for marking a matter as planned (列入计划)."""
-    return matter_handling.PlanForm(*form_args, rule=_describe_date_limit(matter))
+    return matter_handling.PlanForm(*form_args, rule=_describe_allowed_due_dates(matter))
 
 
-def build_deliver_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_commitment_delivery_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for reporting a commitment as delivered (办结)."""
     return matter_handling.DeliverForm(*form_args, commitments=_list_open_commitment_choices(matter))
 
 
-def build_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for requesting a deadline extension (申请延期)."""
     return matter_handling.RescheduleForm(*form_args, commitments=_list_open_commitment_choices(matter))
 
 
-def build_review_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_extension_review_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for approving or refusing an extension (审核延期)."""
     return matter_handling.ReviewExtensionForm(
         *form_args, commitments=_list_open_commitment_choices(matter, lambda row: row.asks)
     )
 
 
-def build_assign_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_unit_assignment_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for assigning a matter (派单), suggesting the unit that the routing rules name."""
     units = list_units_for_place(matter.place_path)
-    suggestions = routes.suggest_units(matter.place_path, [matter.category], units=units, day=timezone.localdate())
+    suggestions = routes.suggest_responsible_units(
+        matter.place_path, [matter.category], units=units, day=timezone.localdate()
+    )
     return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions[matter.category])
 
 
@@ -92,14 +94,14 @@ def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
     )
 
 
-def build_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_matter_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
     form = matter_handling.EditMatterForm(*form_args)
     form.initial = {**vars(matter), "based_on": matter.version}
     return form
 
 
-def build_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
     text, path, own_number = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
     is_new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
@@ -115,12 +117,12 @@ def build_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     return form
 
 
-def build_unlink_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_voice_unlink_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for unlinking one voice from a matter."""
     return matter_handling.UnlinkForm(*form_args, voices=_list_splittable_voices(matter))
 
 
-def build_split_form(matter: Matter, *form_args: Any) -> forms.Form:
+def build_matter_split_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for splitting voices off into a new matter (拆分)."""
     initial = {"category": matter.category, "klass": matter.klass}
     classes = response_classes.list_response_class_choices(timezone.localdate())

@@ -15,13 +15,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import matter_merging, matters, reminders, unit_actions
-from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
+from mulin.apps.voice.desk.bulk import build_bulk_action, read_selected_reference_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.legacy_urls import translate_legacy_query
 from mulin.apps.voice.desk.list_filters import build_matter_filters, list_staff_matters
-from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
+from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_list_columns
 from mulin.apps.voice.desk.matter_export import build_matter_export
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
-from mulin.apps.voice.forms import build_words_form
+from mulin.apps.voice.forms import build_single_textarea_form
 from mulin.apps.voice.forms.bulk import BulkAssignForm, BulkMergeForm
 from mulin.apps.voice.forms.reminders import UrgeForm
 from mulin.apps.voice.models import Matter
@@ -47,7 +47,11 @@ def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> l
         (_("在办"), "?state=running", running),
         (_("我经办的"), "?state=running&flag=mine", running & conditions.match_matter_flag("mine", viewer, now)),
         (_("逾期"), "?state=late", conditions.match_matter_state("late", now)),
-        (_("热线工单"), "?state=running&source=hotline", running & conditions.match_matter_source(conditions.HOTLINE)),
+        (
+            _("热线工单"),
+            "?state=running&source=hotline",
+            running & conditions.match_matter_intake_channel(conditions.HOTLINE),
+        ),
         (_("已办结，待回访"), "?state=judging", conditions.match_matter_state("judging", now)),
     ]
     sums = {f"tab_{n}": Count("pk", filter=condition) for n, (_label, _href, condition) in enumerate(tabs)}
@@ -77,7 +81,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("催办"),
             UrgeForm,
-            lambda one, data, now: reminders.urge_matter_holder(
+            lambda one, data, now: reminders.remind_responsible_unit(
                 number=one, text=data["text"], due=data["due"], by=by, now=now
             ),
             note=_("催办内容公开，会列入各承办单位的待办，直到单位回复。"),
@@ -98,7 +102,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             request,
             rows,
             _("批量答复"),
-            build_words_form(_("答复内容（公开）")),
+            build_single_textarea_form(_("答复内容（公开）")),
             lambda one, data, now: unit_actions.reply_to_evaluation(number=one, text=data["text"], by=by, now=now),
             note=_("同一段答复以承办单位的名义写进每一件，大家都看得到，不能撤回。"),
         )
@@ -126,7 +130,7 @@ def _print_matters(rows: Sequence[Matter]) -> HttpResponse:
     return render_ticked_rows_pdf(_("事项"), dict(zip(heads, (4, 6, 3, 4, 3, 3), strict=True)), rows, lines, NOBODY)
 
 
-def _build_weekly_trend(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
+def _build_weekly_matter_count_chart(rows: QuerySet[Matter], now: datetime) -> dict[str, object]:
     counts = conditions.count_matters_by_week(rows, WEEKS, now)
     if not any(counts):
         return {}
@@ -135,7 +139,7 @@ def _build_weekly_trend(rows: QuerySet[Matter], now: datetime) -> dict[str, obje
     return {"bars": bars, "counts": counts, "last": counts[-1]}
 
 
-def _build_overdue_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
+def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[object]:
     """Count overdue matters by unit and month opened, each count with a link to its rows."""
     this_month = to_local_date(now).replace(day=1)
     last_month = (this_month - timedelta(days=1)).replace(day=1)
@@ -163,11 +167,11 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     visible = list_staff_matters(request, now)
     rows = annotate_matter_list(visible)
-    ticked = rows.filter(thread__number__in=read_ticked_numbers(request))
+    ticked = rows.filter(thread__number__in=read_selected_reference_numbers(request))
     if request.GET.get("do") == "print":
         return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
     places = list(list_permitted_places(viewer, "voice.read")[:2])
-    grids, columns = GridListing(request, "voice.read"), build_matter_columns(now, communities=len(places) > 1)
+    grids, columns = GridListing(request, "voice.read"), build_matter_list_columns(now, communities=len(places) > 1)
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",
@@ -184,7 +188,7 @@ def show_staff_matter_list(request: Request) -> HttpResponse:
     )
     only_late = request.GET.getlist("state") == ["late"] and set(request.GET) <= {"state", "sort"}
     context = {
-        "trend": _build_weekly_trend(visible, now),
-        "overdue": _build_overdue_table(visible, now) if only_late else [],
+        "trend": _build_weekly_matter_count_chart(visible, now),
+        "overdue": _build_overdue_matters_table(visible, now) if only_late else [],
     }
     return serve_list(request, listing, "voice/matter_list_desk.html", context)

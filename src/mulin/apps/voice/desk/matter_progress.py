@@ -103,7 +103,7 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     return NextStep(text, step)
 
 
-def _find_pending_request_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
+def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:
         asked = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
@@ -117,7 +117,7 @@ def _find_pending_request_step(matter: Matter, viewer: Viewer, offered: set[str]
     return None
 
 
-def _find_assignment_step(matter: Matter, offered: set[str]) -> NextStep | None:
+def _find_unassigned_matter_next_step(matter: Matter, offered: set[str]) -> NextStep | None:
     """Return the next step for a matter without a responsible unit; a former one can still reply."""
     if matter.phase == Phase.MEETING:
         return NextStep(_("多次重办仍未解决，等提交会议讨论。"))
@@ -137,7 +137,7 @@ def _describe_final_outcome(matter: Matter) -> str:
     }[Outcome(matter.outcome)]
 
 
-def compute_next_step(
+def compute_matter_next_step(
     matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool
 ) -> NextStep:
     """Return who must act next on a matter; `rings` means the viewer may record a follow-up call on it."""
@@ -149,7 +149,9 @@ def compute_next_step(
         if rings:
             return NextStep(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
         return NextStep(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
-    if waiting := _find_pending_request_step(matter, viewer, offered) or _find_assignment_step(matter, offered):
+    if waiting := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
+        matter, offered
+    ):
         return waiting
     turn = _build_unit_next_step(matter, viewer, offered, now)
     if matter.proposal:

@@ -16,7 +16,7 @@ from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
-from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_next_step
+from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
@@ -26,7 +26,7 @@ from mulin.apps.voice.queries.matters import (
     list_matter_commitments,
     list_merged_threads,
 )
-from mulin.apps.voice.queries.speaker_input import load_speaker_input
+from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
@@ -58,7 +58,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     viewer = request.viewer
     is_staff = viewer.can("voice.read", matter.place_path)
     voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
-    speaker_input = load_speaker_input(matter, staff=is_staff, voices=voices)
+    speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
     items = [
         *history.build_original_words_timeline(voices, staff=is_staff),
         *history.build_entry_timeline(line for line in lines if not (is_staff and line.verb == "heard")),
@@ -140,7 +140,7 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     if action_name and (action_name in actions or request.method == "POST"):
         set_requested_action(request, action_name)
     follow_ups = _list_follow_up_links(matter, viewer)
-    progress = compute_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
+    progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
     is_staff, menu_group = url_name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(

@@ -11,10 +11,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import paper_forms, speaker_actions, speakers
-from mulin.apps.voice.desk.voice_record import build_voice_record
+from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
-from mulin.apps.voice.paper import render_sheets_pdf
+from mulin.apps.voice.paper import render_paper_forms_pdf
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core import gate
@@ -32,7 +32,7 @@ def _get_voice_or_404(viewer: Viewer, number: str) -> Voice:
 
 
 @declare_page_access(verb="voice.record", post=True)
-def act_for_speaker(request: Request, number: str) -> HttpResponse:
+def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
     """Show a report with its status, and the form in which a worker acts on it at its author's request."""
     viewer = request.viewer
     voice = _get_voice_or_404(viewer, number)
@@ -40,7 +40,7 @@ def act_for_speaker(request: Request, number: str) -> HttpResponse:
 
     def run_chosen_action(form: SpeakerActionForm) -> str:
         data = form.cleaned_data
-        speaker_actions.run_speaker_action(
+        speaker_actions.run_action_on_own_voice(
             number=number, what=data["what"], text=data["text"], for_unit=True, by=viewer, now=now, key=data["key"]
         )
         said = _("已按本人的意思保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
@@ -49,7 +49,7 @@ def act_for_speaker(request: Request, number: str) -> HttpResponse:
 
     shown = build_speaker_page(voice, now=now)
     follows_up = shown.may_judge and shown.matter and list_voices_for_follow_up(viewer, shown.matter, [voice])
-    record = build_voice_record(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
+    record = build_voice_detail_page(viewer, voice, now, own=shown, follows_up=follows_up, forms=Sheet.Form.choices[1:])
     action = Action(
         _("代反映人办理"),
         run_chosen_action,
@@ -63,7 +63,7 @@ def act_for_speaker(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def confirm_speaker_contact(request: Request, number: str) -> HttpResponse:
+def record_worker_contacted_speaker(request: Request, number: str) -> HttpResponse:
     """Record that a worker met or called a speaker, who may then evaluate the matter and not only follow it."""
     viewer = request.viewer
     _get_voice_or_404(viewer, number)
@@ -74,14 +74,14 @@ def confirm_speaker_contact(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def download_speaker_sheet(request: Request, number: str) -> HttpResponse:
+def download_paper_form_for_speaker(request: Request, number: str) -> HttpResponse:
     """Return a PDF paper form, with the voice's number printed on it, for the speaker to take home."""
     viewer = request.viewer
     voice = _get_voice_or_404(viewer, number)
     form = request.POST.get("which", "")
     if form not in {Sheet.Form.JUDGE, Sheet.Form.OWN}:
         raise Http404
-    made = paper_forms.create_paper_sheets(
+    made = paper_forms.create_coded_paper_forms(
         form=form, place=voice.place, copies=1, voice=voice, by=viewer, now=timezone.now()
     )
-    return render_sheets_pdf(request, made)
+    return render_paper_forms_pdf(request, made)

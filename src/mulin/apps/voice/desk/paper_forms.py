@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import evaluations, paper_forms, speaker_actions
-from mulin.apps.voice.desk.intake import list_recordable_communities, save_intake_form
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake, save_intake_form
 from mulin.apps.voice.desk.speaker_lookup import Unclear
 from mulin.apps.voice.forms import (
     EvaluationSheetForm,
@@ -24,14 +24,14 @@ from mulin.apps.voice.forms import (
     VoiceSheetForm,
 )
 from mulin.apps.voice.models import Evaluation, Sheet, Voice
-from mulin.apps.voice.paper import render_sheets_pdf, render_work_order_pdf
+from mulin.apps.voice.paper import render_paper_forms_pdf, render_work_order_pdf
 from mulin.apps.voice.queries import paper_forms as queries
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
     list_matter_commitments,
 )
-from mulin.apps.voice.queries.speaker_input import load_speaker_input
-from mulin.apps.voice.queries.voices import list_numbers_without_receipt
+from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.apps.voice.queries.voices import list_voice_numbers_without_receipt
 from mulin.core import gate
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
@@ -54,7 +54,7 @@ def register_sheet_reader(app: str, reader: Reader) -> None:
     _readers.add(app, reader)
 
 
-def _read_sheet_code(form: SheetCodeForm) -> str:
+def _read_paper_form_code(form: SheetCodeForm) -> str:
     """Return a paper form's code, as typed or as read from the QR code in its photo.
 
     Raises
@@ -70,7 +70,7 @@ def _read_sheet_code(form: SheetCodeForm) -> str:
     found = qr_reading.read_qr_codes(photo.read())
     if not found:
         raise Refusal(_("照片上没有读出二维码。请对正、靠近再拍一张，或者直接打上二维码下面的 8 个字。"))
-    return next((text for text in found if queries.parse_sheet_code(text)), found[0])
+    return next((text for text in found if queries.parse_paper_form_code(text)), found[0])
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -80,19 +80,19 @@ def look_up_paper_form(request: Request) -> HttpResponse:
     form = SheetCodeForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
         with refusal_as_form_error(form, "photo" if form.cleaned_data["photo"] else "code"):
-            text = _read_sheet_code(form)
+            text = _read_paper_form_code(form)
             for reader in _readers.values():
                 if (elsewhere := reader(request, text)) is not None:
                     return elsewhere
-            return redirect("voice:sheet", code=queries.get_sheet_by_code(text, viewer).code)
-    typed = queries.list_recently_typed_sheets(viewer)[:MAX_RECENT_SHEETS]
+            return redirect("voice:sheet", code=queries.get_paper_form_by_code(text, viewer).code)
+    typed = queries.list_recently_typed_paper_forms(viewer)[:MAX_RECENT_SHEETS]
     context = {
         "form": form,
-        "blank_form": PrintSheetsForm(communities=list_recordable_communities(viewer)),
+        "blank_form": PrintSheetsForm(communities=list_communities_allowed_for_intake(viewer)),
         "print_form": TokenForm(),
-        "runs": queries.count_printed_sheets(viewer),
+        "runs": queries.count_printed_paper_forms(viewer),
         "typed": typed,
-        "to_print": list_numbers_without_receipt(
+        "to_print": list_voice_numbers_without_receipt(
             Voice.objects.filter(thread__number__in=[row.number for row in typed])
         ),
     }
@@ -100,21 +100,21 @@ def look_up_paper_form(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb="voice.record", get=False, post=True)
-def download_blank_sheets(request: Request) -> HttpResponse:
+def download_blank_paper_forms(request: Request) -> HttpResponse:
     """Return a run of blank paper forms as a PDF, each with its own code."""
     viewer = request.viewer
-    form = PrintSheetsForm(request.POST, communities=list_recordable_communities(viewer))
+    form = PrintSheetsForm(request.POST, communities=list_communities_allowed_for_intake(viewer))
     if not form.is_valid():
         messages.error(request, _("请选一张表、一个社区，写清印几张（1 到 100）。"))
         return redirect("voice:sheets")
     data = form.cleaned_data
-    made = paper_forms.create_paper_sheets(
+    made = paper_forms.create_coded_paper_forms(
         form=data["which"], place=data["community"], copies=data["copies"], by=viewer, now=timezone.now()
     )
-    return render_sheets_pdf(request, made)
+    return render_paper_forms_pdf(request, made)
 
 
-def _record_voice_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_voice_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
     voice = save_intake_form(form, viewer, None, now)
     if voice is None:
         # No text: the form already shows the error. Raising rolls back, so the sheet can be typed in again.
@@ -122,7 +122,7 @@ def _record_voice_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewe
     return voice.thread.number
 
 
-def _record_evaluation_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
     data = form.cleaned_data
     number = parse_register_number(data["number"])
     evaluations.record_evaluation(
@@ -141,26 +141,26 @@ def _record_evaluation_sheet(request: Request, sheet: Sheet, form: Any, viewer: 
     return number
 
 
-def _record_speaker_action_sheet(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
+def _record_speaker_action_from_paper(request: Request, sheet: Sheet, form: Any, viewer: Viewer, now: datetime) -> str:  # noqa: ARG001
     data = form.cleaned_data
     number = parse_register_number(data["number"])
-    speaker_actions.run_speaker_action(
+    speaker_actions.run_action_on_own_voice(
         number=number, what=data["what"], text=data["text"], for_unit=sheet.for_unit, by=viewer, now=now
     )
     return number
 
 
 _SHEET_HANDLERS: dict[str, Callable[[Request, Sheet, Any, Viewer, datetime], str]] = {
-    Sheet.Form.SAY: _record_voice_sheet,
-    Sheet.Form.JUDGE: _record_evaluation_sheet,
-    Sheet.Form.OWN: _record_speaker_action_sheet,
+    Sheet.Form.SAY: _record_voice_from_paper,
+    Sheet.Form.JUDGE: _record_evaluation_from_paper,
+    Sheet.Form.OWN: _record_speaker_action_from_paper,
 }
 
 
-def _build_sheet_form(sheet: Sheet, viewer: Viewer, data: Any) -> django_forms.Form:
+def _build_paper_data_entry_form(sheet: Sheet, viewer: Viewer, data: Any) -> django_forms.Form:
     if sheet.form == Sheet.Form.SAY:
         initial = {"community": get_community_path(sheet.place_path), "heard_on": to_local_date(timezone.now())}
-        return VoiceSheetForm(data, communities=list_recordable_communities(viewer), initial=initial)
+        return VoiceSheetForm(data, communities=list_communities_allowed_for_intake(viewer), initial=initial)
     kind = EvaluationSheetForm if sheet.form == Sheet.Form.JUDGE else SpeakerActionSheetForm
     return kind(data, initial={"number": sheet.voice.thread.number if sheet.voice else ""})
 
@@ -170,14 +170,14 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
     """Show and save the form for typing in one paper sheet, then ask for the next code."""
     viewer = request.viewer
     try:
-        row = queries.get_sheet_by_code(code, viewer)
+        row = queries.get_paper_form_by_code(code, viewer)
     except Refusal as no:
         raise Http404 from no
-    form = _build_sheet_form(row, viewer, request.POST or None)
+    form = _build_paper_data_entry_form(row, viewer, request.POST or None)
     if request.method == "POST" and form.is_valid():
         now = timezone.now()
         try:
-            number = paper_forms.type_in_sheet(
+            number = paper_forms.process_paper_form_once(
                 code=row.code,
                 act=lambda found: _SHEET_HANDLERS[row.form](request, found, form, viewer, now),
                 by=viewer,
@@ -200,10 +200,10 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def redirect_scanned_sheet(request: Request, code: str) -> HttpResponse:
+def redirect_scanned_paper_form(request: Request, code: str) -> HttpResponse:
     """Redirect a paper form's QR code: workers go to typing it in, everybody else to the online form."""
     viewer = request.viewer
-    found = Sheet.objects.filter(code=queries.parse_sheet_code(code)).values_list("code", "form").first()
+    found = Sheet.objects.filter(code=queries.parse_paper_form_code(code)).values_list("code", "form").first()
     if found is None:
         raise Http404
     if viewer.can_somewhere("voice.record"):
@@ -218,6 +218,6 @@ def download_work_order(request: Request, number: str) -> HttpResponse:
     matter = find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
-    told = load_speaker_input(matter, staff=viewer.can("voice.read", matter.place_path))
+    told = load_locations_and_supplements(matter, staff=viewer.can("voice.read", matter.place_path))
     owed = [row for row in list_matter_commitments(matter) if not (row.delivered_at or row.dropped_at)]
     return render_work_order_pdf(matter, told, owed, today=to_local_date(timezone.now()))

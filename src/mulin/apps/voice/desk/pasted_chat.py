@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import intake, photos
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
@@ -30,7 +30,7 @@ from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people import disambiguation
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
-from mulin.core.people.queries import build_namesake
+from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.models import Place
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
@@ -53,7 +53,7 @@ class ChatMessageRow:
     recorded_as: str = ""
 
 
-def _build_source_key(message: ChatMessage) -> str:
+def _build_chat_message_dedup_key(message: ChatMessage) -> str:
     return (
         "group:" + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
     )
@@ -74,7 +74,7 @@ class ChatForm(PasteForm):
 
     def __init__(self, *args: Any, viewer: Viewer, now: datetime, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["community"].queryset = list_recordable_communities(viewer)  # type: ignore[attr-defined]
+        self.fields["community"].queryset = list_communities_allowed_for_intake(viewer)  # type: ignore[attr-defined]
         self.fields["text"].label = _("群里的消息")
         self.fields["text"].help_text = _("在微信里多选、复制，整段贴进来。下一步勾出哪几条是诉求，其余的不保存。")
         said = parse_chat_messages(self.pasted, to_local_time(now))
@@ -84,7 +84,7 @@ class ChatForm(PasteForm):
             if said
             else []
         )
-        keys = [_build_source_key(message) for message in said]
+        keys = [_build_chat_message_dedup_key(message) for message in said]
         earlier = gate.filter_visible(Voice.objects.filter(source_key__in=keys), viewer, "read")
         numbers = dict(earlier.order_by("pk").values_list("source_key", "thread__number"))
         self.rows = [
@@ -105,7 +105,10 @@ class ChatForm(PasteForm):
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
         yield "at", MomentField(label=_("时间"), initial=message.at, required=False)
         if row.candidates:  # anybody can take any nickname, so no resident is preselected
-            people = [(str(one.uuid), disambiguation.describe_namesake(build_namesake(one))) for one in row.candidates]
+            people = [
+                (str(one.uuid), disambiguation.describe_person_among_namesakes(build_namesake_details(one)))
+                for one in row.candidates
+            ]
             yield (
                 "person",
                 forms.ChoiceField(label=_("对应的居民"), choices=[("", _("只记群昵称")), *people], required=False),

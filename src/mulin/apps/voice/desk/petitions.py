@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.voice.actions import petitions as actions
-from mulin.apps.voice.desk.voice_record import build_voice_record, get_staff_voice_or_404
+from mulin.apps.voice.desk.voice_record import build_voice_detail_page, get_staff_voice_or_404
 from mulin.apps.voice.forms.petitions import STEPS, PetitionLimitsForm, RecusalForm
 from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
@@ -61,7 +61,7 @@ def _build_petition_due_cell(row: Petition) -> Cell:
 @declare_page_access(verb=queries.HANDLE_PERMISSION)
 def list_petitions(request: Request) -> HttpResponse:
     """List the petitions that the viewer may handle."""
-    rows = queries.list_handled_petitions(request.viewer)
+    rows = queries.list_petitions_viewer_handles(request.viewer)
     running = Q(due_on__isnull=False) & ~Q(voice__state=Voice.State.WITHDRAWN)
     flags = {"running": running, "late": running & Q(due_on__lt=timezone.localdate())}
 
@@ -123,7 +123,7 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
         success=_("登记为信访事项了，由街道办书面告知和答复。"),
     )
     return serve_action(
-        request, build_voice_record(viewer, voice, now, provisions=rules.list_petition_provisions()), action
+        request, build_voice_detail_page(viewer, voice, now, provisions=rules.list_petition_provisions()), action
     )
 
 
@@ -134,7 +134,7 @@ def _build_petition_actions(
 
     def run_petition_step(verb: str, form: forms.Form) -> None:
         if verb == rules.SERVED:
-            actions.record_letter_served(**call, **form.cleaned_data)
+            actions.record_petition_letter_delivery(**call, **form.cleaned_data)
         else:
             actions.issue_petition_letter(verb=verb, **call, **form.cleaned_data)
 
@@ -203,14 +203,14 @@ def show_petition(request: Request, number: str) -> HttpResponse:
 
 
 @declare_page_access(verb=VERB, post=True)
-def edit_petition_limits(request: Request) -> HttpResponse:
+def edit_petition_time_limits(request: Request) -> HttpResponse:
     """Show the statutory time limits for petitions and let the office set shorter local ones."""
-    current = queries.get_petition_limits_on(timezone.localdate())
+    current = queries.get_petition_time_limits(timezone.localdate())
 
     def save_petition_time_limits(form: PetitionLimitsForm) -> None:
         data, by = form.cleaned_data, request.viewer
         days = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
-        actions.set_petition_limits(
+        actions.set_petition_time_limits(
             limits=days, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now()
         )
 

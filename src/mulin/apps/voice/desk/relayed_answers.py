@@ -30,7 +30,7 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     return list(cache["speaking_for_it"])
 
 
-def add_relay_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
+def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
     """Add fields for who in the unit answered, and when, if a worker acts for another unit.
 
     The committee counts as the worker's own unit. A form submitted without these fields is left unchanged.
@@ -42,6 +42,6 @@ def add_relay_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Vi
     return form
 
 
-def read_relayed_answer(data: Mapping[str, Any]) -> RelayedAnswer | None:
+def read_who_answered_and_when(data: Mapping[str, Any]) -> RelayedAnswer | None:
     """Return who in the unit answered, and when, from a form's cleaned data; None if not given."""
     return RelayedAnswer(data["told_by"], data["told_at"]) if data.get("told_by") else None

@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.rules import ResponseClassValues, set_response_class
+from mulin.apps.voice.actions.rules import ResponseClassValues, add_response_class_version
 from mulin.apps.voice.forms.rules import ResponseClassForm
 from mulin.apps.voice.models import ResponseClass
 from mulin.apps.voice.queries import response_classes
@@ -48,7 +48,7 @@ def edit_response_class(request: Request, code: str) -> HttpResponse:
     def save_new_version(form: ResponseClassForm) -> None:
         data, by = form.cleaned_data, request.viewer
         version = ResponseClassValues(**{name: data[name] for name in names})
-        set_response_class(
+        add_response_class_version(
             code=code, version=version, starts_on=data["starts_on"], source=data["source"], by=by, now=now
         )
 

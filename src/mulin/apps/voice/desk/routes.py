@@ -12,7 +12,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions.routes import add_route, end_route
+from mulin.apps.voice.actions.routes import add_assignment_route, end_assignment_route
 from mulin.apps.voice.forms.rules import RouteForm
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories as category_queries
@@ -41,7 +41,7 @@ from mulin.core.workbench import (
 KINDS = (Kind.STREET, Kind.COMMUNITY, Kind.VILLAGE, Kind.COMPOUND, Kind.HAMLET)
 
 
-def _build_unit_cell(row: Route) -> Cell:
+def _build_responsible_unit_cell(row: Route) -> Cell:
     return Cell(row.unit.title, tags=((_("已经不承接"), "warm"),) if row.unit.ended_on or not row.unit.answers else ())
 
 
@@ -51,12 +51,12 @@ def _build_end_date_cell(row: Route) -> Cell:
     return Cell(_("停用"), href=reverse("voice:route_end", args=[row.uuid]), style="button", value="")
 
 
-def _format_route_category(row: Route) -> str:
+def _format_assignment_route_category(row: Route) -> str:
     return category_queries.get_category_name(row.category) if row.category else _("所有的事")
 
 
 @declare_page_access(verb=VERB, post=True)
-def list_unit_routes(request: Request) -> HttpResponse:
+def list_assignment_routes(request: Request) -> HttpResponse:
     """List current and future rules for routing matters to units, with their gaps and the form for adding one."""
     now = timezone.now()
     today, by = to_local_date(now), request.viewer
@@ -65,7 +65,7 @@ def list_unit_routes(request: Request) -> HttpResponse:
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")
     add = Action(
         _("新增分工"),
-        lambda form: add_route(by=by, now=now, **form.cleaned_data),
+        lambda form: add_assignment_route(by=by, now=now, **form.cleaned_data),
         partial(RouteForm, places=places, units=answering, initial={"starts_on": today}),
         note=_("小区写了按小区的，没写按社区的，再没写按街道的；都没写，由街道办兜底。"),
         button=_("保存"),
@@ -78,8 +78,8 @@ def list_unit_routes(request: Request) -> HttpResponse:
         rows=rows.order_by("place_path", "category", "pk"),
         columns=[
             Column(gettext_lazy("适用范围"), "place__title", sort="place_path"),
-            Column(gettext_lazy("类别"), _format_route_category, sort="category"),
-            Column(gettext_lazy("承办单位"), _build_unit_cell, sort="unit__name"),
+            Column(gettext_lazy("类别"), _format_assignment_route_category, sort="category"),
+            Column(gettext_lazy("承办单位"), _build_responsible_unit_cell, sort="unit__name"),
             Column(gettext_lazy("依据"), lambda row: _(row.source)),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
             Column(gettext_lazy("停用"), _build_end_date_cell),
@@ -98,18 +98,18 @@ def list_unit_routes(request: Request) -> HttpResponse:
         request,
         listing,
         "voice/routes.html",
-        {"gaps": routes.find_route_gaps(category_queries.get_current_category_names().items(), day=today)},
+        {"gaps": routes.find_categories_lacking_unit(category_queries.get_current_category_names().items(), day=today)},
     )
 
 
 @declare_page_access(verb=VERB, post=True)
-def confirm_route_end(request: Request, route: uuid.UUID) -> HttpResponse:
+def confirm_ending_assignment_route(request: Request, route: uuid.UUID) -> HttpResponse:
     """Ask for confirmation, then end a rule that routes matters to a unit."""
     row = get_object_or_404(Route, uuid=route)
-    names = {"place": row.place.title, "category": _format_route_category(row), "unit": row.unit.title}
+    names = {"place": row.place.title, "category": _format_assignment_route_category(row), "unit": row.unit.title}
     action = Action(
         _("停用分工"),
-        lambda _form: end_route(route=row, by=request.viewer, now=timezone.now()),
+        lambda _form: end_assignment_route(route=row, by=request.viewer, now=timezone.now()),
         note=_("%(place)s的“%(category)s”不再推荐给%(unit)s。已经派单的事项不变。") % names,
         success=_("已停用。"),
     )

@@ -10,7 +10,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
-from mulin.apps.voice.actions.rules import set_minimum_sample
+from mulin.apps.voice.actions.rules import set_minimum_sample_size
 from mulin.apps.voice.forms.rules import MinimumSampleForm
 from mulin.apps.voice.models import RateRule
 from mulin.apps.voice.queries import response_classes
@@ -49,21 +49,21 @@ COLUMNS = (
 
 
 @declare_page_access(verb=VERB, post=True)
-def show_rule_settings(request: Request) -> HttpResponse:
+def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
     """List today's response classes and let the office change the minimum sample for showing a rate."""
     by, now = request.viewer, timezone.now()
     today = to_local_date(now)
     least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     change_least = Action(
         _("修改比例的最低件数"),
-        lambda form: set_minimum_sample(by=by, now=now, **form.cleaned_data),
+        lambda form: set_minimum_sample_size(by=by, now=now, **form.cleaned_data),
         partial(MinimumSampleForm, initial={"least": least.least if least else MIN_SAMPLE_SIZE, "starts_on": today}),
         note=_("件数少于这个数时，公开页面不显示比例。"),
     )
     listing = Listing(
         title=pgettext("menu", "规则设置"),
         subtitle=_("修改从生效日期起算，以前受理的事项仍按原来的规则。"),
-        rows=list(response_classes.list_response_classes_on(today)),
+        rows=list(response_classes.list_response_classes_on_date(today)),
         views=[ListTab(label, reverse(name)) for label, name in RULE_PAGES if may_open_url(reverse(name), by)],
         columns=COLUMNS,
         export=Export(NOBODY),

@@ -13,7 +13,7 @@ from mulin.apps.voice.actions import speaker_corrections
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core import gate
-from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_wrong_person_page
+from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_record_reassignment_page
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
 
@@ -35,7 +35,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
         build_speaker_page(voice, now=now).judged, voice, speaker_corrections.IN_PERSON_METHODS
     )
     name = getattr(voice.speaker_group, "name", voice.listed_name) or _("匿名")
-    return serve_wrong_person_page(
+    return serve_record_reassignment_page(
         request,
         ActionSubject(title=number, url=reverse("voice:voice_desk", args=[number])),
         _("更正反映人"),

@@ -20,7 +20,7 @@ from mulin.core.groups.queries import find_unit_by_name
 from mulin.core.people import disambiguation
 from mulin.core.people.actions.registration import find_or_add_person
 from mulin.core.people.models import Person
-from mulin.core.people.queries import build_namesake, list_visible_namesakes
+from mulin.core.people.queries import build_namesake_details, list_visible_namesakes
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 
@@ -78,7 +78,7 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
 
 def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, phone: str = "") -> Person:
     new = disambiguation.is_none_of_them_answer(asked.answer, asked.name, asked.form.cleaned_data["door"])
-    person = None if new else _find_known_person(asked, viewer)
+    person = None if new else _find_picked_or_identified_person(asked, viewer)
     if person is None:
         found = find_or_add_person(name=asked.name, place=asked.home, phone=phone, by=viewer, now=now, another=new)
         person = found.person
@@ -90,7 +90,7 @@ def _resolve_or_add_person(asked: _NameLookup, viewer: Viewer, now: datetime, ph
     return person
 
 
-def _find_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
+def _find_resident_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Person], bool] | None:
     """Return the resident for a name and door typed in one field, as lists print them; None for a plain name."""
     if find_scanned_or_typed_card(asked.name) or not any(find_door_numbers(asked.name)):
         return None
@@ -100,10 +100,10 @@ def _find_by_name_and_door(asked: _NameLookup, viewer: Viewer) -> tuple[list[Per
     return found, True
 
 
-def _find_known_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
+def _find_picked_or_identified_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
     """Return the person whose card number or initials were typed, or who was picked; None for a full name."""
     try:
-        found, sure = _find_by_name_and_door(asked, viewer) or find_people_by_card_or_initials(
+        found, sure = _find_resident_by_name_and_door(asked, viewer) or find_people_by_card_or_initials(
             asked.name, viewer, home=asked.home
         )
     except Refusal as no:
@@ -111,7 +111,7 @@ def _find_known_person(asked: _NameLookup, viewer: Viewer) -> Person | None:
         raise Unclear from no
     if sure:
         return found[0]
-    like = [build_namesake(one) for one in found]
+    like = [build_namesake_details(one) for one in found]
     if asked.answer:
         like = like or list_visible_namesakes(asked.name, asked.form.cleaned_data["community"].path, viewer=viewer)
     person = disambiguation.find_chosen_person(asked.answer, like)

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.voice.actions import tickets
 from mulin.apps.voice.desk.bulk import build_bulk_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.desk.intake import list_recordable_communities
+from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.forms.tickets import NewTicketForm, TicketForm, TicketReplyForm, build_ticket_initial
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
@@ -79,7 +79,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
         ),
         "ticket": Action(
             _("修改工单信息") if voice.ticket else _("登记工单信息"),
-            lambda form: tickets.correct_ticket(**call, ticket=form.read_ticket()),
+            lambda form: tickets.correct_hotline_ticket(**call, ticket=form.read_ticket()),
             partial(TicketForm, initial=build_ticket_initial(voice)),
             offered=voice.state not in Voice.GONE,
             note=_("热线同意延期或退回重办的，在这里改时限。时限的改动记在公开台账里。"),
@@ -93,7 +93,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
 def _build_new_ticket_action(request: Request) -> Action:
     def save_new_ticket(form: NewTicketForm) -> str:
         said = {name: form.cleaned_data[name] for name in ("words", "community", "where", "name", "phone", "heard_at")}
-        voice = tickets.record_ticket(
+        voice = tickets.record_hotline_ticket(
             ticket=form.read_ticket(), key=form.cleaned_data["key"], by=request.viewer, now=timezone.now(), **said
         )
         return reverse("voice:voice_desk", args=[voice.thread.number])
@@ -101,7 +101,7 @@ def _build_new_ticket_action(request: Request) -> Action:
     return Action(
         _("登记工单"),
         save_new_ticket,
-        partial(NewTicketForm, communities=list_recordable_communities(request.viewer)),
+        partial(NewTicketForm, communities=list_communities_allowed_for_intake(request.viewer)),
         note=_("登记以后列入诉求受理。原话和来电人不公开。"),
         icon="plus",
     )

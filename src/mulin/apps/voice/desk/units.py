@@ -17,7 +17,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk.list_filters import build_category_filter, build_search_filter, build_state_filter
-from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_columns
+from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_list_columns
 from mulin.apps.voice.desk.matter_export import build_matter_export
 from mulin.apps.voice.forms import UnitVoiceForm
 from mulin.apps.voice.models import Channel
@@ -32,7 +32,7 @@ from mulin.apps.voice.queries.unit import (
     list_unit_call_requests,
     list_unit_matters,
     list_units_by_uuid,
-    match_unit_overdue,
+    match_unit_overdue_matters,
 )
 from mulin.apps.voice.rules.deadlines import DeadlineNearness, classify_deadline
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
@@ -41,7 +41,7 @@ from mulin.core import gate
 from mulin.core.groups.models import Group
 from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
-from mulin.core.records.queries import get_register_head, pin_register_head
+from mulin.core.records.queries import get_latest_register_hash, pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listing, ListTab, serve_action, serve_list
 
@@ -60,17 +60,20 @@ def show_unit_home(request: Request) -> HttpResponse:
         if groups
         else build_recent_months_scope(now, RATE_MONTHS)
     )
-    minimum_sample = rates.get_minimum_sample_on(to_local_date(now))
-    with pin_register_head(get_register_head()):
+    minimum_sample = rates.get_minimum_sample_size(to_local_date(now))
+    with pin_latest_register_hash(get_latest_register_hash()):
         counts = count_unit_matters(units, now=now)
         unit_rates = get_cached_count(
-            lambda: rates.compute_rates(scope, now=now, least=minimum_sample), scope, minimum_sample, now=now
+            lambda: rates.compute_performance_rates(scope, now=now, least=minimum_sample),
+            scope,
+            minimum_sample,
+            now=now,
         )
     listing = Listing(
         title=_("本单位事项"),
         subtitle=groups[0].title if groups else "",
         rows=gate.filter_visible(rows, viewer, "list"),
-        columns=build_matter_columns(now, "voice:unit_matter"),
+        columns=build_matter_list_columns(now, "voice:unit_matter"),
         views=[
             ListTab(STATES["running"], count=counts["running"]),
             ListTab(STATES["asked"], "?state=asked", counts["asked"]),
@@ -82,7 +85,9 @@ def show_unit_home(request: Request) -> HttpResponse:
             build_search_filter(),
             build_state_filter(
                 request,
-                lambda state: match_unit_overdue(units, now) if state == "late" else match_matter_state(state, now),
+                lambda state: (
+                    match_unit_overdue_matters(units, now) if state == "late" else match_matter_state(state, now)
+                ),
             ),
             build_category_filter(request),
             DateFilter(_("受理日期"), "opened_at__date"),

@@ -15,10 +15,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import intake, linking, location, matters
-from mulin.apps.voice.desk.bulk import read_ticked_numbers
+from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
-from mulin.apps.voice.forms import LinkVoiceForm, LocateForm, OpenMatterForm, TransferVoiceForm, build_words_form
+from mulin.apps.voice.forms import (
+    LinkVoiceForm,
+    LocateForm,
+    OpenMatterForm,
+    TransferVoiceForm,
+    build_single_textarea_form,
+)
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories, response_classes, routes, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
@@ -51,7 +57,7 @@ class VoiceActions:
     def together(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
         numbers = (
-            read_ticked_numbers(self.request, "together")
+            read_selected_reference_numbers(self.request, "together")
             if self.offers_suggestions and "together" in self.request.GET
             else []
         )
@@ -89,12 +95,12 @@ class VoiceActions:
     @cached_property
     def following(self) -> str:
         """Return the next report's number if the worker is going through the waiting list one by one."""
-        return voices.find_next_waiting_number(self.voice, self.viewer) if self.back == IN_TURN else ""
+        return voices.find_next_waiting_voice_number(self.voice, self.viewer) if self.back == IN_TURN else ""
 
     def _find_next_url(self, default_url: str) -> str:
         """Return the URL of the next voice, or of the intake page or batch from which the worker came."""
         if self.back == IN_TURN:
-            following = voices.find_next_waiting_number(self.voice, self.viewer)
+            following = voices.find_next_waiting_voice_number(self.voice, self.viewer)
             query = {"back": IN_TURN}
             return reverse("voice:voice_desk", args=[following], query=query) if following else reverse("voice:pile")
         if self.back == "line":
@@ -142,7 +148,9 @@ class VoiceActions:
             *form_args,
             units=units,
             classes=response_classes.list_response_class_choices(today),
-            routes=routes.suggest_units(location_path, categories.get_current_category_names(), units=units, day=today),
+            routes=routes.suggest_responsible_units(
+                location_path, categories.get_current_category_names(), units=units, day=today
+            ),
             near=[
                 (item.thread.number, f"{item.thread.number} · {item.place.title} · {item.words.text[:40]}")
                 for item in candidates
@@ -186,7 +194,7 @@ class VoiceActions:
         answer = triage_action(
             pgettext("button", "当场答复"),
             self._wrap_triage_action_with_redirect(self._answer_directly),
-            build_words_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
+            build_single_textarea_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
             note=_("答复以后这条诉求就此了结，不能撤回。"),
             icon="message-circle-heart",
             frequent=True,
@@ -194,7 +202,7 @@ class VoiceActions:
         refer = triage_action(
             _("转外部门"),
             self._wrap_triage_action_with_redirect(self._refer_elsewhere),
-            build_words_form(_("转到哪里、找谁（不公开）"), refer_readers),
+            build_single_textarea_form(_("转到哪里、找谁（不公开）"), refer_readers),
             note=_("用于不归街道管的事。转出以后不再计时。"),
             icon="log-out",
         )

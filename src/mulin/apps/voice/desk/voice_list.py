@@ -15,12 +15,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions import intake, linking
-from mulin.apps.voice.desk.bulk import build_bulk_action, read_ticked_numbers, render_ticked_rows_pdf
+from mulin.apps.voice.desk.bulk import build_bulk_action, read_selected_reference_numbers, render_ticked_rows_pdf
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import translate_legacy_query
 from mulin.apps.voice.desk.list_filters import build_place_filter
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
-from mulin.apps.voice.forms import build_words_form
+from mulin.apps.voice.forms import build_single_textarea_form
 from mulin.apps.voice.forms.bulk import BulkLinkForm
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
@@ -54,7 +54,7 @@ from mulin.core.workbench.action_pages import get_requested_action
 OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path", "words": "words__text"}
 
 
-def _build_words_cell(voice: Any) -> Cell:
+def _build_voice_text_cell(voice: Any) -> Cell:
     number, same = voice.thread.number, getattr(voice, "same", 1)
     tags = [(_("相同的 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
     tags += [(_("热线工单"), "lake")] if voice.ticket else []
@@ -88,7 +88,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             request,
             rows,
             _("批量答复"),
-            build_words_form(_("答复内容（不公开）")),
+            build_single_textarea_form(_("答复内容（不公开）")),
             lambda one, data, now: intake.answer_voice_directly(number=one, text=data["text"], by=by, now=now),
             note=_("每位反映人凭回执看到同一段答复，这几条就此了结，不能撤回。"),
         )
@@ -104,7 +104,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
     return {name: bulk for name, (verb, bulk) in offered.items() if by.can_somewhere(verb)}
 
 
-def _redirect_to_open_one_matter(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
+def _redirect_to_new_matter_form(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
     """Redirect to the oldest ticked voice's form for opening a matter, with the others ticked to join it."""
     first, *rest = (row.thread.number for row in sorted(rows, key=lambda row: row.pk))
     query = {"do": "open", "together": rest[: voices.MAX_NUMBERS_IN_URL]}
@@ -134,7 +134,7 @@ def _print_voices(_request: Request, rows: Sequence[Voice]) -> HttpResponse:
 
 
 PAGES = {
-    "open": _redirect_to_open_one_matter,
+    "open": _redirect_to_new_matter_form,
     "slips": _show_receipt_print_page,
     "print": _print_voices,
 }  # bulk buttons without a form
@@ -150,7 +150,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         .defer(None)
         .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
-    ticked = voices.list_ticked_voices(viewer, read_ticked_numbers(request), heaps=request.method != "POST")
+    ticked = voices.list_ticked_voices(viewer, read_selected_reference_numbers(request), heaps=request.method != "POST")
     ticked = ticked.annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     if name in PAGES:
         found = list(ticked[: voices.MAX_BATCH_SIZE])
@@ -167,7 +167,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
         subtitle=_("受理时限最近的在最上面"),
         rows=waiting if name else voices.collapse_identical_voices(waiting),
         columns=[
-            Column(_("诉求内容"), _build_words_cell, sort="words__text"),
+            Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
             Column(_("位置"), _build_place_cell, sort="place_path"),
             grids.build_column(),
             Column(_("来源"), "staff_channel", sort="channel"),

@@ -69,7 +69,7 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
     }
 
 
-def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any) -> Record:
+def build_voice_detail_page(viewer: Viewer, voice: Voice, now: datetime, **more: Any) -> Record:
     """Build the staff detail page of a resident's report, which actions with their own URL also use as context."""
     number = voice.thread.number
     return Record(
@@ -84,7 +84,7 @@ def build_voice_record(viewer: Viewer, voice: Voice, now: datetime, **more: Any)
     )
 
 
-def _list_voice_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
+def _list_voice_page_menu_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
     args = [voice.thread.number]
     if voice.state == Voice.State.WAITING and gate.has_permission(viewer, "matter.open", voice):
         yield Link(_("登记为信访事项"), reverse("voice:petition_new", args=args), "scale", _("其他处理方式"))
@@ -98,7 +98,7 @@ def _list_voice_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
         yield Link(_("是表扬：写成好人好事"), reverse("press:praise", args=args), "star", _("整理"))
 
 
-def _find_next_step(viewer: Viewer, voice: Voice) -> str | Link:
+def _find_voice_next_action(viewer: Viewer, voice: Voice) -> str | Link:
     if hasattr(voice, "petition") and gate.has_permission(viewer, "matter.steer", voice.petition):
         return Link(_("办理信访事项"), reverse("voice:petition_desk", args=[voice.thread.number]), "scale")
     matter = _find_linked_matter(voice)
@@ -135,11 +135,15 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
         if voice_actions.back == IN_TURN
         else {}
     )
-    record = build_voice_record(
+    record = build_voice_detail_page(
         viewer, voice, now, ways=voice_actions, other_ways=_list_other_triage_actions(actions, action_name), **in_turn
     )
     if opens_at_once and action_name == "open":
         return serve_action(request, record, actions[action_name], action_name)
     return serve_record(
-        request, record, actions, next_step=_find_next_step(viewer, voice), links=_list_voice_links(viewer, voice)
+        request,
+        record,
+        actions,
+        next_step=_find_voice_next_action(viewer, voice),
+        links=_list_voice_page_menu_links(viewer, voice),
     )

@@ -11,7 +11,7 @@ from mulin.apps.voice.forms.intake import (
     SupplementForm,
     UnitVoiceForm,
     WordsForm,
-    build_words_form,
+    build_single_textarea_form,
 )
 from mulin.apps.voice.forms.matter_handling import (
     AnswerHandoverForm,
@@ -84,6 +84,6 @@ __all__ = [
     "UnlinkForm",
     "VoiceSheetForm",
     "WordsForm",
-    "build_words_form",
+    "build_single_textarea_form",
     "prefix_form_ids",
 ]

@@ -19,7 +19,7 @@ from mulin.apps.voice.forms.fields import (
 )
 from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.core.forms.fields import DayField, PhoneField, TokenForm
-from mulin.core.forms.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_if_recorded
+from mulin.core.forms.recording_field import RecordingField, TextareaBesideRecording, make_text_optional_with_audio
 from mulin.core.people.disambiguation import LONGEST_ANSWER
 from mulin.core.places.fields import DoorField
 from mulin.core.places.models import Place
@@ -36,7 +36,7 @@ STAFF_RECORDED_CHANNELS = (
 )
 
 
-def validate_door_if_at_home(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
+def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
     """Add a form error if the problem is in the speaker's home but no door number is given."""
     if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
         form.add_error("door", _("要上门的人得知道是哪一家：请写门牌，像 3-201。"))
@@ -73,7 +73,7 @@ class ResidentVoiceForm(TokenForm):
 
     def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        make_text_optional_if_recorded(self, "words")
+        make_text_optional_with_audio(self, "words")
         if known:
             for name in ("community", "door", "name", "phone"):
                 del self.fields[name]
@@ -82,7 +82,7 @@ class ResidentVoiceForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""
-        return validate_door_if_at_home(self, super().clean() or {})
+        return require_door_for_home_problem(self, super().clean() or {})
 
 
 class ReceiptForm(forms.Form):
@@ -109,7 +109,7 @@ class WordsForm(TokenForm):
         return self
 
 
-def build_words_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
+def build_single_textarea_form(label: str, readers: str = "") -> Callable[..., WordsForm]:
     """Return a factory for forms with one text box that has this label and help text."""
     return lambda *sent: WordsForm(*sent).set_text_label(label, readers)
 
@@ -124,7 +124,7 @@ class SupplementForm(WordsForm):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["text"].help_text = UNIT_READS
-        make_text_optional_if_recorded(self, "text")
+        make_text_optional_with_audio(self, "text")
 
 
 class UnitVoiceForm(WordsForm):
@@ -174,7 +174,7 @@ class IntakeForm(TokenForm):
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""
-        return validate_door_if_at_home(self, super().clean() or {})
+        return require_door_for_home_problem(self, super().clean() or {})
 
 
 class NumberAndReasonForm(forms.Form):

@@ -10,7 +10,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
-from mulin.apps.voice.rules.tickets import mask_caller, redact_caller_details
+from mulin.apps.voice.rules.tickets import mask_caller_identity, redact_caller_details
 
 
 class Channel(models.TextChoices):
@@ -166,7 +166,7 @@ class Voice(models.Model):
 
     def mask_confidential_caller(self, text: str) -> str:
         """Return a text for print or export with a confidential caller's identity masked."""
-        return mask_caller(text, self.speaker_name) if self.confidential else text
+        return mask_caller_identity(text, self.speaker_name) if self.confidential else text
 
     @property
     def telephone(self) -> str:

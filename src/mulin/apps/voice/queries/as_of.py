@@ -30,7 +30,7 @@ from django.db.models.functions import Cast, Coalesce, Greatest
 
 from mulin.apps.voice.models import Evaluation, Matter, Round
 from mulin.apps.voice.queries.cached_counts import get_cached_count
-from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
+from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.groups.models import Group
@@ -45,30 +45,30 @@ def _select_first_payload_value(entries: QuerySet[Entry], name: str) -> Subquery
     return Subquery(entries.annotate(fact=KeyTextTransform(name, Cast("payload", JSONField()))).values("fact")[:1])
 
 
-def _match_changed_after_end(until: datetime) -> Q:
+def _match_ended_rounds_changed_since(until: datetime) -> Q:
     """Return the condition that a handling round had ended by a given time and its matter has changed since."""
     return Q(ended_at__lt=until, matter__thread__changed_at__gte=until)
 
 
-def select_evaluation_count_at(until: datetime, column: str) -> Combinable:
+def select_past_evaluation_count(until: datetime, column: str) -> Combinable:
     """Return an expression for a round's number of evaluations, or of satisfied ones, as of a past moment."""
     later = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), at__gte=until)
     later = later.filter(satisfied__gte=SATISFIED_THRESHOLD) if column == "pleased" else later
     count = Subquery(later.order_by().values("matter").annotate(n=Count("pk")).values("n"))
     return Case(
-        When(_match_changed_after_end(until), then=Greatest(F(column) - Coalesce(count, 0), 0)),
+        When(_match_ended_rounds_changed_since(until), then=Greatest(F(column) - Coalesce(count, 0), 0)),
         default=F(column),
         output_field=IntegerField(),
     )
 
 
-def select_round_result_at(until: datetime) -> Combinable:
+def select_past_round_result(until: datetime) -> Combinable:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges."""
     followed = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
     ended = Entry.objects.filter(thread__matter=OuterRef("matter"), verb__in=("settled", "recounted"), at__lt=until)
     return Case(
         When(
-            _match_changed_after_end(until) & ~Q(result=RoundResult.MERGED) & ~Exists(followed),
+            _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(followed),
             then=_select_first_payload_value(ended.order_by("-seq"), "outcome"),
         ),
         When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
@@ -77,12 +77,12 @@ def select_round_result_at(until: datetime) -> Combinable:
     )
 
 
-def match_merged_before(until: datetime) -> Exists:
+def match_matters_merged_before(until: datetime) -> Exists:
     """Return the condition that a matter had been merged into another before a moment."""
     return Exists(Round.objects.filter(matter=OuterRef("pk"), result=RoundResult.MERGED, ended_at__lt=until))
 
 
-def select_category_at(until: datetime, matter: str = "") -> Combinable:
+def select_past_matter_category(until: datetime, matter: str = "") -> Combinable:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
     thread = f"{matter}__thread" if matter else "thread"
     changed = Entry.objects.filter(thread=OuterRef(thread), verb="recategorised", at__gte=until).order_by("seq")
@@ -93,21 +93,21 @@ def select_category_at(until: datetime, matter: str = "") -> Combinable:
     )
 
 
-def select_voice_place_at(until: datetime) -> Combinable:
+def select_past_voice_place(until: datetime) -> Combinable:
     """Return an expression for a voice's place at a past moment, before any later transfer."""
     gone = Entry.objects.filter(thread=OuterRef("thread"), verb="passed_on", at__gte=until).order_by("seq")
     return Coalesce(_select_first_payload_value(gone, "from"), F("place_path"), output_field=CharField())
 
 
-def find_overdue_matters_at(until: datetime) -> OverdueByThread:
+def find_matters_overdue_at_time(until: datetime) -> OverdueByThread:
     """Return, by thread, the deadline and responsible unit of each matter overdue at a time, from its entries."""
-    return find_overdue_matters_at_each([until])[0]
+    return find_matters_overdue_at_times([until])[0]
 
 
-def find_overdue_matters_at_each(ends: Sequence[datetime]) -> list[OverdueByThread]:
+def find_matters_overdue_at_times(ends: Sequence[datetime]) -> list[OverdueByThread]:
     """Return the overdue matters at each of several moments, reading the entries once."""
     # The entries are read only if some moment is missing from the cache, and then once for all moments.
-    together = cache(lambda: _fold_overdue_matters(ends))
+    together = cache(lambda: _compute_overdue_matters_from_entries(ends))
 
     def get_matters_overdue_at_time(until: datetime) -> OverdueByThread:
         return together()[until]
@@ -117,7 +117,7 @@ def find_overdue_matters_at_each(ends: Sequence[datetime]) -> list[OverdueByThre
     ]
 
 
-def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
+def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:
     then = Q()
     for until in ends:
         then |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
@@ -125,15 +125,15 @@ def _fold_overdue_matters(ends: Sequence[datetime]) -> dict[datetime, OverdueByT
     found: dict[datetime, OverdueByThread] = {until: {} for until in ends}
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__in=running, at__lt=max(ends))):
         for until in ends:
-            state = fold_matter_entries([line for line in lines if line.at < until])
+            state = compute_matter_state_from_entries([line for line in lines if line.at < until])
             if state is not None and state.phase in LIVE and state.due is not None and state.due <= until:
                 found[until][thread] = state.due, state.holder
     return found
 
 
-def restore_overdue_state(rows: Iterable[Matter], until: datetime) -> list[Matter]:
+def rewind_overdue_matters_in_memory(rows: Iterable[Matter], until: datetime) -> list[Matter]:
     """Give overdue matters, in memory, their unit and deadline as of a past moment; longest overdue first."""
-    since = find_overdue_matters_at(until)
+    since = find_matters_overdue_at_time(until)
     found = sorted(rows, key=lambda row: (since[row.thread_id][0], row.pk))
     moved = {since[row.thread_id][1] for row in found if since[row.thread_id][1] != str(row.holder.uuid)}
     former = {str(group.uuid): group for group in Group.objects.filter(uuid__in=moved)}

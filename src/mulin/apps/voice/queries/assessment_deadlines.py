@@ -30,14 +30,14 @@ class OwnDeadline:
     told: bool
 
 
-def is_window_over(matter: Matter, *, now: datetime) -> bool:
+def is_evaluation_window_over(matter: Matter, *, now: datetime) -> bool:
     """Return whether a matter has closed, or is about to because its evaluation period has ended."""
     if matter.phase in JUDGING:
         return matter.window_ends is not None and matter.window_ends <= now
     return matter.phase == Phase.CLOSED
 
 
-def map_own_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
+def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
     """Return each resident's deadline for evaluating the unit's latest result, keyed by their reports' numbers.
 
     She is told when a request to assess reaches her. Whoever declined in a follow-up call has only the window.
@@ -65,10 +65,10 @@ def map_own_deadlines(matter: Matter) -> dict[str, OwnDeadline]:
     return {number: OwnDeadline(ends.get(speaker, latest), speaker in ends) for number, speaker in speakers.items()}
 
 
-def find_kept_deadline(matter: Matter, voice: str, *, now: datetime) -> datetime | None:
+def find_late_evaluation_deadline(matter: Matter, voice: str, *, now: datetime) -> datetime | None:
     """Return until when a resident may still evaluate a matter after its evaluation period, or None."""
     too_old = matter.closed_at is not None and now - matter.closed_at > timedelta(days=UNTOLD_DAYS)
-    if too_old or not is_window_over(matter, now=now):
+    if too_old or not is_evaluation_window_over(matter, now=now):
         return None
-    own = map_own_deadlines(matter).get(voice)
+    own = map_voices_to_evaluation_deadlines(matter).get(voice)
     return own.ends if own and now < own.ends else None

@@ -13,7 +13,7 @@ from django.db.models.functions import StrIndex, Substr
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
-from mulin.core.records.queries import get_register_head
+from mulin.core.records.queries import get_latest_register_hash
 
 CACHE_SECONDS = 60
 Sums = TypeVar("Sums")
@@ -25,7 +25,7 @@ def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.
     """
-    named = f"{get_register_head()} {asked} {now:%Y-%m-%dT%H:%M}"
+    named = f"{get_latest_register_hash()} {asked} {now:%Y-%m-%dT%H:%M}"
     key = "mulin.counted." + hashlib.sha256(named.encode()).hexdigest()
     found: Sums | None = cache.get(key)
     if found is None:
@@ -41,13 +41,13 @@ def select_community_path(column: str = "place_path") -> Any:
     return Substr(path, 1, street + StrIndex(Substr(path, street + 1), Value("/")))
 
 
-def count_closed_by_outcome(within: Q) -> dict[str, int]:
+def count_closed_matters_by_outcome(within: Q) -> dict[str, int]:
     """Count closed matters by outcome, using a single index.
 
     The result is cached by the register's head alone, since no matter closes without an entry.
     """
     asked = Matter.objects.filter(within, phase=Phase.CLOSED).order_by().values_list("outcome").annotate(n=Count("pk"))
-    now = get_register_head()
+    now = get_latest_register_hash()
     if not now:
         return dict(asked)
     key = "mulin.settled." + hashlib.sha256(f"{now} {within}".encode()).hexdigest()

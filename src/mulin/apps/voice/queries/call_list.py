@@ -65,7 +65,7 @@ def match_call_list_voices(viewer: Viewer, *, now: datetime) -> Q:
     return Q(pk__in=list_voices_awaiting_evaluation(viewer).order_by().values("pk")) | Q(pk__in=written.values("voice"))
 
 
-def find_recently_listed_voice(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
+def find_voice_from_todays_call_list(viewer: Viewer, number: str, *, now: datetime) -> Voice | None:
     """Return a report if today's call list may have shown it: its matter is, or was today, under evaluation."""
     judged = Q(links__matter__phase__in=[*JUDGING]) | Q(
         links__matter__evaluations__at__gte=start_of_day(to_local_date(now))

@@ -20,7 +20,7 @@ from mulin.engines.text import Model, categorise
 KEY, IN_USE = "mulin.categories", "mulin.categories.in-use"
 
 
-def list_categories_on(day: date) -> list[Category]:
+def list_categories_on_date(day: date) -> list[Category]:
     """Return the categories in force on a day, in order: the latest row of each code, unless it has ended."""
     rows: dict[str, Category] = {}
     for row in Category.objects.filter(starts_on__lte=day).order_by("code", "starts_on"):
@@ -48,7 +48,7 @@ def get_all_categories() -> dict[str, CategoryInfo]:
     """Return every current and former category by code, current ones first in form order; cached for a minute."""
     rows: dict[str, CategoryInfo] | None = cache.get(KEY)
     if rows is None:
-        today = list_categories_on(to_local_date(timezone.now()))
+        today = list_categories_on_date(to_local_date(timezone.now()))
         codes = {row.code for row in today}
         gone = {row.code: row for row in Category.objects.filter(~Q(code__in=codes)).order_by("starts_on")}
         every = (*today, *gone.values())
@@ -119,7 +119,7 @@ class _ClassifierCache:
                     self._known = sha, Model.from_bytes(bytes(data))
             if self._known is not None and self._known[0] == sha:
                 return self._known[1]
-        words = build_category_keywords(list_categories_on(to_local_date(timezone.now())))
+        words = build_category_keywords(list_categories_on_date(to_local_date(timezone.now())))
         if not any(words.values()):
             return None
         mark = repr(sorted(words.items()))

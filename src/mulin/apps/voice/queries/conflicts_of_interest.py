@@ -7,7 +7,7 @@ from collections.abc import Sequence
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
-from mulin.core.access.queries import list_employing_units, list_login_refs
+from mulin.core.access.queries import list_employing_units, list_login_actor_references
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.phone import extract_phone_digits
@@ -35,8 +35,10 @@ def _has_conflict_of_interest(
 ) -> bool:
     groups = groups | (list_employing_units(people, since=to_local_date(matter.opened_at)) if people else set())
     if groups and state is None:
-        state = rules.fold_matter_entries(load_thread_entries(matter.thread))
-    return bool(state and (groups & {*state.owners, state.holder} or state.writers & list_login_refs(people)))
+        state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+    return bool(
+        state and (groups & {*state.owners, state.holder} or state.writers & list_login_actor_references(people))
+    )
 
 
 def is_speaker_in_responsible_unit(voice: Voice, matter: Matter, state: rules.MatterState | None = None) -> bool:
@@ -66,5 +68,5 @@ def list_voices_for_follow_up(by: Viewer, matter: Matter, voices: Sequence[Voice
         for voice in voices
         if voice.recorded_by != by.ref or (voice.speaker is not None and str(voice.speaker.uuid) == by.person)
     ]
-    state = rules.fold_matter_entries(load_thread_entries(matter.thread)) if others else None
+    state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread)) if others else None
     return others if state and not is_viewer_in_responsible_unit(by, matter, state) else []

@@ -79,7 +79,7 @@ _WORDINGS = {
 _OUTCOMES = {"solved": _("结案：已解决"), "explained": _("结案：已解释，未解决"), "unjudged": _("结案：未评价")}
 
 
-def _choose_wording(line: HistoryLine) -> EntryWording:
+def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
     fact = line.facts
     if line.verb == "judged":
         solved = EntryWording(_("回访：反映人说已解决"), "message-circle-heart")
@@ -117,7 +117,7 @@ def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
 def build_entry_timeline(lines: Iterable[HistoryLine]) -> Iterator[TimelineItem]:
     """Yield a timeline item for each history line, and one for each document attached to it."""
     for line in lines:
-        wording = _choose_wording(line)
+        wording = _choose_timeline_entry_wording(line)
         files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
         photos = [(url, one.caption or _("办理的照片")) for one, url in files if one.content_type == "image/jpeg"]
         title, text = _build_entry_title(line, wording), "" if line.verb == "opened" else line.text

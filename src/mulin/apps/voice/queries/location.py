@@ -46,7 +46,7 @@ class LocationMatch(StrEnum):
     UNKNOWN = "unknown"  # nothing we know was named: the street takes it
 
 
-def _find_place_containing(point: Point, rows: Iterable[Place]) -> Place | None:
+def _find_place_containing_point(point: Point, rows: Iterable[Place]) -> Place | None:
     """Return the first of the places whose outline contains the point, or None."""
     return next(
         (row for row in rows if row.shape and is_point_in_polygons(parse_geojson_outline(row.shape), point)), None
@@ -78,7 +78,7 @@ def resolve_location(
         if found is not None:
             return found, LocationMatch.PLACE
     known = list(list_communities())
-    home = _find_place_containing(point, known) if point else None
+    home = _find_place_containing_point(point, known) if point else None
     rest = address
     named = _find_named_community(address, known) if address else None
     if named is not None and home in {None, named[0]}:
@@ -86,5 +86,5 @@ def resolve_location(
     if home is not None:
         return (find_place_by_address(home.path, rest) if rest else None) or home, LocationMatch.PLACE
     if point is not None:
-        return street, LocationMatch.PLACE if _find_place_containing(point, [street]) else LocationMatch.OUTSIDE
+        return street, LocationMatch.PLACE if _find_place_containing_point(point, [street]) else LocationMatch.OUTSIDE
     return street, LocationMatch.UNKNOWN

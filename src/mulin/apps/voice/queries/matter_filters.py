@@ -74,14 +74,14 @@ def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     return match_matter_state(flag, now)
 
 
-def match_matter_source(source: str) -> Q:
+def match_matter_intake_channel(source: str) -> Q:
     """Return the condition that a matter began with a voice of that channel, or has a hotline ticket."""
     if source == HOTLINE:
         return Q(Exists(VoiceLink.objects.filter(matter=OuterRef("pk"), undone_at=None, voice__ticket__gt="")))
     return Q(thread__voice__channel=source)
 
 
-def match_completed_between(first: date | None, last: date | None) -> Q:
+def match_matters_completed_between(first: date | None, last: date | None) -> Q:
     """Return the condition that the last commitment of some round was delivered between two dates (办结)."""
     same_round = Commitment.objects.filter(matter=OuterRef("matter"), round=OuterRef("round"))
     later = same_round.filter(Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at")))

@@ -16,8 +16,8 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
-from mulin.apps.voice.queries.cached_counts import count_closed_by_outcome
-from mulin.apps.voice.queries.public_steps import PublicStep, build_public_steps
+from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
+from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules import deadlines
@@ -32,7 +32,7 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.models import Thread
-from mulin.core.records.queries import annotate_register_head
+from mulin.core.records.queries import annotate_latest_register_hash
 
 ROWS = 20
 REGISTER_NUMBER_START = re.compile(r"[A-Za-z]{2,8}-\d")  # how a register number begins
@@ -199,7 +199,7 @@ def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime)
 @cache
 def _get_matter_page_queryset() -> QuerySet[Matter]:
     """Return the base queryset for matter pages, built once because of its subqueries; only copies are run."""
-    return annotate_register_head(
+    return annotate_latest_register_hash(
         Matter.objects.select_related(*PAGE_RELATIONS).annotate(watched=reminders.match_supervised_matter())
     )
 
@@ -299,7 +299,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
         nearness=compute_deadline_nearness(matter, now=now),
         due=to_last_second(matter.due_at),
         window_ends=to_last_second(matter.window_ends),
-        steps=build_public_steps(matter, lines),
+        steps=build_public_progress_steps(matter, lines),
         story=lines,
         commitments=list_matter_commitments(matter),
         quotes=quotes,
@@ -321,7 +321,7 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     rows = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
     found = rows.aggregate(**{name: Count("pk", filter=build_state_condition(name, now)) for name in running})
     if {"solved", "unsolved"} & {*names}:
-        ended = count_closed_by_outcome(within)
+        ended = count_closed_matters_by_outcome(within)
         solved = ended.pop(Outcome.SOLVED, 0)
         found |= {"solved": solved, "unsolved": found.get("unsolved", 0) + sum(ended.values())}
     return {name: found[name] for name in names}

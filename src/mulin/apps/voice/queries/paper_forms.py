@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.voice.models import Sheet, Voice, VoiceLink
-from mulin.apps.voice.rules.text_cleaning import is_quoted_from
+from mulin.apps.voice.rules.text_cleaning import is_text_quoted_from_speaker
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
@@ -23,7 +23,7 @@ CODE_LENGTH = 8
 MAX_SUMMARY_ROWS = 60  # lines: three forms in each of the communities
 
 
-def parse_sheet_code(text: str) -> str:
+def parse_paper_form_code(text: str) -> str:
     """Return the normalised form code from typed text or a QR code's URL, or "" if there is none."""
     if "/" in text:
         text = urlsplit(text.strip()).path.strip("/").rpartition("/")[2]
@@ -31,16 +31,16 @@ def parse_sheet_code(text: str) -> str:
     return f"{signs[:4]}-{signs[4:]}" if len(signs) == CODE_LENGTH else ""
 
 
-def get_sheet_by_code(text: str, viewer: Viewer) -> Sheet:
+def get_paper_form_by_code(text: str, viewer: Viewer) -> Sheet:
     """Return the paper form with a typed or scanned code, or raise a refusal."""
     rows = gate.filter_visible(Sheet.objects.select_related("place", "voice__thread"), viewer, "type")
-    found = rows.filter(code=parse_sheet_code(text)).first()
+    found = rows.filter(code=parse_paper_form_code(text)).first()
     if found is None:
         raise Refusal(_("没有这张表。请对着二维码下面的 8 个字再看一遍；公用的空白表上只有 ML 开头的编号。"))
     return found
 
 
-def count_printed_sheets(viewer: Viewer) -> list[dict[str, Any]]:
+def count_printed_paper_forms(viewer: Viewer) -> list[dict[str, Any]]:
     """Count the paper forms printed and typed back in, per form type and community."""
     rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
     counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
@@ -49,24 +49,24 @@ def count_printed_sheets(viewer: Viewer) -> list[dict[str, Any]]:
     return [{**row, "name": names[row["form"]], "where": places[row["place"]].title} for row in found]
 
 
-def list_recently_typed_sheets(viewer: Viewer) -> QuerySet[Sheet]:
+def list_recently_typed_paper_forms(viewer: Viewer) -> QuerySet[Sheet]:
     """Return the paper forms that the viewer typed in, latest first."""
     rows = gate.filter_visible(Sheet.objects.filter(typed_by=viewer.ref), viewer, "list")
     return rows.order_by("-typed_at", "-pk")
 
 
-def _is_below_community(voice: Voice) -> bool:
+def _is_place_below_community_level(voice: Voice) -> bool:
     return voice.place_path.count("/") > max(get_community_path(voice.place_path).count("/"), 1)
 
 
 def format_receipt_address(voice: Voice) -> str:
     """Return the address within its community to which a voice's receipt is delivered; empty if none was given."""
-    if not _is_below_community(voice):
+    if not _is_place_below_community_level(voice):
         return voice.address
     return format_full_address(voice.place).removeprefix(f"{get_community_title(voice.place_path)} ")
 
 
-def get_receipt_subjects(voices: Sequence[Voice]) -> dict[int, str]:
+def get_receipt_subject_lines(voices: Sequence[Voice]) -> dict[int, str]:
     """Return the subject to print on each voice's receipt: its matter's public title, or else only its kind.
 
     A title quoted from the speaker's words is withheld although it is public: the receipt shows it beside the
@@ -77,7 +77,9 @@ def get_receipt_subjects(voices: Sequence[Voice]) -> dict[int, str]:
     found = {}
     for voice in voices:
         title = None if voice.confidential else titles.get(voice.pk)
-        found[voice.pk] = title if title and not is_quoted_from(title, voice.words.text) else voice.get_kind_display()
+        found[voice.pk] = (
+            title if title and not is_text_quoted_from_speaker(title, voice.words.text) else voice.get_kind_display()
+        )
     return found
 
 
@@ -88,7 +90,7 @@ def sort_receipts_for_delivery(numbers: Iterable[str], *, named_only: bool) -> l
         rows = rows.exclude(speaker=None, speaker_group=None, speaker_name="")
 
     def build_walking_order_key(voice: Voice) -> tuple[int, list[str], int]:
-        rank = 0 if _is_below_community(voice) else 1 if voice.address else 2
+        rank = 0 if _is_place_below_community_level(voice) else 1 if voice.address else 2
         return rank, build_natural_sort_key(voice.place_path + (voice.address if rank else "")), voice.pk
 
     return [voice.thread.number for voice in sorted(rows, key=build_walking_order_key)]

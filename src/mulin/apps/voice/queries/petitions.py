@@ -24,7 +24,7 @@ from mulin.core.records.writing import EntryData
 HANDLE_PERMISSION = "matter.steer"
 
 
-def get_petition_limits_on(day: date) -> rules.PetitionLimits:
+def get_petition_time_limits(day: date) -> rules.PetitionLimits:
     """Return the time limits for a petition received on a day."""
     local = PetitionRule.objects.filter(starts_on__lte=day).order_by("starts_on", "pk").last()
     return rules.PetitionLimits(local.tell_days, local.answer_days, local.extra_days) if local else rules.STATUTORY
@@ -41,7 +41,7 @@ def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str
     }
 
 
-def list_handled_petitions(viewer: Viewer) -> QuerySet[Petition]:
+def list_petitions_viewer_handles(viewer: Viewer) -> QuerySet[Petition]:
     """Return the petitions that the viewer handles, nearest deadline first."""
     rows = gate.filter_visible(Petition.objects.select_related("voice__thread"), viewer, "desk")
     return rows.order_by("voice__state", F("due_on").asc(nulls_last=True), "-pk")
@@ -100,7 +100,7 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
     found: list[PetitionLetter] = []
     for count, line in enumerate(lines, 1):
         if line.verb in rules.LETTERS:
-            state = rules.fold_petition_entries(lines[:count])
+            state = rules.compute_petition_state_from_entries(lines[:count])
             said = _build_letter_paragraphs(line, texts[line.payload["text"]["sealed"]], state)
             found.append(
                 PetitionLetter(str(rules.LETTERS[line.verb]), line.payload["sender"], state.since, said, state.due_on)

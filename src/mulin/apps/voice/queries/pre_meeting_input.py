@@ -13,14 +13,14 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.pre_meeting_input import ITEM, WORDS, PreMeetingInput
 
 
-def build_meeting_source_key(meeting: str, kind: str) -> str:
+def build_pre_meeting_voice_key(meeting: str, kind: str) -> str:
     """Return the key stored on a resident's report to show that it was submitted ahead of a given meeting."""
     return f"before:{meeting}:{kind}"
 
 
 def list_pre_meeting_voices(meeting: Meeting, viewer: Viewer) -> Iterator[PreMeetingInput]:
     """Yield the voices submitted ahead of a meeting, oldest first, except withdrawn ones."""
-    kinds = {build_meeting_source_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
+    kinds = {build_pre_meeting_voice_key(meeting.thread.number, kind): kind for kind in (ITEM, WORDS)}
     rows = Voice.objects.filter(source_key__in=kinds, words__shredded_at=None).exclude(state__in=Voice.GONE)
     for row in gate.filter_visible(rows, viewer, "read").select_related("thread", "words").order_by("pk"):
         yield PreMeetingInput(

@@ -23,7 +23,7 @@ class PublicStep(NamedTuple):
     state: str  # done, now, todo
 
 
-def _build_assignment_step(matter: Matter, phase: Phase) -> PublicStep:
+def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     name, holder = _("有人接"), {"holder": matter.holder.title}
     waiting = {
         Phase.OPEN: _("%(holder)s在安排") % holder,
@@ -36,7 +36,7 @@ def _build_assignment_step(matter: Matter, phase: Phase) -> PublicStep:
     )
 
 
-def _build_work_step(matter: Matter, phase: Phase) -> PublicStep:
+def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase is Phase.PLANNED:
         return PublicStep(_("在计划里"), _("下一步 %(day)s 前") % {"day": format_deadline(matter.due_at)}, "now")
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
@@ -51,7 +51,7 @@ def _build_work_step(matter: Matter, phase: Phase) -> PublicStep:
     return PublicStep(_("办"), note, "todo")
 
 
-def _build_evaluation_step(matter: Matter, phase: Phase) -> PublicStep:
+def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     closing = {
         Outcome.SOLVED: _("反映人说解决了"),
         Outcome.EXPLAINED: _("了结，没有解决"),
@@ -68,13 +68,13 @@ def _build_evaluation_step(matter: Matter, phase: Phase) -> PublicStep:
     return PublicStep(_("评一评"), _("办完以后"), "todo")
 
 
-def build_public_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
+def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
     """Build a matter's four public progress steps; its history `lines` give the date it was first reported."""
     heard = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
     return [
         PublicStep(_("听到了"), format_short_date(to_local_date(heard)), "done"),
-        _build_assignment_step(matter, phase),
-        _build_work_step(matter, phase),
-        _build_evaluation_step(matter, phase),
+        _build_assignment_progress_step(matter, phase),
+        _build_unit_work_progress_step(matter, phase),
+        _build_evaluation_progress_step(matter, phase),
     ]

@@ -46,7 +46,7 @@ class RateSet(NamedTuple):
         return list(zip(RateKind, self, strict=True))
 
 
-def get_minimum_sample_on(day: date) -> int:
+def get_minimum_sample_size(day: date) -> int:
     """Return the smallest number of cases for which a percentage is shown on a day."""
     rows: list[tuple[date, int]] | None = cache.get(KEY)
     if rows is None:
@@ -55,14 +55,14 @@ def get_minimum_sample_on(day: date) -> int:
     return next((least for start, least in reversed(rows) if start <= day), MIN_SAMPLE_SIZE)
 
 
-def _filter_rounds_in_scope(narrow: RateScope, column: str) -> QuerySet[Round]:
+def _filter_matter_rounds_for_rates(narrow: RateScope, column: str) -> QuerySet[Round]:
     rows = Round.objects.filter(**{f"{column}__in": narrow.months})
     if narrow.until:
         rows = rows.exclude(result=RoundResult.MERGED, ended_at__lt=narrow.until)
         rows = rows.annotate(
-            stood=as_of.select_round_result_at(narrow.until),
-            judged_then=as_of.select_evaluation_count_at(narrow.until, "judged"),
-            pleased_then=as_of.select_evaluation_count_at(narrow.until, "pleased"),
+            stood=as_of.select_past_round_result(narrow.until),
+            judged_then=as_of.select_past_evaluation_count(narrow.until, "judged"),
+            pleased_then=as_of.select_past_evaluation_count(narrow.until, "pleased"),
         )
     else:
         rows = rows.exclude(result=RoundResult.MERGED)
@@ -75,14 +75,14 @@ def _filter_rounds_in_scope(narrow: RateScope, column: str) -> QuerySet[Round]:
     return rows.order_by()
 
 
-def _get_month_column(which: RateKind) -> str:
+def _get_month_field_for_rate(which: RateKind) -> str:
     return "due_month" if which is RateKind.ANSWERED else "end_month"
 
 
 def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Q]:
     """Return a rate's query conditions for matter rounds: all counted, successful, the rest, and no response.
 
-    With `until` they describe that past moment, and the rows must come from `_filter_rounds_in_scope`.
+    With `until` they describe that past moment, and the rows must come from `_filter_matter_rounds_for_rates`.
     """
     result = "stood" if until else "result"
     if which is RateKind.ANSWERED:
@@ -105,12 +105,12 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
     }
 
 
-def list_rounds_behind_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
+def list_rounds_counted_in_rate(which: RateKind, part: str, narrow: RateScope, *, now: datetime) -> QuerySet[Round]:
     """Return exactly the handling rounds of matters that one part of a rate counts, latest first."""
-    found = _filter_rounds_in_scope(narrow, _get_month_column(which)).filter(
+    found = _filter_matter_rounds_for_rates(narrow, _get_month_field_for_rate(which)).filter(
         build_rate_conditions(which, now, narrow.until)[part]
     )
-    return found.select_related("matter__thread", "unit").order_by(f"-{_get_month_column(which)}", "-pk")
+    return found.select_related("matter__thread", "unit").order_by(f"-{_get_month_field_for_rate(which)}", "-pk")
 
 
 def _build_count_aggregates(which: RateKind, now: datetime, until: datetime | None = None) -> dict[str, Count]:
@@ -118,28 +118,28 @@ def _build_count_aggregates(which: RateKind, now: datetime, until: datetime | No
     return {f"{which}_{part}": Count("pk", filter=found[part]) for part in COUNTED}
 
 
-def _build_rate(found: dict[str, Any], which: RateKind, least: int) -> Rate:
+def _build_rate_from_counts(found: dict[str, Any], which: RateKind, least: int) -> Rate:
     good, counted, silent = (int(found.get(f"{which}_{part}", 0)) for part in ("good", "all", "silent"))
     return Rate(good, counted, silent, least)
 
 
-def compute_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
+def compute_performance_rates(narrow: RateScope, *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates for one scope, in two queries."""
     found: dict[str, int] = {}
     for column, which in (("due_month", (RateKind.ANSWERED,)), ("end_month", (RateKind.SOLVED, RateKind.SATISFIED))):
         counts = {
             name: count for one in which for name, count in _build_count_aggregates(one, now, narrow.until).items()
         }
-        found |= _filter_rounds_in_scope(narrow, column).aggregate(**counts)
-    return RateSet(*(_build_rate(found, which, least) for which in RateKind))
+        found |= _filter_matter_rounds_for_rates(narrow, column).aggregate(**counts)
+    return RateSet(*(_build_rate_from_counts(found, which, least) for which in RateKind))
 
 
 def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, least: int) -> list[RateSet]:
     """Compute the answered, solved and satisfied rates for each of several scopes, in one query."""
 
     def build_count_query(narrow: RateScope, which: RateKind, tag: str) -> Any:
-        rounds: Any = _filter_rounds_in_scope(
-            narrow, _get_month_column(which)
+        rounds: Any = _filter_matter_rounds_for_rates(
+            narrow, _get_month_field_for_rate(which)
         )  # the type checker does not know the columns made here
         counts = {
             f"n_{part}": Count("pk", filter=build_rate_conditions(which, now, narrow.until)[part]) for part in COUNTED
@@ -152,13 +152,13 @@ def compute_rates_for_scopes(narrows: Sequence[RateScope], *, now: datetime, lea
     return [RateSet(*(found.get(f"{n} {which}", none) for which in RateKind)) for n in range(len(narrows))]
 
 
-def compute_rates_of_rounds(rounds: QuerySet[Round], *, now: datetime, least: int) -> RateSet:
+def compute_rates_of_matter_rounds(rounds: QuerySet[Round], *, now: datetime, least: int) -> RateSet:
     """Compute the answered, solved and satisfied rates of a queryset of rounds, in one query."""
     counts: dict[str, Count] = {}
     for which in RateKind:
         counts |= _build_count_aggregates(which, now)
     found = rounds.order_by().aggregate(**counts)
-    return RateSet(*(_build_rate(found, which, least) for which in RateKind))
+    return RateSet(*(_build_rate_from_counts(found, which, least) for which in RateKind))
 
 
 def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: int) -> dict[Any, RateSet]:
@@ -178,10 +178,10 @@ def compute_rates_by_group(by: str, narrow: RateScope, *, now: datetime, least: 
             "category": F("matter__category"),
             "month": F(column),
         }
-        for row in _filter_rounds_in_scope(narrow, column).values(group=keys[by]).annotate(**counted):
+        for row in _filter_matter_rounds_for_rates(narrow, column).values(group=keys[by]).annotate(**counted):
             found.setdefault(row["group"], {}).update(row)
     return {
-        group: RateSet(*(_build_rate(row, which, least) for which in RateKind))
+        group: RateSet(*(_build_rate_from_counts(row, which, least) for which in RateKind))
         for group, row in found.items()
         if any(row.get(f"{which}_{part}") for which in RateKind for part in ("all", "silent"))
     }

@@ -47,7 +47,7 @@ def format_response_time(row: ResponseClass) -> str:
     return ngettext("%(n)d 天", "%(n)d 天", row.days) % {"n": row.days}
 
 
-def list_response_classes_on(day: date) -> list[ResponseClass]:
+def list_response_classes_on_date(day: date) -> list[ResponseClass]:
     """Return the version of each response class that is in force on a day."""
     return [
         row
@@ -58,10 +58,10 @@ def list_response_classes_on(day: date) -> list[ResponseClass]:
 
 def list_response_class_choices(day: date) -> list[tuple[str, str]]:
     """Return the code and name of each response class that may be chosen on a day."""
-    return [(row.code, get_response_class_name(row)) for row in list_response_classes_on(day)]
+    return [(row.code, get_response_class_name(row)) for row in list_response_classes_on_date(day)]
 
 
-def get_max_promise_days(matter: Matter) -> int:
+def get_max_commitment_days(matter: Matter) -> int:
     """Return how many days ahead a unit may commit without approval, under the matter's response class."""
     own = (
         row for row in list_response_class_versions() if row.code == matter.klass and row.starts_on == matter.klass_from

@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories
-from mulin.apps.voice.rules.routing import choose_route
+from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.db import shared_cache
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import NAMES as UNIT_NAMES
@@ -28,17 +28,17 @@ AssignmentReason = Mapping[str, str]  # "by" says what decided; the rest are its
 TABLE, FALLBACK, MEETING = "table", "fallback", "meeting"
 
 
-def build_route_reason(*, place: str, category: str, unit: str, source: str) -> AssignmentReason:
+def build_routed_assignment_reason(*, place: str, category: str, unit: str, source: str) -> AssignmentReason:
     """Build the reason for assigning a matter to the unit that a routing rule names; no category means all."""
     return {"by": TABLE, "place": place, "category": category, "unit": unit, "source": source}
 
 
-def build_fallback_reason(*, category: str, office: str) -> AssignmentReason:
+def build_fallback_assignment_reason(*, category: str, office: str) -> AssignmentReason:
     """Build the reason for assigning a matter to the office because no routing rule applies."""
     return {"by": FALLBACK, "category": category, "office": office}
 
 
-def build_meeting_reason(number: str) -> AssignmentReason:
+def build_meeting_assignment_reason(number: str) -> AssignmentReason:
     """Build the reason for assigning a matter to the unit that a meeting chose."""
     return {"by": MEETING, "number": number}
 
@@ -95,7 +95,7 @@ class CachedRoute(NamedTuple):
     source: str
 
 
-def list_routes_in_force(day: date) -> list[CachedRoute]:
+def list_assignment_routes_in_force(day: date) -> list[CachedRoute]:
     """Return the routing rules in force on a day whose unit still takes matters; cached for a minute."""
     known: list[CachedRoute] | None = cache.get(f"{KEY}.{day}")
     if known is None:
@@ -110,41 +110,41 @@ def list_routes_in_force(day: date) -> list[CachedRoute]:
     return known
 
 
-def invalidate_route_cache(day: date) -> None:
+def invalidate_assignment_route_cache(day: date) -> None:
     """Clear a day's cached rules for routing matters to units once the transaction commits."""
     transaction.on_commit(lambda: shared_cache.drop_cached_value(f"{KEY}.{day}"))
 
 
-def _build_suggestion_reason(route: CachedRoute | None, category: str, office: Group) -> AssignmentReason:
+def _build_unit_suggestion_reason(route: CachedRoute | None, category: str, office: Group) -> AssignmentReason:
     if route is None:
-        return build_fallback_reason(category=category, office=office.name)
-    return build_route_reason(
+        return build_fallback_assignment_reason(category=category, office=office.name)
+    return build_routed_assignment_reason(
         place=route.place, category=route.category and category, unit=route.unit_name, source=route.source
     )
 
 
-def suggest_units(
+def suggest_responsible_units(
     path: str, categories: Iterable[str], *, units: Sequence[Group], day: date
 ) -> dict[str, UnitSuggestion]:
     """Return the suggested unit at a place for each category; the office where no route applies."""
     near = {str(unit.uuid): unit for unit in units}
     office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or get_subdistrict_office()
-    ways = [way for way in list_routes_in_force(day) if way.unit in near]
+    ways = [way for way in list_assignment_routes_in_force(day) if way.unit in near]
     found = {}
     for code in categories:
-        route = choose_route(ways, path, code)
+        route = choose_assignment_route(ways, path, code)
         found[code] = UnitSuggestion(
-            near[route.unit] if route else office, _build_suggestion_reason(route, code, office)
+            near[route.unit] if route else office, _build_unit_suggestion_reason(route, code, office)
         )
     return found
 
 
-def find_route_gaps(categories: Iterable[tuple[str, object]], *, day: date) -> list[RouteGap]:
+def find_categories_lacking_unit(categories: Iterable[tuple[str, object]], *, day: date) -> list[RouteGap]:
     """Return the categories for which some communities have no responsible unit."""
-    ways, places = list_routes_in_force(day), list(list_communities())
+    ways, places = list_assignment_routes_in_force(day), list(list_communities())
     found = []
     for code, name in categories:
-        missing = [place for place in places if choose_route(ways, place.path, code) is None]
+        missing = [place for place in places if choose_assignment_route(ways, place.path, code) is None]
         if missing:
             found.append(RouteGap(code, str(name), missing, len(missing) == len(places)))
     return found

@@ -20,7 +20,7 @@ from mulin.apps.voice.models import Matter, Posted, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.pagination import slice_by_primary_keys
 from mulin.apps.voice.queries.public_data import format_local_timestamp
-from mulin.apps.voice.queries.public_steps import build_public_steps
+from mulin.apps.voice.queries.public_steps import build_public_progress_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.open311_services import (
     LOCAL_SERVICE_GROUP,
@@ -63,11 +63,13 @@ def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
     if asked.numbers:
         return rows.filter(thread__number__in=asked.numbers)
     if asked.updated_after:  # with those withdrawn as mistakes: a mirror that has one must learn that it is closed
-        rows = rows.filter(_match_changed_since(asked.updated_after))
+        rows = rows.filter(_match_requests_changed_since(asked.updated_after))
     else:
         rows = rows.exclude(state=Voice.State.MISTAKE)
     if asked.updated_before:  # `updated_datetime` is told to the second
-        rows = rows.exclude(_match_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1)))
+        rows = rows.exclude(
+            _match_requests_changed_since(asked.updated_before.replace(microsecond=0) + timedelta(seconds=1))
+        )
     if asked.start:
         rows = rows.filter(recorded_at__gte=asked.start)
     if asked.end:
@@ -79,25 +81,25 @@ def filter_service_requests(asked: ServiceRequestFilters) -> QuerySet[Voice]:
     return rows
 
 
-def _match_linked_matter(**matter: Any) -> Exists:
+def _match_voices_by_linked_matter(**matter: Any) -> Exists:
     return Exists(VoiceLink.objects.filter(voice=OuterRef("pk"), undone_at=None, **matter))
 
 
-def _match_changed_since(at: datetime) -> Q:
+def _match_requests_changed_since(at: datetime) -> Q:
     seen = gate.filter_visible(Matter.objects.filter(thread__changed_at__gte=at), ANONYMOUS, "export")
-    return Q(thread__changed_at__gte=at) | Q(_match_linked_matter(matter__in=seen))
+    return Q(thread__changed_at__gte=at) | Q(_match_voices_by_linked_matter(matter__in=seen))
 
 
 def _match_service_codes(codes: Sequence[str]) -> Q:
     loose = Q(posted__service_code__in=codes)
     if "other" in codes:
         loose |= Q(posted=None)
-    return Q(_match_linked_matter(matter__category__in=codes)) | ~Q(_match_linked_matter()) & loose
+    return Q(_match_voices_by_linked_matter(matter__category__in=codes)) | ~Q(_match_voices_by_linked_matter()) & loose
 
 
 def _match_closed_requests() -> Q:
     gone = Q(state=Voice.State.WITHDRAWN, thread__kind="voice")
-    return Q(state__in=ENDED) | gone | Q(_match_linked_matter(matter__phase=Phase.CLOSED))
+    return Q(state__in=ENDED) | gone | Q(_match_voices_by_linked_matter(matter__phase=Phase.CLOSED))
 
 
 def e7_to_degrees(e7: int | None) -> float | None:
@@ -131,7 +133,7 @@ def _map_communities_by_path(rows: Iterable[Voice]) -> dict[str, Place]:
 def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place | None) -> dict[str, Any]:
     posted = getattr(voice, "posted", None)
     code = matter.category if matter else posted.service_code if posted else "other"
-    status, notes = _compute_status_and_notes(voice, matter)
+    status, notes = _compute_open311_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
     return {
@@ -156,12 +158,14 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place 
     }
 
 
-def _compute_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
+def _compute_open311_status_and_notes(voice: Voice, matter: Matter | None) -> tuple[str, str]:
     if voice.state == Voice.State.WITHDRAWN and voice.thread.kind == "voice":
         return CLOSED, _("反映人收回了这条民声")
     if matter is None:
         return (CLOSED if voice.state in ENDED else OPEN), str(voice.get_state_display())
-    now = [step for step in build_public_steps(matter) if step.state == "now"] or build_public_steps(matter)[-1:]
+    now = [step for step in build_public_progress_steps(matter) if step.state == "now"] or build_public_progress_steps(
+        matter
+    )[-1:]
     notes = "；".join(f"{step.name}：{step.note}" if step.note else step.name for step in now)
     if matter.thread.number != voice.thread.number:
         notes = _("归入 %(number)s") % {"number": matter.thread.number} + "；" + notes

@@ -59,10 +59,10 @@ class SimilarItem:
         return self.score >= SAME_ISSUE_SIMILARITY
 
 
-def split_excerpt(text: str, spans: Sequence[tuple[int, int]]) -> tuple[ExcerptPart, ...]:
+def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) -> tuple[ExcerptPart, ...]:
     """Cut an excerpt into matching and other parts, starting shortly before the first matching span.
 
-    >>> [piece.text for piece in split_excerpt("三号楼的路灯坏了", [(4, 6)])]
+    >>> [piece.text for piece in split_excerpt_for_highlighting("三号楼的路灯坏了", [(4, 6)])]
     ['三号楼的', '路灯', '坏了']
     """
     start = max(0, spans[0][0] - 12) if spans else 0
@@ -80,7 +80,7 @@ def split_excerpt(text: str, spans: Sequence[tuple[int, int]]) -> tuple[ExcerptP
     return tuple(piece for piece in found if piece.text)
 
 
-def _weight_by_community(near: SimilarityHit, home: str) -> float:
+def _weight_similarity_by_community(near: SimilarityHit, home: str) -> float:
     return near.score * (1 if near.path.startswith(home) or home.startswith(near.path) else OTHER_COMMUNITY_WEIGHT)
 
 
@@ -99,7 +99,7 @@ def find_similar_items(
     wanted = {
         (one.kind, one.thread): worth
         for one in near
-        if (worth := _weight_by_community(one, home)) >= MIN_SIMILARITY
+        if (worth := _weight_similarity_by_community(one, home)) >= MIN_SIMILARITY
         and (one.kind == "matter" or (not public and viewer.can("voice.read", one.path)))
     }
     # The index only proposes candidates; the rows are read through the gate.
@@ -114,18 +114,18 @@ def find_similar_items(
     texts = [row.title if isinstance(row, Matter) else row.words.text for _worth_, _kind, row in found]
     spans = keeper.find_shared_spans(text, texts)
     return [
-        SimilarItem(kind, row, split_excerpt(shown, where), worth)
+        SimilarItem(kind, row, split_excerpt_for_highlighting(shown, where), worth)
         for (worth, kind, row), shown, where in zip(found, texts, spans, strict=True)
     ]
 
 
-def _pick_best_threads(wanted: dict[tuple[str, int], float], kind: str) -> list[int]:
+def _pick_most_similar_threads(wanted: dict[tuple[str, int], float], kind: str) -> list[int]:
     best = sorted((key for key in wanted if key[0] == kind), key=lambda key: -wanted[key])
     return [thread for _kind, thread in best[:20]]
 
 
 def _load_similar_matters(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[str, Matter]]:
-    threads = _pick_best_threads(wanted, "matter")
+    threads = _pick_most_similar_threads(wanted, "matter")
     if not threads:
         return []
     rows = gate.filter_visible(
@@ -135,7 +135,7 @@ def _load_similar_matters(viewer: Viewer, wanted: dict[tuple[str, int], float]) 
 
 
 def _load_similar_voices(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[str, Voice]]:
-    threads = _pick_best_threads(wanted, "voice")
+    threads = _pick_most_similar_threads(wanted, "voice")
     if not threads:
         return []
     rows = Voice.objects.filter(thread__in=threads, state=Voice.State.WAITING, words__shredded_at=None)

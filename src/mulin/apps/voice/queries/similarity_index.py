@@ -60,7 +60,7 @@ class IndexSnapshot:
             for key in (f"matter {thread}", f"voice {thread}"):
                 if self.paths.pop(key, None) is not None:
                     self.index.remove(key)
-        for key, path, title, text in iter_open_texts(Q(thread__in=threads)):
+        for key, path, title, text in iter_open_matter_and_voice_texts(Q(thread__in=threads)):
             self.add_text(key, path, title, text)
 
     def add_text(self, key: str, path: str, title: str, text: str) -> None:
@@ -69,7 +69,7 @@ class IndexSnapshot:
         self.paths[key] = path
 
 
-def iter_open_texts(which: Q) -> Iterator[tuple[str, str, str, str]]:
+def iter_open_matter_and_voice_texts(which: Q) -> Iterator[tuple[str, str, str, str]]:
     """Yield key, place path, title and text of each open matter (its public text) and waiting voice."""
     matters = Matter.objects.filter(which, phase__in=OPEN)
     for thread, path, title, text in matters.values_list("thread", "place_path", "title", "description").iterator():
@@ -80,21 +80,21 @@ def iter_open_texts(which: Q) -> Iterator[tuple[str, str, str, str]]:
             yield f"voice {thread}", path, "", words
 
 
-def _read_register_position() -> tuple[int, str]:
+def _read_last_register_seq_and_hash() -> tuple[int, str]:
     return Chain.objects.filter(name=REGISTER).values_list("seq", "head").first() or (0, canon.GENESIS)
 
 
-def _is_register_continuation(memory: IndexSnapshot, seq: int) -> bool:
+def _register_still_has_indexed_entry(memory: IndexSnapshot, seq: int) -> bool:
     """Return whether the register still contains the last entry that the index saw."""
     if not memory.seq:
         return True
     return memory.seq <= seq and Entry.objects.filter(seq=memory.seq, hash=memory.head).exists()
 
 
-def build_full_index(day: date) -> IndexSnapshot:
+def build_full_similarity_index(day: date) -> IndexSnapshot:
     """Build the similarity index of all open matters and waiting reports; about a second for a few thousand."""
-    memory = IndexSnapshot(day, *_read_register_position())
-    for text in iter_open_texts(Q()):
+    memory = IndexSnapshot(day, *_read_last_register_seq_and_hash())
+    for text in iter_open_matter_and_voice_texts(Q()):
         memory.add_text(*text)
     return memory
 
@@ -133,11 +133,11 @@ class OpenTextIndex:
 
     def _catch_up_with_register(self, day: date) -> None:
         memory = self._memory
-        if memory is not None and memory.day == day and memory.head == queries.get_register_head():
+        if memory is not None and memory.day == day and memory.head == queries.get_latest_register_hash():
             return
-        seq, head = _read_register_position()
+        seq, head = _read_last_register_seq_and_hash()
         if memory is not None and memory.day == day:
-            if _is_register_continuation(memory, seq):
+            if _register_still_has_indexed_entry(memory, seq):
                 later = Entry.objects.filter(seq__gt=memory.seq).order_by().values_list("thread", flat=True)
                 threads = list(later.distinct()[: MAX_INLINE_TEXTS + 1])
                 if len(threads) <= MAX_INLINE_TEXTS:
@@ -147,7 +147,7 @@ class OpenTextIndex:
             else:
                 self._memory = None
         fresh = IndexSnapshot(day, seq, head)
-        texts = iter_open_texts(Q())
+        texts = iter_open_matter_and_voice_texts(Q())
         for _count, text in zip(range(MAX_INLINE_TEXTS), texts, strict=False):
             fresh.add_text(*text)
         if next(texts, None) is None:
@@ -159,7 +159,7 @@ class OpenTextIndex:
     def _rebuild_in_background(self, day: date) -> None:
         """Build a large index in a background thread; the next request catches up with changes made meanwhile."""
         try:
-            self.replace_snapshot(build_full_index(day))
+            self.replace_snapshot(build_full_similarity_index(day))
         except Exception:
             logger.exception("the index of open texts could not be made")
         finally:

@@ -24,7 +24,7 @@ from mulin.apps.voice.rules.door_numbers import find_door_numbers
 from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
-from mulin.core.places.queries import coarsen_to_building
+from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
 
 MAX_VOICES_SHOWN = 50  # of a matter that its page reads
@@ -108,7 +108,7 @@ class _SupplementRow(NamedTuple):
     height: int | None
 
 
-def _build_text_literal(kind: str) -> Value:
+def _build_sql_text_literal(kind: str) -> Value:
     return Value(kind, output_field=CharField())
 
 
@@ -121,16 +121,23 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
     no, none = Value(value=False), Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
     judged = Evaluation.objects.values_list(
-        _build_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
+        _build_sql_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
     )
     added = Correction.objects.values_list(
-        _build_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
+        _build_sql_text_literal("added"), "voice", "at", "words__text", "again", "for_unit", none, *no_file
     )
     photos = Attachment.objects.filter(role__in=RESIDENT_PHOTO_ROLES).values_list(
-        _build_text_literal("photo"), "thread__voice", "at", _build_text_literal(""), no, no, none, *FILE_COLUMNS
+        _build_sql_text_literal("photo"),
+        "thread__voice",
+        "at",
+        _build_sql_text_literal(""),
+        no,
+        no,
+        none,
+        *FILE_COLUMNS,
     )
     aloud = Attachment.objects.filter(role__in=RECORDING_ROLES).values_list(
-        _build_text_literal("aloud"), "thread__voice", "at", "role", no, no, none, *FILE_COLUMNS
+        _build_sql_text_literal("aloud"), "thread__voice", "at", "role", no, no, none, *FILE_COLUMNS
     )
     return judged, added, photos, aloud
 
@@ -150,14 +157,14 @@ def _describe_supplement_kind(row: _SupplementRow) -> str:
     return _("说又出问题了") if row.yes else _("补充")
 
 
-def _explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
+def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bool:
     """Return whether a supplement says why the matter, in its current round, is not solved."""
     if row.kind == "judged":
         return not row.yes and row.round >= matter.round - 1
     return row.yes and row.at >= matter.clock_start
 
 
-def _build_supplements(
+def _build_voice_supplements(
     voices: dict[int, Voice], matter: Matter | None, *, staff: bool, whole: bool = True
 ) -> Iterator[Supplement]:
     """Yield supplements with their photos and, for staff, recordings; `whole` includes the original recording."""
@@ -177,7 +184,7 @@ def _build_supplements(
         if text or sent:
             number = voices[row.voice].thread.number
             presses, recording = (
-                matter is not None and _explains_why_unsolved(row, matter),
+                matter is not None and _supplement_explains_why_unsolved(row, matter),
                 later.pop((row.voice, row.at), None),
             )
             yield Supplement(row.at, _describe_supplement_kind(row), text or "", number, sent, presses, recording)
@@ -188,7 +195,9 @@ def _build_supplements(
         yield Supplement(at, _("说的时候交来的照片"), "", voices[voice].thread.number, sent)
 
 
-def load_speaker_input(matter: Matter, *, staff: bool, voices: Sequence[Voice] | None = None) -> SpeakerInput:
+def load_locations_and_supplements(
+    matter: Matter, *, staff: bool, voices: Sequence[Voice] | None = None
+) -> SpeakerInput:
     """Return the locations and supplements that a matter's speakers allowed the unit to read.
 
     `staff` adds what only local workers may read. Pass `voices` if they are already loaded.
@@ -197,7 +206,7 @@ def load_speaker_input(matter: Matter, *, staff: bool, voices: Sequence[Voice] |
         row for row in (_load_located_voices(matter.pk) if voices is None else voices) if row.state not in Voice.GONE
     ]
     added = sorted(
-        _build_supplements({row.pk: row for row in rows}, matter, staff=staff),
+        _build_voice_supplements({row.pk: row for row in rows}, matter, staff=staff),
         key=lambda one: (one.first, one.at),
         reverse=True,
     )
@@ -210,13 +219,15 @@ def load_speaker_input(matter: Matter, *, staff: bool, voices: Sequence[Voice] |
 def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Supplement]:
     """Return one voice's supplements, newest first, for its speaker and for staff."""
     return sorted(
-        _build_supplements({voice.pk: voice}, matter, staff=True, whole=False), key=lambda one: one.at, reverse=True
+        _build_voice_supplements({voice.pk: voice}, matter, staff=True, whole=False),
+        key=lambda one: one.at,
+        reverse=True,
     )
 
 
 def get_public_place_name(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
-        return coarsen_to_building(voice.spot).title
+        return coarsen_place_to_building(voice.spot).title
     at_her_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return coarsen_to_building(voice.place).title if at_her_door else ""
+    return coarsen_place_to_building(voice.place).title if at_her_door else ""

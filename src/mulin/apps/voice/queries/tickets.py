@@ -118,7 +118,7 @@ def _format_chinese_day(day: date) -> str:
     return f"{day.month}月{day.day}日"
 
 
-def _format_reply_step(step: _ReplyStep, sealed: dict[str, str]) -> str:
+def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> str:
     facts = {
         name: sealed.get(value.get("sealed", ""), "") if isinstance(value, dict) else value
         for name, value in step.facts.items()
@@ -136,7 +136,7 @@ def _format_reply_step(step: _ReplyStep, sealed: dict[str, str]) -> str:
     )
 
 
-def _pick_reply_steps(steps: Sequence[_ReplyStep], matter: Matter | None) -> list[_ReplyStep]:
+def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | None) -> list[_ReplyStep]:
     """Keep the steps that a reply reports: the current assignee, and only the interim steps that still apply."""
     begun = max((step.seq for step in steps if step.verb == "reopened"), default=0)
     running = matter is not None and matter.phase in LIVE
@@ -200,16 +200,18 @@ class _ReplyData:
             if matter
             else [step for step in own if step.verb != TICKET_REPLY_SAVED]
         )
-        steps = _pick_reply_steps(every, matter)
+        steps = _pick_steps_for_hotline_reply(every, matter)
         said = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
         finished = matter is None or matter.phase in {*JUDGING, Phase.CLOSED}
-        draft = "".join(_format_reply_step(step, self.sealed) for step in steps) + (
+        draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps) + (
             "" if finished else "目前仍在办理。"
         )
         saved = next((step for step in reversed(own) if step.verb == TICKET_REPLY_SAVED), None)
         kept = self.sealed.get(saved.facts["text"]["sealed"], "") if saved and saved.facts else ""
-        since = "".join(_format_reply_step(step, self.sealed) for step in steps if saved and step.seq > saved.seq)
+        since = "".join(
+            _format_step_for_hotline_reply(step, self.sealed) for step in steps if saved and step.seq > saved.seq
+        )
         handlers = [step.actor for step in every if step.verb in {"opened", "asked", "answered", "referred"}]
         return HotlineReply(
             voice,

@@ -29,16 +29,16 @@ def list_active_unit_matters(units: tuple[int, ...]) -> QuerySet[Matter]:
     return Matter.objects.filter(Q(holder__in=units) | Q(pk__in=owed), phase__in=[*LIVE])
 
 
-def _list_commitments_held_elsewhere(units: tuple[int, ...]) -> QuerySet[Commitment]:
+def _list_commitments_on_others_matters(units: tuple[int, ...]) -> QuerySet[Commitment]:
     """Return these units' open commitments on matters that other units hold."""
     open_ = Commitment.objects.filter(owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE])
     return open_.exclude(matter__holder__in=units)
 
 
-def match_unit_overdue(units: tuple[int, ...], now: datetime) -> Q:
+def match_unit_overdue_matters(units: tuple[int, ...], now: datetime) -> Q:
     """Return the condition for a unit's overdue matters: its own by their deadline, others' by its commitments."""
-    missed = _list_commitments_held_elsewhere(units).filter(due_on__lt=to_local_date(now)).values("matter")
-    cut_short = Q(pk__in=_list_commitments_held_elsewhere(units).values("matter"), ticket_due_at__lte=now)
+    missed = _list_commitments_on_others_matters(units).filter(due_on__lt=to_local_date(now)).values("matter")
+    cut_short = Q(pk__in=_list_commitments_on_others_matters(units).values("matter"), ticket_due_at__lte=now)
     return Q(build_state_condition("late", now), holder__in=units) | Q(pk__in=missed) | cut_short
 
 
@@ -51,14 +51,16 @@ def list_unit_matters(units: tuple[int, ...], *, past: bool = False) -> QuerySet
     if past:
         rows = Matter.objects.filter(Q(pk__in=rows.values("pk")) | Q(holder__in=units)).exclude(phase=Phase.MERGED)
     own_day = Subquery(
-        _list_commitments_held_elsewhere(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1]
+        _list_commitments_on_others_matters(units).filter(matter=OuterRef("pk")).order_by("due_on").values("due_on")[:1]
     )
     return rows.annotate(promised_on=own_day).order_by(F("due_at").asc(nulls_last=True), "-pk")
 
 
 def count_unit_matters(units: tuple[int, ...], *, now: datetime) -> dict[str, int]:
     """Count the units' matters that are awaiting acceptance, running and overdue."""
-    when = {name: build_state_condition(name, now) for name in STATES} | {"late": match_unit_overdue(units, now)}
+    when = {name: build_state_condition(name, now) for name in STATES} | {
+        "late": match_unit_overdue_matters(units, now)
+    }
     sums = {name: Count("pk", filter=when[name]) for name in STATES}
     return get_cached_count(lambda: list_active_unit_matters(units).aggregate(**sums), STATES, units, now=now)
 

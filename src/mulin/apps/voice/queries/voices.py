@@ -15,7 +15,7 @@ from django.db.models.functions import Coalesce, Right, RowNumber
 from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.assessment_deadlines import find_kept_deadline
+from mulin.apps.voice.queries.assessment_deadlines import find_late_evaluation_deadline
 from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
@@ -30,7 +30,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
 from mulin.core.records.models import Entry, Sealed
-from mulin.core.records.queries import annotate_register_head
+from mulin.core.records.queries import annotate_latest_register_hash
 from mulin.core.records.writing import parse_entry_rows
 
 MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before them
@@ -73,7 +73,7 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
     return rows.alias(home=select_community_path()).filter(named | Q(Exists(same), words__shredded_at=None))
 
 
-def find_next_waiting_number(voice: Voice, viewer: Viewer) -> str:
+def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
     behind = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk) if voice.due_at else Q()
     rows = (
@@ -110,13 +110,13 @@ def list_voices_typed_by(viewer: Viewer) -> QuerySet[Voice]:
     return rows.exclude(channel=Channel.IMPORT)
 
 
-def list_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
+def list_voice_numbers_without_receipt(rows: QuerySet[Voice]) -> list[str]:
     """Return one print run's worth of voice numbers without a receipt, so that issued receipts stay valid."""
     waiting = rows.filter(slip_printed_at=None).order_by("pk")
     return list(waiting.values_list("thread__number", flat=True)[:MAX_BATCH_SIZE])
 
 
-def list_batch_voices(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
+def list_intake_batch_voices(viewer: Viewer, stack: uuid.UUID) -> QuerySet[Voice]:
     """Return the viewer's own voices in one intake batch, latest first, without retyped ones."""
     rows = list_voices_typed_by(viewer).filter(stack=stack)
     rows = gate.filter_visible(rows, viewer, "list")
@@ -162,7 +162,7 @@ class UnprintedBatch:
     typed: int
 
 
-def list_unprinted_batches(viewer: Viewer) -> list[UnprintedBatch]:
+def list_batches_with_unprinted_receipts(viewer: Viewer) -> list[UnprintedBatch]:
     """Return the viewer's intake batches that have unprinted receipts."""
     rows = Voice.objects.filter(recorded_by=viewer.ref, stack__isnull=False, slip_printed_at__isnull=True)
     stacks = rows.exclude(state__in=Voice.GONE).values_list("stack").annotate(typed=Count("pk")).order_by("stack")
@@ -214,12 +214,12 @@ class SpeakerPage:
 
 
 @cache
-def _get_active_links_queryset() -> QuerySet[VoiceLink]:
+def _get_active_voice_links_queryset() -> QuerySet[VoiceLink]:
     """Return the base queryset of active report-to-matter links, each with whether the author has evaluated."""
     rows = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     related = (f"matter__{name}" for name in PAGE_RELATIONS)
-    return annotate_register_head(
-        rows.annotate(said=_match_already_evaluated("matter", "first")).select_related(*related)
+    return annotate_latest_register_hash(
+        rows.annotate(said=_match_speaker_already_evaluated("matter", "first")).select_related(*related)
     )
 
 
@@ -260,7 +260,7 @@ def claims_registered_speaker_identity(voice: Voice, matter: Matter) -> bool:
 
 def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     """Build the data of a voice's page for its speaker."""
-    link = min(_get_active_links_queryset().filter(voice=voice), key=lambda one: one.matter_id, default=None)
+    link = min(_get_active_voice_links_queryset().filter(voice=voice), key=lambda one: one.matter_id, default=None)
     matter = link.matter if link else None
     judged = None
     if link and getattr(link, "said", False):
@@ -272,7 +272,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     follows = live and link is not None and not link.judges
     added = list_voice_supplements(voice, matter)
     silent = matter if live and judged is None else None
-    kept = find_kept_deadline(silent, voice.thread.number, now=now) if silent and not follows else None
+    kept = find_late_evaluation_deadline(silent, voice.thread.number, now=now) if silent and not follows else None
     asked = silent if judging or kept else None
     staff = asked is not None and is_speaker_in_responsible_unit(voice, asked)
     better = asked is not None and not staff and claims_registered_speaker_identity(voice, asked)
@@ -297,7 +297,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     )
 
 
-def _match_already_evaluated(matter: str, first: str) -> Exists:
+def _match_speaker_already_evaluated(matter: str, first: str) -> Exists:
     """Return the condition that a resident evaluated a matter's current round, through any of their reports."""
     given = Evaluation.objects.filter(matter=OuterRef(matter), round=OuterRef(f"{matter}__round"))
     links = VoiceLink.objects.filter(matter=OuterRef("matter"), voice=OuterRef("voice"))
@@ -325,7 +325,7 @@ def _get_unevaluated_voices_queryset() -> QuerySet[Voice]:
         Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=[*JUDGING])
         .filter(links__same_as=None, links__judges=True, speaker__left_on=None)
         .exclude(state__in=Voice.GONE)
-        .filter(~_match_already_evaluated("links__matter", "pk"))
+        .filter(~_match_speaker_already_evaluated("links__matter", "pk"))
         .alias(given=Right(phone.build_phone_digits_expression("speaker_phone"), MOBILE_NUMBER_DIGITS))
         .filter(~_match_departed_speaker())
         # The call list searches this name; a confidential caller must not be found by it.
@@ -349,9 +349,9 @@ def _get_recent_voices_queryset() -> QuerySet[Voice]:
     """Return the base queryset of recent voices, built once because of its subqueries; only copies are run."""
     rows = Voice.objects.exclude(state__in=Voice.GONE)
     rows = rows.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *NAMED)
-    return rows.annotate(to_judge=Exists(_list_links_awaiting_evaluation().filter(voice=OuterRef("pk")))).order_by(
-        "-recorded_at", "-pk"
-    )
+    return rows.annotate(
+        to_judge=Exists(_list_voice_links_awaiting_evaluation().filter(voice=OuterRef("pk")))
+    ).order_by("-recorded_at", "-pk")
 
 
 def list_recent_person_voices(person: str) -> list[Voice]:
@@ -362,14 +362,16 @@ def list_recent_person_voices(person: str) -> list[Voice]:
     return list(_get_recent_voices_queryset().filter(speaker__uuid=person)[:5])
 
 
-def _list_links_awaiting_evaluation() -> QuerySet[VoiceLink]:
+def _list_voice_links_awaiting_evaluation() -> QuerySet[VoiceLink]:
     links = VoiceLink.objects.filter(undone_at=None, judges=True, matter__phase__in=[*JUDGING])
-    return links.annotate(first=Coalesce("same_as", "voice")).filter(~_match_already_evaluated("matter", "first"))
+    return links.annotate(first=Coalesce("same_as", "voice")).filter(
+        ~_match_speaker_already_evaluated("matter", "first")
+    )
 
 
 def find_voice_ids_awaiting_evaluation(rows: Sequence[Voice]) -> set[int]:
     """Return the primary keys of those voices whose matter awaits their speaker's evaluation."""
-    return set(_list_links_awaiting_evaluation().filter(voice__in=rows).values_list("voice_id", flat=True))
+    return set(_list_voice_links_awaiting_evaluation().filter(voice__in=rows).values_list("voice_id", flat=True))
 
 
 def list_unit_voices(unit: Group) -> QuerySet[Voice]:

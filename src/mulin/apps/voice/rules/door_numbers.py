@@ -68,7 +68,7 @@ def find_doors_in_payload(payload: Mapping[str, Any]) -> list[DoorNumber]:
     ]
 
 
-def find_disclosed_door_path(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
+def find_mentioned_speaker_door(doors: Iterable[DoorNumber], paths: Iterable[str]) -> str:
     """Return the first of the speakers' door paths that one of these door numbers matches, or ""."""
     known = list(paths)
     return next((path for door in doors for path in known if door.matches_path(path)), "")

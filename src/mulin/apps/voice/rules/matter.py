@@ -46,7 +46,7 @@ __all__ = [
     "Outcome",
     "Phase",
     "apply_matter_entry",
-    "fold_matter_entries",
+    "compute_matter_state_from_entries",
 ]
 
 UNANSWERED = frozenset({Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED})
@@ -57,7 +57,7 @@ UNIT_ANSWER_EVENT_TYPES = frozenset(
 )
 
 
-def _apply_opened(_state: None, entry: EntryData) -> MatterState:
+def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
     payload = entry.payload
     return MatterState(
         phase=Phase.OPEN,
@@ -95,12 +95,12 @@ def _apply_voice_linked(state: MatterState, entry: EntryData) -> MatterState:
         due -= state.clock_start - start
     after = replace(state, voices=(*state.voices, voice), clock_start=start, due=due)
     after = tickets.set_hotline_deadline(after, voice, entry.payload.get("limit", ""))
-    return speakers.mark_joined_voice(after, voice, entry.payload)
+    return speakers.flag_newly_linked_voice(after, voice, entry.payload)
 
 
-def _apply_speakers_marked(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_evaluator_flags_changed(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE | JUDGING, _("这件事已经了结，当时怎么数的就怎么算。"))
-    return speakers.apply_speaker_marks(state, entry.payload)
+    return speakers.apply_evaluator_flag_changes(state, entry.payload)
 
 
 def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
@@ -141,12 +141,12 @@ def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_accepted(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("这个事项现在不在待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, owners=state.owners | {state.holder})
 
 
-def _apply_declined(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
     require(
         state.phase in {Phase.ASKED, Phase.ACCEPTED}, _("已经承诺的事项不能退单；请说明无法办理的理由，或申请延期。")
     )
@@ -170,7 +170,7 @@ def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterStat
     return state
 
 
-def _apply_explained(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_matter_declared_unsolvable(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("这件事不在办理中，不能说明办不了。"))
     return replace(
         state,
@@ -218,7 +218,7 @@ def _apply_outcome_recounted(state: MatterState, entry: EntryData) -> MatterStat
     return replace(state, outcome=Outcome(entry.payload["outcome"]))
 
 
-def _apply_reopened(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_matter_reopened(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in JUDGING | {Phase.CLOSED}, _("还在办的事不用重新打开。"))
     payload = entry.payload
     level = payload["level"]
@@ -248,7 +248,7 @@ def _apply_meeting_held(state: MatterState, entry: EntryData) -> MatterState:
     return replace(state, phase=Phase.OPEN, due=parse_entry_datetime(entry.payload["due"]), clock_start=entry.at)
 
 
-def _apply_merged(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in LIVE, _("已经办结的事项不能再合并。"))
     require(not state.watched, _("街道在督办这件事。请把另一件并进这一件，或者请街道先结束督办。"))
     due = state.unpaused_due or state.due
@@ -257,7 +257,7 @@ def _apply_merged(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_unmerged(state: MatterState, entry: EntryData) -> MatterState:
+def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase is Phase.MERGED, _("这件事没有并入别的事。"))
     payload = entry.payload
     phase = Phase(payload.get("phase", Phase.OPEN))  # older entries store no phase
@@ -265,7 +265,7 @@ def _apply_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     return replace(state, phase=phase, merged_into="", stood=None, stood_due=None, due=due, **NO_PAUSE)
 
 
-def _apply_holder_urged(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
+def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:  # noqa: ARG001
     require(state.phase in LIVE, _("这件事不在办理中，不用催办或督办。"))
     require(state.paused_until is None, _("事项已挂起，现在不能催办。可以先恢复计时。"))
     return state
@@ -286,17 +286,17 @@ def _keep_state_unchanged(state: MatterState, entry: EntryData) -> MatterState: 
 
 
 _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
-    "opened": _apply_opened,
+    "opened": _apply_matter_opened,
     "linked": _apply_voice_linked,
     "unlinked": _apply_voice_unlinked,
-    "speakers_marked": _apply_speakers_marked,
+    "speakers_marked": _apply_evaluator_flags_changed,
     "edited": _apply_title_edited,
     "recategorised": _apply_recategorised,
     "split": _keep_state_unchanged,
     "asked": _apply_unit_assigned,
-    "accepted": _apply_accepted,
+    "accepted": _apply_matter_accepted,
     handovers.ACCEPTANCE_UNDONE: handovers.apply_acceptance_undone,
-    "declined": _apply_declined,
+    "declined": _apply_matter_declined,
     "promised": commitments.apply_commitment_made,
     "brought_forward": commitments.apply_date_brought_forward,
     "date_proposed": commitments.apply_extension_requested,
@@ -306,7 +306,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "paused": pausing.apply_clock_paused,
     "resumed": pausing.apply_clock_resumed,
     "late_told": pausing.apply_overdue_escalated,
-    tickets.TICKET_DUE_SET: tickets.apply_ticket_due_set,
+    tickets.TICKET_DUE_SET: tickets.apply_hotline_deadline_changed,
     "handover_proposed": handovers.apply_handover_proposed,
     "handover_accepted": handovers.apply_handover_accepted,
     "handover_refused": handovers.apply_handover_refused,
@@ -314,15 +314,15 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "missed": commitments.apply_commitment_missed,
     "released": commitments.apply_commitment_released,
     "delivered": commitments.apply_commitment_delivered,
-    "explained": _apply_explained,
+    "explained": _apply_matter_declared_unsolvable,
     "judged": _apply_evaluation,
     "settled": _apply_matter_closed,
     "recounted": _apply_outcome_recounted,
-    "reopened": _apply_reopened,
+    "reopened": _apply_matter_reopened,
     "met": _apply_meeting_held,
-    "merged": _apply_merged,
-    "unmerged": _apply_unmerged,
-    "urged": _apply_holder_urged,
+    "merged": _apply_matter_merged,
+    "unmerged": _apply_matter_unmerged,
+    "urged": _apply_responsible_unit_reminded,
     "watched": _apply_supervision_started,
     "unwatched": _apply_supervision_ended,
     "discussed": _keep_state_unchanged,
@@ -332,9 +332,9 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
 }
 
 
-def _apply_within_hotline_limit(state: MatterState | None, entry: EntryData) -> MatterState:
+def _apply_entry_with_hotline_deadline(state: MatterState | None, entry: EntryData) -> MatterState:
     """Apply a register entry using the matter's own deadline, then cap that deadline at the hotline's again."""
-    uncapped = tickets.restore_own_deadline(state)
+    uncapped = tickets.restore_matter_own_deadline(state)
     after = _TRANSITIONS[entry.verb](uncapped, entry)
     if uncapped is not None and after.due != uncapped.due and entry.verb not in {"paused", "resumed"}:
         is_postponed = after.due is None or uncapped.due is None or after.due > uncapped.due
@@ -353,21 +353,21 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         return state
     if (state is None) != (entry.verb == "opened"):
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
-    after = transition(state, entry) if entry.verb == "late_told" else _apply_within_hotline_limit(state, entry)
+    after = transition(state, entry) if entry.verb == "late_told" else _apply_entry_with_hotline_deadline(state, entry)
     holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
         after = replace(after, handover="")
     if entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:") and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {entry.actor})
-    new_rounds = rounds.track_matter_rounds(state, after, entry)
+    new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
     acceptance = handovers.track_undoable_acceptance(state, after, entry)
     if (new_rounds, acceptance) == (after.rounds, after.acceptance):
         return after
     return replace(after, rounds=new_rounds, acceptance=acceptance)
 
 
-def fold_matter_entries(entries: Iterable[EntryData]) -> MatterState | None:
+def compute_matter_state_from_entries(entries: Iterable[EntryData]) -> MatterState | None:
     """Return the matter state that a thread's entries add up to, or None if no matter was opened."""
     state: MatterState | None = None
     for entry in entries:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from mulin.apps.voice.rules.rates import list_months_back
+from mulin.apps.voice.rules.rates import list_months_backwards_from
 from mulin.core.records.days import start_of_day
 
 FIRST_YEAR, LAST_YEAR, MONTHS = 2000, 2999, 12
@@ -40,7 +40,7 @@ class Month:
     @property
     def before(self) -> int:
         """Return the number of the previous month."""
-        return list_months_back(self.number, 2)[1]
+        return list_months_backwards_from(self.number, 2)[1]
 
     @property
     def compared(self) -> tuple[Month, Month]:

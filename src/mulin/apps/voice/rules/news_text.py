@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import date
 from typing import Any, Literal, NamedTuple
 
-from mulin.apps.voice.rules.matter import LIVE, fold_matter_entries
+from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import parse_entry_date
 from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count, format_chinese_date
 from mulin.core.records.days import to_local_date
@@ -256,13 +256,13 @@ def write_matter_story(
     state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "还在办")
     if turn.payload.get("outcome") == "solved":
         done = next((line.payload["text"] for line in reversed(lines) if line.verb == "delivered"), "")
-        title, deck = _vary_solved_headline(key, title, extract_subheading(done), deck)
+        title, deck = _choose_solved_matter_headline(key, title, extract_subheading(done), deck)
     return MatterStory(title, deck, tuple(paragraphs), weight + any(line.verb == "reopened" for line in lines), state)
 
 
 def _describe_next_commitment(lines: Sequence[EntryData], today: date) -> tuple[str, int] | None:
     """Return the subheading and weight for the open commitment due first, or None if there is none."""
-    state = fold_matter_entries(lines)
+    state = compute_matter_state_from_entries(lines)
     if state is None or state.phase not in LIVE:
         return None
     owners = {line.payload["id"]: line.payload["owner_name"] for line in lines if line.verb == "promised"}
@@ -290,7 +290,7 @@ def extract_subheading(text: str) -> str:
     return found if found.count("“") == found.count("”") else ""
 
 
-def _vary_solved_headline(key: str, title: str, done: str, deck: str) -> tuple[str, str]:
+def _choose_solved_matter_headline(key: str, title: str, done: str, deck: str) -> tuple[str, str]:
     """Return the title and subheading of a solved matter, varied so that a page does not repeat itself."""
     if len(title) > MAX_QUESTION_TITLE_LENGTH or title.endswith(("？", "。", "！")):
         return title, deck

@@ -92,7 +92,7 @@ class PetitionState:
         return (SERVED,) if self.unserved else NEXT_STAGES.get(self.stage, ())
 
 
-def _apply_letter_served(state: PetitionState, entry: EntryData) -> PetitionState:
+def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> PetitionState:
     day = date.fromisoformat(entry.payload["on"])
     require(state.since <= day <= to_local_date(entry.at), _("送达的日子不能早于出具文书的那天，也不能晚于今天。"))
     require(entry.payload["way"] in SERVICE_METHODS, _("请选是怎么送达的。"))
@@ -106,7 +106,7 @@ def _apply_letter_served(state: PetitionState, entry: EntryData) -> PetitionStat
     )
 
 
-def _apply_extension(state: PetitionState, days: int) -> PetitionState:
+def _apply_petition_deadline_extension(state: PetitionState, days: int) -> PetitionState:
     if state.answer_by is None or state.since > state.answer_by:
         raise Refusal(str(_("期限已经过了，不能再延期，请马上答复。")))
     most = state.limits.extra_days
@@ -124,14 +124,14 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     require(not state.unserved or entry.verb == SERVED, _("上一份文书还没有送达，请先记下送达。"))
     require(entry.verb in state.next, _("这一步现在不能办，可能同事刚办过。"))
     if entry.verb == SERVED:
-        return _apply_letter_served(state, entry)
+        return _apply_petition_letter_delivered(state, entry)
     after = replace(state, stage=entry.verb, since=to_local_date(entry.at), unserved=True)
     if entry.verb == ACCEPTED:
         return replace(after, answer_by=after.since + timedelta(days=state.limits.answer_days))
-    return _apply_extension(after, entry.payload["days"]) if entry.verb == EXTENDED else after
+    return _apply_petition_deadline_extension(after, entry.payload["days"]) if entry.verb == EXTENDED else after
 
 
-def fold_petition_entries(lines: Sequence[EntryData]) -> PetitionState:
+def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionState:
     """Return a petition's state from its entries, under the time limits stored in the first one."""
     first = next((line.payload for line in lines if line.verb == RECEIVED), None)
     if first is None:

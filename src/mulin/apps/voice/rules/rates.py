@@ -16,7 +16,7 @@ from enum import StrEnum
 
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate, Z
 
-__all__ = ["MIN_SAMPLE_SIZE", "Rate", "RateKind", "Z", "list_months_back"]
+__all__ = ["MIN_SAMPLE_SIZE", "Rate", "RateKind", "Z", "list_months_backwards_from"]
 
 
 class RateKind(StrEnum):
@@ -27,10 +27,10 @@ class RateKind(StrEnum):
     SATISFIED = "satisfied"
 
 
-def list_months_back(last: int, count: int) -> list[int]:
+def list_months_backwards_from(last: int, count: int) -> list[int]:
     """Return `count` month numbers such as 202611, from `last` backwards.
 
-    >>> list_months_back(202602, 4)
+    >>> list_months_backwards_from(202602, 4)
     [202602, 202601, 202512, 202511]
     """
     year, month = divmod(last, 100)

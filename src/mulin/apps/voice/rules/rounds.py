@@ -21,11 +21,11 @@ UNTOLD_DAYS = 90  # how long after the window a speaker who was never notified m
 RECURRENCE_DAYS = 90  # how long after the end somebody may say that it is broken again; local default
 
 
-def _start_round(state: MatterState) -> RoundState:
+def _start_matter_round(state: MatterState) -> RoundState:
     return RoundState(state.round, state.holder, state.clock_start, state.due)
 
 
-def _end_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
+def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
     evaluations = before.counted.values()
     return replace(
         last,
@@ -42,24 +42,28 @@ def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryD
     # The round had ended and no late evaluation has arrived since, so the problem has recurred.
     if last.ended_at and len(before.counted) <= last.judged:
         return replace(last, result=RoundResult.AGAIN)
-    return replace(_end_round(last, before, entry, RoundResult.NOT_SOLVED), ended_at=last.ended_at or entry.at)
+    return replace(_end_matter_round(last, before, entry, RoundResult.NOT_SOLVED), ended_at=last.ended_at or entry.at)
 
 
-def track_matter_rounds(before: MatterState | None, after: MatterState, entry: EntryData) -> tuple[RoundState, ...]:
+def update_matter_rounds_for_entry(
+    before: MatterState | None, after: MatterState, entry: EntryData
+) -> tuple[RoundState, ...]:
     """Return a matter's handling rounds (answer, then evaluation) after one more register entry."""
     if before is None:
-        return (_start_round(after),)
+        return (_start_matter_round(after),)
     *earlier, last = before.rounds
     if entry.verb == "reopened":
-        return (*earlier, _end_round_on_reopening(last, before, entry), _start_round(after))
+        return (*earlier, _end_round_on_reopening(last, before, entry), _start_matter_round(after))
     if entry.verb == "settled":
-        last = _end_round(last, before, entry, RoundResult(entry.payload["outcome"]))
+        last = _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "recounted":
-        last = replace(_end_round(last, before, entry, RoundResult(entry.payload["outcome"])), ended_at=last.ended_at)
+        last = replace(
+            _end_matter_round(last, before, entry, RoundResult(entry.payload["outcome"])), ended_at=last.ended_at
+        )
     elif entry.verb == "merged":
         last = replace(last, ended_at=entry.at, result=RoundResult.MERGED)
     elif entry.verb in {"met", "unmerged"}:
-        last = replace(_start_round(after), started_at=last.started_at, answered_at=last.answered_at)
+        last = replace(_start_matter_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:
         last = replace(last, unit=after.holder)
         if last.answered_at is None:
@@ -77,20 +81,22 @@ class Verdict(StrEnum):
     UNJUDGED = "unjudged"
 
 
-def compute_verdict(speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool) -> Verdict | None:
+def compute_joint_evaluation_verdict(
+    speakers: Collection[str], judged: Mapping[str, bool], *, window_over: bool
+) -> Verdict | None:
     """Return the reporting residents' joint verdict on a round of handling a matter, or None while undecided.
 
     `judged` maps each speaker who has evaluated to whether it is solved; several voices of one speaker count once
     (`rules/speakers.py`). The round is decided when all have evaluated or the window ends. It is solved if more than
     half of the evaluations say so; a tie is not solved, and without any evaluation it is `UNJUDGED`.
 
-    >>> compute_verdict(["a"], {"a": True}, window_over=False)
+    >>> compute_joint_evaluation_verdict(["a"], {"a": True}, window_over=False)
     <Verdict.SOLVED: 'solved'>
-    >>> compute_verdict(["a", "b"], {"a": True}, window_over=False) is None
+    >>> compute_joint_evaluation_verdict(["a", "b"], {"a": True}, window_over=False) is None
     True
-    >>> compute_verdict(["a", "b"], {"a": True, "b": False}, window_over=False)
+    >>> compute_joint_evaluation_verdict(["a", "b"], {"a": True, "b": False}, window_over=False)
     <Verdict.NOT_SOLVED: 'not_solved'>
-    >>> compute_verdict(["a"], {}, window_over=True)
+    >>> compute_joint_evaluation_verdict(["a"], {}, window_over=True)
     <Verdict.UNJUDGED: 'unjudged'>
     """
     counted = [judged[speaker] for speaker in speakers if speaker in judged]

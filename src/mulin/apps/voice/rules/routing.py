@@ -23,7 +23,7 @@ class RouteLike(Protocol):
 AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
 
 
-def choose_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
+def choose_assignment_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
     """Return the most specific routing rule for a category at a place, or None if the office is responsible."""
     fitting = [way for way in ways if path.startswith(way.place_path) and way.category in {"", category}]
     return max(fitting, key=lambda way: (len(way.place_path), way.category != ""), default=None)

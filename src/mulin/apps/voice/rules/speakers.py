@@ -36,15 +36,15 @@ class SpeakerIdentity:
     phones: tuple[str, ...] = ()
 
 
-def map_repeats_to_first_voice(known: Iterable[SpeakerIdentity]) -> dict[str, str]:
+def map_repeat_voices_to_first(known: Iterable[SpeakerIdentity]) -> dict[str, str]:
     """Map each later report (voice) by one person to that person's first report.
 
     >>> speakers = [SpeakerIdentity("1", "wang"), SpeakerIdentity("2", "li"), SpeakerIdentity("3", "wang")]
-    >>> map_repeats_to_first_voice(speakers)
+    >>> map_repeat_voices_to_first(speakers)
     {'3': '1'}
     >>> wang = SpeakerIdentity("1", "", "", "wang", ("139",))
     >>> li = SpeakerIdentity("2", "", "", "li", ("139",))
-    >>> map_repeats_to_first_voice([wang, li, SpeakerIdentity("3"), SpeakerIdentity("4")])
+    >>> map_repeat_voices_to_first([wang, li, SpeakerIdentity("3"), SpeakerIdentity("4")])
     {}
     """
     rows = list(known)
@@ -79,7 +79,7 @@ class SpeakerMark(NamedTuple):
     judges: bool = True
 
 
-def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
+def compute_evaluator_flags(state: MatterState) -> dict[str, SpeakerMark]:
     """Return the evaluator flags of the reports that only follow a matter or share another report's author."""
     found = {voice: SpeakerMark(judges=False) for voice in state.voices if voice in state.following}
     for group in group_voices_by_speaker(state.heard, state.same):
@@ -88,12 +88,12 @@ def compute_speaker_marks(state: MatterState) -> dict[str, SpeakerMark]:
     return found
 
 
-def mark_joined_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
+def flag_newly_linked_voice(state: MatterState, voice: str, payload: Mapping[str, Any]) -> MatterState:
     """Record in a matter's state whether a newly linked report is a repeat, only follows it, or is withdrawn."""
     marked_before = state.same or voice in state.gone or voice in state.following
     if not (marked_before or payload.keys() & {"same_as", "follows", "gone"}):
         return state
-    same = _detach_from_speaker_group(state.same, voice)
+    same = _detach_voice_from_same_speaker_map(state.same, voice)
     if "same_as" in payload:
         same[voice] = same.get(payload["same_as"], payload["same_as"])
     return replace(
@@ -104,14 +104,14 @@ def mark_joined_voice(state: MatterState, voice: str, payload: Mapping[str, Any]
     )
 
 
-def _detach_from_speaker_group(same: Mapping[str, str], voice: str) -> dict[str, str]:
+def _detach_voice_from_same_speaker_map(same: Mapping[str, str], voice: str) -> dict[str, str]:
     """Return the same-author map with one report split off; the reports that pointed to it stay one author's."""
     left = [other for other, first in same.items() if first == voice]
     rest = {other: first for other, first in same.items() if voice not in {other, first}}
     return rest | dict.fromkeys(left[1:], left[0] if left else "")
 
 
-def apply_speaker_marks(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
+def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any]) -> MatterState:
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
     undone = payload.get("unjudged", ())
     return replace(
@@ -125,12 +125,12 @@ def apply_speaker_marks(state: MatterState, payload: Mapping[str, Any]) -> Matte
     )
 
 
-def build_speaker_marks_payload(
+def build_evaluator_flags_payload(
     state: MatterState, known: Iterable[SpeakerIdentity], gone: Collection[str], judge: Collection[str] = ()
 ) -> dict[str, Any]:
     """Return the entry payload that updates which of a matter's reports may evaluate; empty if nothing changed."""
     following = state.following - {*judge}
-    same = map_repeats_to_first_voice(one for one in known if one.voice not in following)
+    same = map_repeat_voices_to_first(one for one in known if one.voice not in following)
     heard = [voice for voice in state.heard if voice not in following]
     facts: dict[str, Any] = {}
     if {frozenset(group) for group in group_voices_by_speaker(heard, same)} != {

@@ -67,12 +67,12 @@ def is_media_placeholder(text: str) -> bool:
     return is_recording_placeholder(text) or re.fullmatch(rf"{PHOTO_PREFIX}[A-Za-z0-9-]+）", text) is not None
 
 
-def is_quoted_from(text: str, words: str) -> bool:
+def is_text_quoted_from_speaker(text: str, words: str) -> bool:
     """Return whether a text occurs in a speaker's words, ignoring spacing, punctuation and character width.
 
-    >>> is_quoted_from("３号楼 灯坏了！", "我想反映一下，3号楼灯坏了，我不敢下楼。")
+    >>> is_text_quoted_from_speaker("３号楼 灯坏了！", "我想反映一下，3号楼灯坏了，我不敢下楼。")
     True
-    >>> is_quoted_from("楼道照明维修", "楼道灯坏了三天")
+    >>> is_text_quoted_from_speaker("楼道照明维修", "楼道灯坏了三天")
     False
     """
     part, whole = ("".join(filter(str.isalnum, normal(one))) for one in (text, words))

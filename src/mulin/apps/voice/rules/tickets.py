@@ -37,10 +37,10 @@ def redact_caller_details(text: str, name: str, phone: str) -> str:
     return text if _GENERIC_NAME.fullmatch(name) else text.replace(name, "***")
 
 
-def mask_caller(text: str, name: str) -> str:
+def mask_caller_identity(text: str, name: str) -> str:
     """Return a text without a caller's name and without any telephone or identity number.
 
-    >>> mask_caller("甄女士（13900001234）反映楼上搭建", "甄女士")
+    >>> mask_caller_identity("甄女士（13900001234）反映楼上搭建", "甄女士")
     '***（***）反映楼上搭建'
     """
     return _TELEPHONE.sub("***", redact_caller_details(text, name, ""))
@@ -54,13 +54,13 @@ def set_hotline_deadline(state: MatterState, voice: str, due: str) -> MatterStat
     return replace(state, limits=others | ({voice: parse_entry_datetime(due)} if due else {}))
 
 
-def apply_ticket_due_set(state: MatterState, entry: EntryData) -> MatterState:
+def apply_hotline_deadline_changed(state: MatterState, entry: EntryData) -> MatterState:
     """Set, change or remove the hotline deadline of one of a matter's voices."""
     require(entry.payload["voice"] in state.voices, _("这条诉求不在这个事项里。"))
     return set_hotline_deadline(state, entry.payload["voice"], entry.payload["due"])
 
 
-def restore_own_deadline(state: MatterState | None) -> MatterState | None:
+def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None:
     """Return the state with the matter's own deadline in place of the hotline's."""
     return replace(state, due=state.unlimited, unlimited=None) if state and state.unlimited else state
 

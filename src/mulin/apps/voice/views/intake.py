@@ -21,10 +21,10 @@ from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.forms import ResidentVoiceForm
 from mulin.apps.voice.models import Channel, Matter, VoiceKind
-from mulin.apps.voice.queries.pre_meeting_input import build_meeting_source_key
+from mulin.apps.voice.queries.pre_meeting_input import build_pre_meeting_voice_key
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
-from mulin.apps.voice.views.receipt_session import remember_receipt
+from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Meeting
@@ -48,13 +48,13 @@ def _find_matter_to_join(request: Request) -> Matter | None:
     return rows.filter(thread__number=number).first() if number else None
 
 
-def _find_questioned_thread(request: Request) -> Thread | None:
+def _find_thread_being_asked_about(request: Request) -> Thread | None:
     """Return the public thread, other than a matter, on whose page the resident pressed "ask" (我要问一问)."""
     number = request.GET.get("about", "").replace("\x00", "")
     return Thread.objects.filter(number=number, public=True).exclude(kind="matter").first() if number else None
 
 
-def _find_target_meeting(request: Request) -> Meeting | None:
+def _find_meeting_for_submission(request: Request) -> Meeting | None:
     """Return the meeting to which the resident is sending an agenda item or a statement, or None."""
     if request.GET.get("send") not in {ITEM, WORDS}:
         return None
@@ -62,7 +62,7 @@ def _find_target_meeting(request: Request) -> Meeting | None:
     return rows.filter(thread__number=request.GET.get("about", "").replace("\x00", "")).first()
 
 
-def _find_source_facility(request: Request) -> Facility | None:
+def _find_referring_map_facility(request: Request) -> Facility | None:
     """Return the map facility from whose page the resident came, or None."""
     try:
         return Facility.objects.filter(uuid=UUID(request.GET.get("at", ""))).first()
@@ -100,7 +100,7 @@ def _record_resident_voice(
         photos=read_uploaded_photos(data),
         recording=data["recording"],
         words_public=data["words_public"],
-        source_key=build_meeting_source_key(to_meeting[0].thread.number, to_meeting[1]) if to_meeting else "",
+        source_key=build_pre_meeting_voice_key(to_meeting[0].thread.number, to_meeting[1]) if to_meeting else "",
         key=data["key"],
     )
 
@@ -112,8 +112,8 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     person = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
     matter, facility, meeting, submission_kind = (
         _find_matter_to_join(request),
-        _find_source_facility(request),
-        _find_target_meeting(request),
+        _find_referring_map_facility(request),
+        _find_meeting_for_submission(request),
         request.GET.get("send", ""),
     )
     initial: dict[str, object] = {}
@@ -123,7 +123,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         words = _("给“%(title)s”提个议题：") if submission_kind == ITEM else _("“%(title)s”我来不了，我想说：")
         initial = {"community": find_community_of_path(meeting.place_path), "words": words % {"title": meeting.title}}
         initial["kind"] = VoiceKind.IDEA
-    elif thread := _find_questioned_thread(request):
+    elif thread := _find_thread_being_asked_about(request):
         words = _("关于 %(number)s（%(title)s）：") % {"number": thread.number, "title": thread.title}
         initial = {"community": find_community_of_path(thread.place_path), "words": words}
     elif facility:
@@ -153,7 +153,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
                 else record()
             )
             number = receipt.voice.thread.number
-            remember_receipt(request, number, key=form.cleaned_data["key"])
+            remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
             messages.success(request, _("记下了，谢谢您。"), extra_tags="draft-say")
             return redirect("voice:said", number=number)
     # An unverified resident who joins a matter can follow it, but not evaluate it.

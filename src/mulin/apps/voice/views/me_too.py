@@ -14,9 +14,9 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
-from mulin.apps.voice.actions.linking import link_own_voice
+from mulin.apps.voice.actions.linking import link_own_voice_to_matter
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
-from mulin.apps.voice.views.receipt_session import remember_receipt
+from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -55,7 +55,7 @@ def join_similar_matter(request: Request, number: str) -> HttpResponse:
     """Link a resident's already recorded voice to the matter that they chose."""
     viewer = request.viewer
     try:
-        matter = link_own_voice(
+        matter = link_own_voice_to_matter(
             voice=number, matter=parse_register_number(request.POST.get("number", "")), by=viewer, now=timezone.now()
         )
     except Refusal as no:
@@ -82,7 +82,7 @@ def build_card_sign_in_url(number: str) -> str:
 
 
 @declare_page_access(everybody=True, post=True)
-def claim_voice_with_card(request: Request, number: str) -> HttpResponse:
+def claim_voice_after_card_sign_in(request: Request, number: str) -> HttpResponse:
     """Reopen a receipt after card sign-in; a POST attributes its voice to the resident, who may then evaluate."""
     if request.method != "POST":
         try:
@@ -91,7 +91,7 @@ def claim_voice_with_card(request: Request, number: str) -> HttpResponse:
             opened = ""
         if opened != number:
             return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
-        remember_receipt(request, number)
+        remember_receipt_in_session(request, number)
         return redirect("voice:slip", number=number)
     with refusal_as_message(request):
         speakers.promote_follower_to_evaluator(number=number, by=request.viewer, now=timezone.now())

@@ -36,7 +36,7 @@ def build_petition_context(row: Petition) -> dict[str, Any]:
     return {
         "row": row,
         "number": row.voice.thread.number,
-        "state": rules.fold_petition_entries(lines),
+        "state": rules.compute_petition_state_from_entries(lines),
         "letters": build_petition_letters(lines),
         "provisions": rules.list_petition_provisions(),
         "today": timezone.localdate(),

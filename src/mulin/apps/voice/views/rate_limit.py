@@ -29,9 +29,12 @@ def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime
     words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if not sender and (recording := form.cleaned_data.get("recording")):
         words += recording.sha256
-    enough = rate_limits.consume_attempt(f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now)
+    enough = rate_limits.consume_rate_limit_attempt(
+        f"say:{sender or address} {words}", limit=DAILY_LIMIT, window=DAY, now=now
+    )
     if enough and (
-        sender or rate_limits.consume_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
+        sender
+        or rate_limits.consume_rate_limit_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
     ):
         return False
     if idempotency.is_form_token_used(

@@ -18,7 +18,7 @@ from mulin.apps.voice.queries import categories, rates
 from mulin.apps.voice.queries.pagination import DeepPaginator
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
-from mulin.apps.voice.rules.rates import RateKind, list_months_back
+from mulin.apps.voice.rules.rates import RateKind, list_months_backwards_from
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, list_communities
@@ -57,7 +57,7 @@ def get_current_month(now: datetime) -> int:
 
 def build_recent_months_scope(now: datetime, span: int = 3) -> RateScope:
     """Return a rate scope of the last `span` months, including the current one, for all places."""
-    return RateScope(tuple(list_months_back(get_current_month(now), span)))
+    return RateScope(tuple(list_months_backwards_from(get_current_month(now), span)))
 
 
 def parse_month_parameter(text: str) -> int:
@@ -90,7 +90,7 @@ def parse_rate_scope(request: Request, now: datetime) -> tuple[RateScope, LinkPa
     return narrow, kept | ({"month": month} if month else {"span": span})
 
 
-def _describe_rate_scope(narrow: RateScope) -> list[str]:
+def _describe_rate_filters(narrow: RateScope) -> list[str]:
     """Return the names of the place, unit and category to which the rates are restricted."""
     found: list[str] = []
     if narrow.place:
@@ -130,19 +130,19 @@ def _merge_link_params(chosen: LinkParams, more: LinkParams) -> LinkParams:
 
 
 @declare_page_access(everybody=True)
-def show_public_rates(request: Request) -> HttpResponse:
+def show_public_performance_rates(request: Request) -> HttpResponse:
     """Show the answered, solved and satisfied rates, with a table by community, unit, category or month."""
     now = timezone.now()
     narrow, chosen = parse_rate_scope(request, now)
     by = request.GET.get("by", "")
     by = by if by in GROUPINGS else "community"
-    least = rates.get_minimum_sample_on(to_local_date(now))
+    least = rates.get_minimum_sample_size(to_local_date(now))
     lines = _build_rate_table_rows(by, rates.compute_rates_by_group(by, narrow, now=now, least=least), chosen)
     context = {
-        "three": rates.compute_rates(narrow, now=now, least=least).list_rates_with_kinds(),
+        "three": rates.compute_performance_rates(narrow, now=now, least=least).list_rates_with_kinds(),
         "link": urlencode(chosen),
         "page": Paginator(lines, ROWS).get_page(request.GET.get("page")),
-        "of_what": _describe_rate_scope(narrow),
+        "of_what": _describe_rate_filters(narrow),
         "month": format_month_name(narrow.months[0]) if "month" in chosen else "",
         "span": chosen.get("span"),
         "spans": SPANS,
@@ -154,7 +154,7 @@ def show_public_rates(request: Request) -> HttpResponse:
 
 
 @declare_page_access(everybody=True)
-def show_rate_rounds(request: Request) -> HttpResponse:
+def show_rounds_counted_in_rate(request: Request) -> HttpResponse:
     """List the handling rounds of matters that are counted in one figure of the performance rates page."""
     now = timezone.now()
     narrow, chosen = parse_rate_scope(request, now)
@@ -162,13 +162,13 @@ def show_rate_rounds(request: Request) -> HttpResponse:
     part = request.GET.get("part", "")
     part = part if part in PARTS else "all"
     context = {
-        "page": DeepPaginator(rates.list_rounds_behind_rate(which, part, narrow, now=now), ROWS).get_page(
+        "page": DeepPaginator(rates.list_rounds_counted_in_rate(which, part, narrow, now=now), ROWS).get_page(
             request.GET.get("page")
         ),
         "which": str(which),
         "part": part,
         "parts": PARTS,
-        "of_what": _describe_rate_scope(narrow),
+        "of_what": _describe_rate_filters(narrow),
         "months": [format_month_name(month) for month in (narrow.months[-1], narrow.months[0])],
         "link": urlencode(chosen),
         "now": now,

@@ -12,7 +12,7 @@ FORM_TOKENS_SESSION_KEY = "slip-keys"
 OPENED = "slips-opened"  # session key: when each secret was made or typed
 
 
-def remember_receipt(request: Request, number: str, *, key: str = "") -> None:
+def remember_receipt_in_session(request: Request, number: str, *, key: str = "") -> None:
     """Let this session act as a receipt's holder; with the form token, the next page can show its secret."""
     request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), number})
     request.session[OPENED] = {**request.session.get(OPENED, {}), number: timezone.now().isoformat()}

@@ -28,13 +28,13 @@ from mulin.apps.voice.rules.matter import JUDGING, Outcome
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.me_too import build_card_sign_in_url
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
-from mulin.apps.voice.views.receipt_session import FORM_TOKENS_SESSION_KEY, remember_receipt
+from mulin.apps.voice.views.receipt_session import FORM_TOKENS_SESSION_KEY, remember_receipt_in_session
 from mulin.core.access import rate_limits
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import upcoming
 from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import BadNumber, parse_register_number
-from mulin.core.records.queries import pin_register_head
+from mulin.core.records.queries import pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
@@ -112,7 +112,7 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
         f"slip-from:{rate_limits.get_client_ip(request)}": MAX_TRIES_PER_IP,
     }
     for bucket, limit in buckets.items():
-        if not rate_limits.consume_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
+        if not rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=timedelta(hours=1), now=now):
             form.add_error(None, _("试得太多了，请一小时以后再试，或者打值班电话。"))
             return ""
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
@@ -121,8 +121,8 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
         return ""
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
-        rate_limits.refund_attempt(bucket)
-    remember_receipt(request, number)
+        rate_limits.refund_rate_limit_attempt(bucket)
+    remember_receipt_in_session(request, number)
     return number
 
 
@@ -140,7 +140,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         matter_page = build_matter_page(speaker_page.matter, now=now)
         matter_html = render_loaded_matter_body(matter_page, now=now)
     elif speaker_page.matter:
-        with pin_register_head(speaker_page.head):
+        with pin_latest_register_hash(speaker_page.head):
             matter_html = get_cached_matter_body(speaker_page.matter)
     context: dict[str, Any] = {
         "own": speaker_page,
@@ -176,7 +176,7 @@ def show_receipt_page(request: Request, number: str) -> HttpResponse:
     return _render_receipt_page(request, voice)
 
 
-def _get_evaluation_method(viewer: Viewer, voice: Voice) -> str:
+def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
     by_card = voice.speaker is not None and viewer.person == str(voice.speaker.uuid)
     return Evaluation.How.CARD if by_card else Evaluation.How.SLIP
 
@@ -210,7 +210,7 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
                 photos=read_uploaded_photos(data),
                 recording=data["recording"],
                 for_unit=True,
-                how=_get_evaluation_method(viewer, voice),
+                how=_get_evaluation_channel(viewer, voice),
                 by=viewer,
                 now=timezone.now(),
                 key=data["key"],
@@ -273,13 +273,13 @@ _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
 
 
 @declare_page_access(everybody=True, post=True)
-def confirm_speaker_action(request: Request, number: str, what: str) -> HttpResponse:
+def confirm_action_on_own_voice(request: Request, number: str, what: str) -> HttpResponse:
     """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, or withdraw and erase."""
     viewer, voice = _get_viewer_and_own_voice(request, number)
     if request.method == "POST":
         now = timezone.now()
         with refusal_as_message(request):
-            speaker_actions.run_speaker_action(number=number, what=what, text="", by=viewer, now=now)
+            speaker_actions.run_action_on_own_voice(number=number, what=what, text="", by=viewer, now=now)
             messages.success(request, _SUCCESS_MESSAGES[what]())
         return redirect("voice:slip", number=number)
     return render(request, "voice/own_act.html", {"voice": voice, "what": what})

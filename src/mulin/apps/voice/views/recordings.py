@@ -41,4 +41,4 @@ def play_recording(request: Request, uuid: str) -> HttpResponse:
         raise Http404
     if request.method == "GET":
         _log_playback(request.viewer, voice, timezone.now())
-    return audio.serve_recording(request, data, row.content_type)
+    return audio.serve_audio_recording(request, data, row.content_type)

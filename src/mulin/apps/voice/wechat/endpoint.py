@@ -46,7 +46,7 @@ def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None
     return None
 
 
-def _describe_outcome(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
+def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
     if outcome is MessageOutcome.COMMUNITY:
         return _("好的，您接下来说的事交给%(place)s。请说吧。") % {"place": Place.objects.get(path=subject).title}
     place = find_community_of_path(Voice.objects.get(thread__number=subject).place_path)
@@ -66,7 +66,7 @@ def _describe_outcome(request: Request, message: IncomingMessage, outcome: Messa
     return "\n".join([*lines, _("看进展、评一评：%(url)s") % {"url": request.build_absolute_uri(address)}])
 
 
-def _process_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:
+def _process_wechat_message(request: Request, fields: Mapping[str, str], now: datetime) -> str:
     """Process a WeChat message and return the reply text; empty if none is needed."""
     if not OPENID.fullmatch(fields.get("FromUserName", "")):
         raise BadMessageError
@@ -79,7 +79,7 @@ def _process_message(request: Request, fields: Mapping[str, str], now: datetime)
     if message is None:
         return _("这一条没有记下。这里只收文字、照片和语音。")
     try:
-        return _describe_outcome(request, message, *receive_wechat_message(message, now))
+        return _build_wechat_reply_text(request, message, *receive_wechat_message(message, now))
     except Refusal as refusal:
         return _("这一条没有记下。%(why)s") % {"why": refusal}
 
@@ -100,7 +100,7 @@ def receive_wechat_callback(request: Request) -> HttpResponse:
             return HttpResponse(status=413)
         fields = envelope.read_signed_message(query, body, now)
         with translation.override(settings.LANGUAGE_CODE):
-            text = _process_message(request, fields, now)
+            text = _process_wechat_message(request, fields, now)
     except BadSignatureError:
         log.warning("token, key, mode or clock do not match", extra={"event": "wechat.bad_signature"})
         return HttpResponseForbidden()

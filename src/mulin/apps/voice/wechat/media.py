@@ -36,7 +36,7 @@ def _download_media(work: JobRun, row: WeChatMessage) -> Photo | ValidatedRecord
     try:
         with work.keep_lease_alive():
             data = account.fetch_media(row.media_key)
-            return Photo(data) if row.media_type == "image" else audio.validate_recording(data)
+            return Photo(data) if row.media_type == "image" else audio.validate_audio_upload(data)
     except BadSound as refusal:
         return str(refusal)
     except UndeliverableError:

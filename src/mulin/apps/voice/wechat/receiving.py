@@ -54,17 +54,17 @@ def receive_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mes
     with transaction.atomic():
         result = idempotency.claim_form_token(key, now=now)
         if result is None:
-            if not rate_limits.consume_attempt(
+            if not rate_limits.consume_rate_limit_attempt(
                 f"wechat:{message.openid}", limit=DAILY_LIMIT, window=timedelta(days=1), now=now
             ):
                 raise Refusal(_("今天从这里说的太多了。请明天再说，或者打值班电话，我们替您记。"))
-            result = " ".join(_store_message(message, now))
+            result = " ".join(_store_wechat_message(message, now))
             idempotency.store_form_token_result(key, result)
     outcome, _space, subject = result.partition(" ")
     return MessageOutcome(outcome), subject
 
 
-def _find_open_voice(sender: links.Sender, person: Person | None, now: datetime) -> Voice | None:
+def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | None, now: datetime) -> Voice | None:
     """Return the voice of the sender's last message if that is recent, still theirs and still waiting."""
     recent = WeChatMessage.objects.filter(sender_mac__in=sender, at__gte=now - SUPPLEMENT_WINDOW).order_by("-pk")
     hers = Voice.objects.filter(speaker=person) if person else links.list_linked_receipts(sender)
@@ -72,14 +72,14 @@ def _find_open_voice(sender: links.Sender, person: Person | None, now: datetime)
     return hers.filter(pk=last, state=Voice.State.WAITING).first() if last else None
 
 
-def _store_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
+def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
     sender, text = links.hash_openid(message.openid), message.text
     card = links.find_linked_card(sender)
     person = card.person if card else None
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
     bare = None if person else communities.find_exact_community(text)
     named = None if person else bare or communities.find_mentioned_community(text)
-    voice = None if text.startswith(NEW_SUBJECT) else _find_open_voice(sender, person, now)
+    voice = None if text.startswith(NEW_SUBJECT) else _find_sender_recent_waiting_voice(sender, person, now)
     row = WeChatMessage(sender_mac=sender[0], community_path=named.path if named else "", at=now)
     if voice:
         outcome = MessageOutcome.ADDED

@@ -35,7 +35,7 @@ def _get_session_wechat_user(request: Request, now: datetime) -> links.Sender:
     return known["macs"] if known and now.timestamp() < known["until"] else []
 
 
-def _sign_in_with_links(request: Request, sender: links.Sender) -> bool:
+def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
     """Sign in with a WeChat user's linked card and open their receipts; return whether anything was linked."""
     card = links.find_linked_card(sender)
     numbers = set(links.list_linked_receipts(sender).values_list("thread__number", flat=True))
@@ -74,7 +74,7 @@ def sign_in_with_wechat(request: Request) -> HttpResponse:
         return redirect("voice:wechat")
     sender = links.hash_openid(openid)
     request.session.cycle_key()
-    opened = not asked["link"] and _sign_in_with_links(request, sender)
+    opened = not asked["link"] and _sign_in_with_wechat_links(request, sender)
     request.session[SENDER] = {"macs": sender, "until": int((now + SESSION_LENGTH).timestamp())}
     return redirect(asked["next"] if opened and asked["next"] else reverse("voice:wechat"))
 
@@ -96,7 +96,7 @@ def _list_session_receipts(request: Request) -> list[Voice]:
     ]
 
 
-def _list_removable_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:
+def _list_removable_wechat_links(request: Request, sender: links.Sender) -> QuerySet[WeChatLink]:
     """Return the links a visitor may remove: their WeChat's and, for a lost phone, their card's and receipts'."""
     own = Q(sender_mac__in=sender) | Q(voice__in=_list_session_receipts(request))
     if person := request.viewer.person:
@@ -115,7 +115,7 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     shown = _find_session_card(request)
     new_card = shown if shown != card else None
     new_receipts = [voice for voice in _list_session_receipts(request) if voice not in receipts]
-    own = _list_removable_links(request, sender)
+    own = _list_removable_wechat_links(request, sender)
     if request.POST.get("do") == "unlink":
         links.delete_wechat_links(own)
         auth.logout(request)

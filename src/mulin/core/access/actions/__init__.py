@@ -17,7 +17,7 @@ from mulin.core.access.actions.second_factor import (
     start_second_factor_setup,
     verify_second_factor_code,
 )
-from mulin.core.access.actions.sign_in_links import create_unit_link, redeem_unit_link
+from mulin.core.access.actions.sign_in_links import create_unit_sign_in_link, redeem_unit_sign_in_link
 from mulin.core.access.actions.stand_ins import appoint_stand_in, end_stand_in
 from mulin.core.access.sessions import sign_in_as_demo_user
 
@@ -25,8 +25,8 @@ __all__ = [
     "appoint_stand_in",
     "create_api_key",
     "create_staff_login",
-    "create_unit_link",
     "create_unit_login",
+    "create_unit_sign_in_link",
     "disable_login",
     "enable_login",
     "end_stand_in",
@@ -35,7 +35,7 @@ __all__ = [
     "issue_neighbour_card",
     "link_login_to_resident",
     "log_access",
-    "redeem_unit_link",
+    "redeem_unit_sign_in_link",
     "reset_second_factor",
     "revoke_api_key",
     "revoke_card",

@@ -12,7 +12,7 @@ from django.db import connection, transaction
 from django.db.models import DateTimeField, QuerySet, UUIDField
 
 from mulin import canon
-from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.models import Look, LookSeal, LookTombstone
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.queries import find_subdistrict
@@ -149,7 +149,7 @@ def seal_pending_access_log(*, now: datetime) -> list[LookSeal]:
         seals.append(seal)
 
 
-def list_expired_seals(*, now: datetime, days: int) -> QuerySet[LookSeal]:
+def list_expired_access_log_seals(*, now: datetime, days: int) -> QuerySet[LookSeal]:
     """Return the hourly seals of the access log that are older than `days`, from the oldest on without a gap."""
     young = Look.objects.filter(at__gte=now - timedelta(days=days)).order_by("pk").values_list("pk", flat=True).first()
     rows = LookSeal.objects.filter(hour__lt=now - timedelta(days=days) - HOUR, tombstone=None)
@@ -179,6 +179,6 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
             done.append(seal.seq)
         whole = find_subdistrict()
         if done and whole is not None:
-            with write_access_entries(whole.path, by=SYSTEM, now=now) as acts:
+            with open_access_register_transaction(whole.path, by=SYSTEM, now=now) as acts:
                 acts.add_entry("looks.expired", **{"from": done[0], "to": done[-1], "count": gone})
     return gone

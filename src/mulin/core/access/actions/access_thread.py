@@ -12,17 +12,17 @@ from django.http import Http404
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import LastSteward
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.records.days import to_local_date
 
 KIND = "access"
 
 
 @contextmanager
-def write_access_entries(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+def open_access_register_transaction(path: str, *, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     """Open a transaction that writes register entries about logins and roles; one at a time per sub-district."""
     root = path.partition("/")[0] + "/"
-    with write_place_entries(root, kind=KIND, title="登录、授权和发卡", by=by, now=now) as acts:
+    with write_place_register_entries(root, kind=KIND, title="登录、授权和发卡", by=by, now=now) as acts:
         yield acts
 
 
@@ -32,7 +32,7 @@ def require_permission_or_system(by: Viewer, verb: str, path: str) -> None:
         raise Http404
 
 
-def require_login_manager(by: Viewer, login: Login) -> None:
+def require_permission_to_manage_login(by: Viewer, login: Login) -> None:
     """Raise 404 unless the actor manages access at a login's home place and wherever it holds a role."""
     for path in (login.home, *login.role_grants.filter(ended_at=None).values_list("place__path", flat=True)):
         require_permission_or_system(by, "access.manage", path)

@@ -9,7 +9,7 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import require_permission_or_system, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
 from mulin.core.access.models import ApiKey
 from mulin.core.access.refusals import BadLogin, ShownOnce
 from mulin.core.gate import Viewer
@@ -38,7 +38,7 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
     if not name:
         raise BadLogin(_("请写明是哪个单位的哪个程序。"))
     token = tokens.generate_token()
-    with write_access_entries(street.path, by=by, now=now) as acts:
+    with open_access_register_transaction(street.path, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         row = ApiKey.objects.create(
@@ -51,7 +51,7 @@ def create_api_key(street: Place, *, name: str, scope: str, by: Viewer, now: dat
 def revoke_api_key(row: ApiKey, street: Place, *, by: Viewer, now: datetime) -> None:
     """Revoke an API key from the next request on; data submitted with it stays."""
     require_permission_or_system(by, "access.manage", street.path)
-    with write_access_entries(street.path, by=by, now=now) as acts:
+    with open_access_register_transaction(street.path, by=by, now=now) as acts:
         if ApiKey.objects.filter(pk=row.pk, revoked_at=None).update(revoked_at=now):
             acts.add_entry("key.revoked", key=str(row.uuid))
 

@@ -10,7 +10,7 @@ from django.db.models import F
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import require_permission_or_system, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Card, Login
 from mulin.core.access.refusals import BadPin, CardLocked, ShownOnce, WrongCard
@@ -55,7 +55,7 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
         number=tokens.generate_card_number(), person=person, token_mac=tokens.compute_mac("card", token), issued_at=now
     )
     card.pin = make_password(_compute_pin_macs(card.uuid, chosen)[0])  # slow on purpose, so before the transaction
-    with write_access_entries(person.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(person.place_path, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             # The token and PIN are not stored, so a repeated submission cannot show them again.
             raise ShownOnce
@@ -78,7 +78,7 @@ def _revoke_card_and_sessions(card: Card, *, now: datetime) -> None:
 def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Revoke a lost or returned card, and end the sessions of its holder."""
     require_permission_or_system(by, "card.issue", card.person.place_path)
-    with write_access_entries(card.person.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None).exists():
             _revoke_card_and_sessions(card, now=now)
             acts.add_entry("card.revoked", card=str(card.uuid))
@@ -87,7 +87,7 @@ def revoke_card(card: Card, *, by: Viewer, now: datetime) -> None:
 def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     """Reset a card's failed PIN attempts, at the counter and for a person the worker knows."""
     require_permission_or_system(by, "card.issue", card.person.place_path)
-    with write_access_entries(card.person.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
             card.failures, card.locked_at = 0, None
             acts.add_entry("card.unlocked", card=str(card.uuid))

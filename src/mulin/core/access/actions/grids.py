@@ -25,7 +25,7 @@ from mulin.core.refusals import Changed, require
 LONGEST_NAME = 40
 
 
-def compute_grid_version(grid: Grid) -> str:
+def compute_grid_edit_fingerprint(grid: Grid) -> str:
     """Return a fingerprint of a grid and its places, used to detect concurrent edits."""
     places = sorted(grid.links.values_list("place__path", flat=True))
     return hashlib.sha256(canon.to_canonical_json([grid.name, grid.worker, grid.phone, places]).encode()).hexdigest()[
@@ -101,7 +101,7 @@ def update_grid(
     with transaction.atomic():
         _lock_community(grid.community)
         row = Grid.objects.filter(pk=grid.pk).first()
-        if row is None or (based_on and compute_grid_version(row) != based_on):
+        if row is None or (based_on and compute_grid_edit_fingerprint(row) != based_on):
             raise Changed(_("您打开以后，有人改过这个网格。您写的还在，请对照新的内容再保存一次。"))
         row.worker, row.phone = worker, phones.clean_phone_number(phone, stored=[row.phone])
         return _validate_and_save_grid(row, name, places, now)

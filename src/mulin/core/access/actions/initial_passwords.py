@@ -10,7 +10,7 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import require_login_manager, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_to_manage_login
 from mulin.core.access.actions.passwords import INITIAL_PASSWORD_LIFETIME
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import ShownOnce
@@ -51,13 +51,13 @@ def issue_initial_passwords(
 ) -> list[tuple[Login, str]]:
     """Issue each login a new initial password, shown once; a password chosen in the meantime is kept."""
     for login in logins:
-        require_login_manager(by, login)
+        require_permission_to_manage_login(by, login)
     firsts = [tokens.generate_initial_password() for _login in logins]
     hashes = [make_password(first, hasher=_FastPasswordHasher()) for first in firsts]
     given: list[tuple[Login, str]] = []
     if not logins:
         return given
-    with write_access_entries(logins[0].home, by=by, now=now) as acts:
+    with open_access_register_transaction(logins[0].home, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         for login, first, hashed in zip(logins, firsts, hashes, strict=True):

@@ -11,10 +11,10 @@ from django.db.models import F, Q
 from django.utils.translation import gettext as _
 
 from mulin.core.access.actions.access_thread import (
-    require_login_manager,
+    open_access_register_transaction,
     require_permission_or_system,
+    require_permission_to_manage_login,
     require_remaining_administrator,
-    write_access_entries,
 )
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import BadLogin
@@ -67,7 +67,7 @@ def create_staff_login(
     """Create a login for a staff member, without a password or role yet."""
     require_permission_or_system(by, "access.manage", place.path)
     name = clean_username(username)
-    with write_access_entries(place.path, by=by, now=now) as acts:
+    with open_access_register_transaction(place.path, by=by, now=now) as acts:
         if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
         if person is not None and Login.objects.filter(person=person).exists():
@@ -98,7 +98,7 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         It is no worker's login, the actor would undo their own link, or the resident is another worker.
 
     """
-    require_login_manager(by, login)
+    require_permission_to_manage_login(by, login)
     if person is not None:
         require_permission_or_system(by, "access.manage", person.place_path)
     if login.kind != Login.Kind.STAFF:
@@ -107,7 +107,7 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
         return
     if login.owner is not None and by.ref == f"login:{login.uuid}":
         raise BadLogin(_("这件事和您自己有关，要请同事来办。"))
-    with write_access_entries(login.home, by=by, now=now) as acts:
+    with open_access_register_transaction(login.home, by=by, now=now) as acts:
         workers = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
         if person is not None and workers.filter(Q(person=person) | Q(resident=person)).exists():
             raise BadLogin(_("这位居民已经有登录了。"))
@@ -124,7 +124,7 @@ def create_unit_login(
     """Create a personal login for a member of a unit, without a password yet."""
     require_permission_or_system(by, "access.manage", group.place_path)
     name = clean_username(username)
-    with write_access_entries(group.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(group.place_path, by=by, now=now) as acts:
         if (done := claim_form_token(key, now=now)) is not None:
             return Login.objects.get(uuid=UUID(done))
         login = _validate_and_save_login(
@@ -144,8 +144,8 @@ def end_sessions(login: Login) -> None:
 
 def disable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login and end its sessions at once; it cannot sign in until it is enabled again."""
-    require_login_manager(by, login)
-    with write_access_entries(login.home, by=by, now=now) as acts:
+    require_permission_to_manage_login(by, login)
+    with open_access_register_transaction(login.home, by=by, now=now) as acts:
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
             return
         require_remaining_administrator(login.role_grants.all(), now=now)
@@ -159,7 +159,7 @@ def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Disable a login whose owner never set a password and free its username; the row stays for the register."""
     if login.has_usable_password() and login.first_until is None:
         raise BadLogin(_("本人已经设了密码。角色收回了，登录留着。"))
-    with write_access_entries(login.home, by=by, now=now):
+    with open_access_register_transaction(login.home, by=by, now=now):
         disable_login(login, by=by, now=now)
         login.username = f"{login.username[:40]}~{login.uuid.hex[:8]}"
         login.set_unusable_password()
@@ -168,8 +168,8 @@ def discard_unused_login(login: Login, *, by: Viewer, now: datetime) -> None:
 
 def enable_login(login: Login, *, by: Viewer, now: datetime) -> None:
     """Enable a disabled login again; its old sessions stay invalid."""
-    require_login_manager(by, login)
-    with write_access_entries(login.home, by=by, now=now) as acts:
+    require_permission_to_manage_login(by, login)
+    with open_access_register_transaction(login.home, by=by, now=now) as acts:
         if Login.objects.filter(pk=login.pk, is_active=False).update(is_active=True):
             login.is_active = True
             acts.add_entry("login.reopened", login=str(login.uuid))

@@ -11,7 +11,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core.access import rate_limits, tokens
-from mulin.core.access.actions.access_thread import require_login_manager, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_to_manage_login
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Login
 from mulin.core.access.refusals import (
@@ -47,10 +47,12 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
     """
     name = Login.normalize_username("".join(username.split()).casefold())  # all spellings of a name share its tries
     here = f"password:{name}@{address}"
-    allowed = rate_limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now)
+    allowed = rate_limits.consume_rate_limit_attempt(here, limit=TRIES, window=WINDOW, now=now)
     if not (
         allowed
-        and rate_limits.consume_attempt(f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now)
+        and rate_limits.consume_rate_limit_attempt(
+            f"password-anywhere:{name}", limit=TRIES_ANYWHERE, window=WINDOW, now=now
+        )
     ):
         raise TooManyTries
     login = authenticate(username=name, password=password[:LONGEST])
@@ -95,12 +97,12 @@ def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str 
 
     This also resets a forgotten password. Every session of the login ends.
     """
-    require_login_manager(by, login)
+    require_permission_to_manage_login(by, login)
     if login.kind == Login.Kind.RESIDENT:
         raise BadLogin(_("居民用邻里卡登录，没有密码。"))
     password = tokens.generate_initial_password()
     hashed = make_password(password)  # slow on purpose, so before the transaction
-    with write_access_entries(login.home, by=by, now=now) as acts:
+    with open_access_register_transaction(login.home, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         login.password, login.first_until = hashed, now + INITIAL_PASSWORD_LIFETIME

@@ -8,10 +8,10 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.core.access.actions.access_thread import (
-    require_login_manager,
+    open_access_register_transaction,
     require_permission_or_system,
+    require_permission_to_manage_login,
     require_remaining_administrator,
-    write_access_entries,
 )
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
@@ -42,7 +42,7 @@ def grant_role(
         raise BadGrant(_("只有工作人员的登录可以担任角色。"))
     if ends_on is not None and ends_on < start:
         raise BadGrant(_("结束的日子在开始之前。"))
-    with write_access_entries(place.path, by=by, now=now) as acts:
+    with open_access_register_transaction(place.path, by=by, now=now) as acts:
         if (done := claim_form_token(key, now=now)) is not None:
             return RoleGrant.objects.get(uuid=UUID(done))
         if not Login.objects.filter(pk=login.pk, is_active=True).exists():
@@ -72,8 +72,8 @@ def build_grant_payload(grant: RoleGrant) -> dict[str, str]:
 def revoke_role(grant: RoleGrant, *, by: Viewer, now: datetime) -> None:
     """Revoke a role grant from the next request on."""
     require_permission_or_system(by, "access.manage", grant.place.path)
-    require_login_manager(by, grant.login)
-    with write_access_entries(grant.place.path, by=by, now=now) as acts:
+    require_permission_to_manage_login(by, grant.login)
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
         rows = RoleGrant.objects.filter(pk=grant.pk, ended_at=None)
         require_remaining_administrator(rows, now=now)
         if rows.update(ended_at=now):

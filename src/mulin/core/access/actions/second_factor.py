@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from django.db import transaction
 
 from mulin.core.access import rate_limits
-from mulin.core.access.actions.access_thread import require_login_manager, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_to_manage_login
 from mulin.core.access.actions.logins import end_sessions
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.access.refusals import TooManyTries, WrongCode
@@ -42,7 +42,7 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
 
     """
     bucket = f"second:{login.uuid}"
-    if not rate_limits.consume_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
+    if not rate_limits.consume_rate_limit_attempt(bucket, limit=TRIES, window=WINDOW, now=now):
         raise TooManyTries
     with transaction.atomic():
         # The lock makes a second request with the same code wait, and then find it used.
@@ -60,8 +60,8 @@ def verify_second_factor_code(login: Login, *, code: str, now: datetime) -> Seco
 
 def reset_second_factor(login: Login, *, by: Viewer, now: datetime) -> None:
     """Delete a login's TOTP device and end its sessions; a new one is set up at the next sign-in."""
-    require_login_manager(by, login)
-    with write_access_entries(login.home, by=by, now=now) as acts:
+    require_permission_to_manage_login(by, login)
+    with open_access_register_transaction(login.home, by=by, now=now) as acts:
         SecondFactor.objects.filter(user=login).delete()
         end_sessions(login)
         acts.add_entry("second.reset", login=str(login.uuid))

@@ -9,7 +9,7 @@ from django.contrib.auth.hashers import make_password
 from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
-from mulin.core.access.actions.access_thread import require_permission_or_system, write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
 from mulin.core.access.models import Login, OneTimeLink
 from mulin.core.access.refusals import BadLogin, LinkSpent, ShownOnce
 from mulin.core.gate import Viewer
@@ -28,7 +28,7 @@ class IssuedLink:
     token: str = field(repr=False)
 
 
-def create_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") -> IssuedLink:
+def create_unit_sign_in_link(group: Group, *, by: Viewer, now: datetime, key: str = "") -> IssuedLink:
     """Create a link with which a unit's staff can sign in once within three days.
 
     Raises
@@ -40,7 +40,7 @@ def create_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") 
     if not group.answers or (group.ended_on is not None and group.ended_on < to_local_date(now)):
         raise BadLogin(_("只有正在负责办事的单位才能发登录链接。"))
     token = tokens.generate_token()
-    with write_access_entries(group.place_path, by=by, now=now) as acts:
+    with open_access_register_transaction(group.place_path, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
         link = OneTimeLink.objects.create(
@@ -50,7 +50,7 @@ def create_unit_link(group: Group, *, by: Viewer, now: datetime, key: str = "") 
     return IssuedLink(link, token)
 
 
-def redeem_unit_link(link: OneTimeLink | None, *, now: datetime) -> Login:
+def redeem_unit_sign_in_link(link: OneTimeLink | None, *, now: datetime) -> Login:
     """Use up a one-time link and return the unit's login; only one concurrent use succeeds. Writes no entry.
 
     Raises

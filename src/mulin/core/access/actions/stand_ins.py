@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
@@ -24,7 +24,7 @@ def can_lend_role(grant: RoleGrant) -> bool:
     return grant.stands_for_id is None and grant.role in ROLES and MANAGE not in ROLES[grant.role].verbs
 
 
-def _require_holder_or_admin(grant: RoleGrant, by: Viewer) -> None:
+def _require_role_holder_or_admin(grant: RoleGrant, by: Viewer) -> None:
     if by.ref != f"login:{grant.login.uuid}" and not by.can(MANAGE, grant.place.path):
         raise Http404
 
@@ -39,7 +39,7 @@ def appoint_stand_in(
     BadGrant
         Days that cannot be, a role that is not handed over, or somebody who has it anyway.
     """
-    _require_holder_or_admin(grant, by)
+    _require_role_holder_or_admin(grant, by)
     today = to_local_date(now)
     if not today <= starts_on <= ends_on <= starts_on + LONGEST:
         raise BadGrant(_("请写从哪天到哪天：从今天起，最多六十天。"))
@@ -47,7 +47,7 @@ def appoint_stand_in(
         raise BadGrant(_("您自己的职权到 %(day)s 为止。") % {"day": grant.ends_on.isoformat()})
     if not can_lend_role(grant) or login.kind != Login.Kind.STAFF or not login.is_active or login == grant.login:
         raise BadGrant(_("这项职权不能请这一位代。"))
-    with write_access_entries(grant.place.path, by=by, now=now) as acts:
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
         if not RoleGrant.objects.current(today).filter(pk=grant.pk).exists():
             raise BadGrant(_("这项职权已经收回了。"))
         theirs = RoleGrant.objects.filter(login=login, role=grant.role, place=grant.place, ended_at=None)
@@ -64,7 +64,7 @@ def end_stand_in(*, grant: RoleGrant, by: Viewer, now: datetime) -> None:
     """End a stand-in's borrowed role early, from the next request on."""
     if grant.stands_for is None:
         raise Http404
-    _require_holder_or_admin(grant.stands_for, by)
-    with write_access_entries(grant.place.path, by=by, now=now) as acts:
+    _require_role_holder_or_admin(grant.stands_for, by)
+    with open_access_register_transaction(grant.place.path, by=by, now=now) as acts:
         if RoleGrant.objects.filter(pk=grant.pk, ended_at=None).update(ended_at=now):
             acts.add_entry("role.ended", grant=str(grant.uuid))

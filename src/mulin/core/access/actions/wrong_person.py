@@ -8,7 +8,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
-from mulin.core.access.actions.access_thread import write_access_entries
+from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import queries
@@ -17,7 +17,7 @@ from mulin.core.people.models import Consent, Person
 from mulin.core.refusals import require
 
 
-def record_person_correction(
+def record_wrong_person_correction(
     *, what: str, was: Person | None, right: Person | None, path: str, by: Viewer, now: datetime
 ) -> None:
     """Write a register entry that a record (`help`, `seat`, `consent`) belonged to another person.
@@ -26,11 +26,11 @@ def record_person_correction(
     itself has no recipient.
     """
     refs = {"was": str(was.uuid) if was else "", "now": str(right.uuid) if right else ""}
-    with write_access_entries(path, by=by, now=now) as acts:
+    with open_access_register_transaction(path, by=by, now=now) as acts:
         acts.add_entry("person.corrected", what=what, **refs)
 
 
-def move_consent(*, consent: Consent, person: Person, by: Viewer, now: datetime) -> Consent:
+def move_consent_to_correct_person(*, consent: Consent, person: Person, by: Viewer, now: datetime) -> Consent:
     """Move a consent to the person who really gave it, and withdraw it from the wrong one."""
     with transaction.atomic():
         was = consent.person
@@ -42,5 +42,5 @@ def move_consent(*, consent: Consent, person: Person, by: Viewer, now: datetime)
         Consent.objects.filter(pk=consent.pk).update(withdrawn_at=now)
         if not queries.has_consented(was, purpose, now=now, subject=subject):  # another consent may still hold
             publish_event(ConsentWithdrawn(str(was.uuid), purpose, subject, by.ref, now))
-        record_person_correction(what="consent", was=was, right=person, path=person.place_path, by=by, now=now)
+        record_wrong_person_correction(what="consent", was=was, right=person, path=person.place_path, by=by, now=now)
     return moved

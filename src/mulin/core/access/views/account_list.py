@@ -63,7 +63,7 @@ def _describe_roles(login: Login) -> Cell:
     return Cell(_("没有角色") if login.kind == Login.Kind.STAFF else login.get_kind_display(), style="soft")
 
 
-def _build_name_cell(login: Login) -> Cell:
+def _build_account_name_cell(login: Login) -> Cell:
     return Cell(login.display_name, href=reverse("access:login", args=[login.uuid]))
 
 
@@ -99,7 +99,7 @@ def list_accounts(request: Request) -> HttpResponse:
             ),
         ],
         columns=[
-            Column(_("姓名"), _build_name_cell),
+            Column(_("姓名"), _build_account_name_cell),
             Column(_("登录名"), "username", sort="username"),
             Column(_("所属"), get_workplace_name),
             Column(_("角色"), _describe_roles),
@@ -118,7 +118,7 @@ def list_accounts(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
-def render_initial_password_slip(request: Request, login: Login, first: str) -> HttpResponse:
+def render_initial_password_printout(request: Request, login: Login, first: str) -> HttpResponse:
     """Render the printable slip with an initial password, which is shown only this once."""
     discloses = Disclosure([login.uuid], "login", gettext_noop("打印第一次的密码"))
     return render_printout(request, "access/first_password.html", {"login": login, "first": first}, discloses=discloses)
@@ -131,7 +131,7 @@ def create_account(request: Request, kind: str) -> HttpResponse:
     viewer, staff = request.viewer, kind == "staff"
     action = Action(
         _("新增工作人员") if staff else _("新增单位账号"),
-        lambda form: render_initial_password_slip(request, *_create_login_from_form(form, viewer)),
+        lambda form: render_initial_password_printout(request, *_create_login_from_form(form, viewer)),
         lambda *sent: (
             StaffLoginForm(*sent, places=list_managed_places(viewer))
             if staff

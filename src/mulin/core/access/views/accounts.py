@@ -23,7 +23,7 @@ from mulin.core.access.table import get_role_name
 from mulin.core.access.views.account_list import (
     build_account_list_link,
     list_managed_places,
-    render_initial_password_slip,
+    render_initial_password_printout,
 )
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
@@ -40,7 +40,7 @@ def _get_login(request: Request, uuid: UUID) -> Login:
     return row
 
 
-def _describe_grant(grant: RoleGrant) -> str:
+def _describe_role_grant(grant: RoleGrant) -> str:
     return _("%(role)s（%(place)s）") % {"role": get_role_name(grant.role), "place": grant.place.title}
 
 
@@ -48,13 +48,13 @@ def _list_account_history(row: Login, grants: list[RoleGrant]) -> Iterator[Timel
     yield TimelineItem(to_local_date(row.created_at), _("开通账号"), icon="user-round")
     for grant in reversed(grants):
         yield TimelineItem(
-            grant.starts_on, pgettext("history", "授予角色"), text=_describe_grant(grant), icon="key-round"
+            grant.starts_on, pgettext("history", "授予角色"), text=_describe_role_grant(grant), icon="key-round"
         )
         if grant.ended_at:
             yield TimelineItem(
                 to_local_date(grant.ended_at),
                 pgettext("history", "收回角色"),
-                text=_describe_grant(grant),
+                text=_describe_role_grant(grant),
                 icon="undo-2",
             )
 
@@ -74,7 +74,7 @@ def _build_account_context(row: Login) -> dict[str, Any]:
     }
 
 
-def _build_account_record(row: Login, default_post: str = "") -> Record:
+def _build_account_detail_page(row: Login, default_post: str = "") -> Record:
     return Record(
         title=row.display_name,
         url=reverse("access:login", args=[row.uuid]),
@@ -117,7 +117,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
         ),
         "password": Action(
             _("重置密码"),
-            lambda form: render_initial_password_slip(
+            lambda form: render_initial_password_printout(
                 request, row, str(bind_account_action(actions.issue_initial_password)(form))
             ),
             IdempotentForm,
@@ -155,7 +155,7 @@ def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
 def show_account(request: Request, login: UUID) -> HttpResponse:
     """Show one account, or serve one of its actions."""
     row = _get_login(request, login)
-    record = _build_account_record(row, default_post="resident" if "resident" in request.POST else "grant")
+    record = _build_account_detail_page(row, default_post="resident" if "resident" in request.POST else "grant")
     return serve_record(
         request, record, _build_account_actions(request, row), next_step="grant" if row.is_active else "enable"
     )
@@ -168,7 +168,7 @@ def post_account_action(request: Request, login: UUID, what: str) -> HttpRespons
     row = _get_login(request, login)
     if what == "password" and not IdempotentForm(request.POST).is_valid():
         raise Http404
-    return serve_action(request, _build_account_record(row), _build_account_actions(request, row)[what], what)
+    return serve_action(request, _build_account_detail_page(row), _build_account_actions(request, row)[what], what)
 
 
 @declare_page_access(verb="access.manage", post=True)
@@ -178,14 +178,14 @@ def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(RoleGrant.objects.select_related("place", "login"), by, "read", uuid=grant)
     accounts = build_account_list_link()
     subject = (
-        _build_account_record(row.login)
+        _build_account_detail_page(row.login)
         if gate.has_permission(by, "change", row.login)
         else ActionSubject(title=accounts.label, url=accounts.href)
     )
     action = Action(
         _("收回角色"),
         lambda _form: actions.revoke_role(row, by=by, now=timezone.now()),
-        note=_("收回“%(role)s”，立即生效。") % {"role": _describe_grant(row)},
+        note=_("收回“%(role)s”，立即生效。") % {"role": _describe_role_grant(row)},
         success=_("角色已收回，立即生效。"),
     )
     return serve_action(request, subject, action)

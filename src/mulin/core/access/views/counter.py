@@ -20,13 +20,13 @@ from mulin.core.access.forms import IdempotentForm, IssueCardForm
 from mulin.core.access.models import Card
 from mulin.core.exports.disclosure import NOBODY, Disclosure, render_printout
 from mulin.core.groups.models import Group
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 
-def build_card_url(request: Request, token: str) -> str:
+def build_card_qr_code_url(request: Request, token: str) -> str:
     """Return the sign-in URL encoded in a card's QR code."""
     return request.build_absolute_uri(reverse("access:card")) + "?" + urlencode({"t": token})
 
@@ -34,7 +34,7 @@ def build_card_url(request: Request, token: str) -> str:
 @declare_page_access(verb="card.issue", post=True)
 @sensitive_post_parameters("pin")
 @never_cache
-def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
+def issue_and_print_sign_in_card(request: Request, person: UUID) -> HttpResponse:
     """Issue a resident a neighbour card, and respond with the card to print."""
     holder = get_person_or_404(request.viewer, person, "card.issue")
 
@@ -46,14 +46,14 @@ def issue_and_print_card(request: Request, person: UUID) -> HttpResponse:
             "home": find_community_of_path(holder.place_path),
             "number": tokens.format_code_in_groups(issued.card.number),
             "pin": f"{issued.pin[:3]} {issued.pin[3:]}",
-            "qr": qr.render_qr_svg(build_card_url(request, issued.token), _("邻里卡的二维码")),
+            "qr": qr.render_qr_svg(build_card_qr_code_url(request, issued.token), _("邻里卡的二维码")),
         }
         discloses = Disclosure([holder.uuid], "name", gettext_noop("打印邻里卡"))
         return render_printout(request, "access/card_paper.html", context, discloses=discloses)
 
     note = _("新卡一发，旧卡马上停用。卡和密码当场打印，密码只显示这一次。")
     action = Action(_("发放或补办邻里卡"), issue_card_from_form, IssueCardForm, note=note, button=_("发卡"), success="")
-    return serve_action(request, build_person_page_subject(holder), action)
+    return serve_action(request, build_person_action_page_header(holder), action)
 
 
 @declare_page_access(verb="card.issue", get=False, post=True)
@@ -71,7 +71,7 @@ def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
         return paper.render_pdf_or_explain(
             "card",
             "card",
-            paper.build_card_document(row, build_card_url(request, token)),
+            paper.build_card_document(row, build_card_qr_code_url(request, token)),
             row.person.place_path,
             discloses=discloses,
         )
@@ -101,7 +101,9 @@ def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpRespon
             success=_("卡解开了，可以再试五次。"),
         )
     return serve_action(
-        request, replace(build_person_page_subject(row.person), number=tokens.format_code_in_groups(row.number)), action
+        request,
+        replace(build_person_action_page_header(row.person), number=tokens.format_code_in_groups(row.number)),
+        action,
     )
 
 
@@ -115,7 +117,7 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
         raise Http404
 
     def create_link_from_form(form: IdempotentForm) -> HttpResponse:
-        made = actions.create_unit_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
+        made = actions.create_unit_sign_in_link(unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"])
         address = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": made.token})
         context = {
             "unit": unit,

@@ -30,7 +30,7 @@ from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.forms import CorrectionRequestForm, DataRequestForm, ErasureConfirmationForm, RequestRefusalForm
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
-from mulin.core.people.record_desk import build_person_page_subject, get_person_or_404
+from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -56,11 +56,11 @@ PRINT_WINDOW = timedelta(hours=2)  # so long the worker who handed out a copy ma
 Kind, State = DataRequest.Kind, DataRequest.State
 
 
-def _build_status_cell(row: DataRequest) -> Cell:
+def _build_data_request_status_cell(row: DataRequest) -> Cell:
     return Cell(row.status, style="tag tag--gold" if row.state == State.OPEN else "tag")
 
 
-def _build_deadline_cell(row: DataRequest, today: date) -> Cell:
+def _build_data_request_due_cell(row: DataRequest, today: date) -> Cell:
     return build_due_cell(row.due_on, today) if row.state == State.OPEN else Cell(row.due_on, style="soft")
 
 
@@ -89,9 +89,9 @@ def show_data_request_list(request: Request) -> HttpResponse:
                 ),
             ),
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
-            Column(_("状态"), _build_status_cell, sort="state"),
+            Column(_("状态"), _build_data_request_status_cell, sort="state"),
             Column(_("申请日期"), lambda row: to_local_date(row.asked_at), sort="asked_at"),
-            Column(_("答复时限"), lambda row: _build_deadline_cell(row, today), sort="due_on"),
+            Column(_("答复时限"), lambda row: _build_data_request_due_cell(row, today), sort="due_on"),
         ],
         export=Export(
             lambda rows: Disclosure(
@@ -149,7 +149,7 @@ def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
         button=_("登记申请"),
         success="",
     )
-    return serve_action(request, build_person_page_subject(person), action)
+    return serve_action(request, build_person_action_page_header(person), action)
 
 
 def _get_data_request_or_404(request: Request, uuid: UUID) -> DataRequest:
@@ -162,7 +162,7 @@ def _get_data_request_or_404(request: Request, uuid: UUID) -> DataRequest:
     return row
 
 
-def _may_print_data_copy(row: DataRequest, viewer: Viewer, now: datetime) -> bool:
+def _may_print_personal_data_copy(row: DataRequest, viewer: Viewer, now: datetime) -> bool:
     given = row.kind == Kind.COPY and row.state == State.DONE and row.answered_at is not None
     return given and row.answered_by == viewer.ref and now < cast("datetime", row.answered_at) + PRINT_WINDOW
 
@@ -174,7 +174,7 @@ def _load_erasure_summary(row: DataRequest) -> list[data_request_documents.Erasu
     return [(titles.get(line["part"], line["part"]), line["gone"], line["kept"]) for line in lines]
 
 
-def _list_request_history(row: DataRequest) -> list[TimelineItem]:
+def _list_data_request_history(row: DataRequest) -> list[TimelineItem]:
     named = get_public_actor_names([row.recorded_by, row.answered_by])
     asked = TimelineItem(
         row.asked_at, pgettext("history", "登记申请"), named.get(row.recorded_by, _("本人")), icon="inbox"
@@ -186,21 +186,21 @@ def _list_request_history(row: DataRequest) -> list[TimelineItem]:
     return [TimelineItem(row.answered_at, row.status, named.get(row.answered_by, ""), reason, icon=icon), asked]
 
 
-def _build_request_record(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
+def _build_data_request_detail_page(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
     def build_data_request_context() -> dict[str, Any]:
         wrong, is_open = Correction.from_request(row), row.state == State.OPEN and row.person is not None
         return {
             "row": row,
             "wrong": wrong,
             "field": dict(actions.FIELDS).get(wrong.field, "") if wrong else "",
-            "history": _list_request_history(row),
-            "status": _build_status_cell(row),
+            "history": _list_data_request_history(row),
+            "status": _build_data_request_status_cell(row),
             "due": build_due_cell(row.due_on, to_local_date(now)) if is_open else None,
             "plan": personal_data.preview_person_erasure(row.person)
             if is_open and row.person and row.kind == Kind.ERASURE
             else [],
             "may_erase": viewer.can("people.erase", row.place_path),
-            "may_print": _may_print_data_copy(row, viewer, now),
+            "may_print": _may_print_personal_data_copy(row, viewer, now),
             "result": _load_erasure_summary(row),
         }
 
@@ -215,7 +215,7 @@ def _build_request_record(row: DataRequest, viewer: Viewer, now: datetime) -> Re
     )
 
 
-def _build_request_actions(row: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
+def _build_data_request_actions(row: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
     is_open, wrong = row.state == State.OPEN and row.person is not None, Correction.from_request(row)
     by_hand = wrong is not None and wrong.field == "other"
     found = {
@@ -261,9 +261,9 @@ def _build_request_actions(row: DataRequest, viewer: Viewer, now: datetime) -> d
     return found
 
 
-def _list_document_links(row: DataRequest, viewer: Viewer, now: datetime) -> list[Link]:
+def _list_answer_document_links(row: DataRequest, viewer: Viewer, now: datetime) -> list[Link]:
     """Return links to the documents that can be given to the requester now, the usual one first."""
-    if row.person and _may_print_data_copy(row, viewer, now):
+    if row.person and _may_print_personal_data_copy(row, viewer, now):
         return [
             Link(_("打印副本"), reverse("access:copy_pdf", args=[row.uuid]), "printer"),
             Link(_("在网页上看和打印"), reverse("access:copy", args=[row.uuid]), "eye"),
@@ -286,9 +286,9 @@ def _has_answer_letter(row: DataRequest) -> bool:
 def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
     """Show a data request and its answer; for an erasure, also what is deleted and what is kept."""
     row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
-    papers = _list_document_links(row, viewer, now)
+    papers = _list_answer_document_links(row, viewer, now)
     step = {Kind.COPY: "give", Kind.CORRECTION: "correct", Kind.ERASURE: "erase"}[Kind(row.kind)]
-    record, answers = _build_request_record(row, viewer, now), _build_request_actions(row, viewer, now)
+    record, answers = _build_data_request_detail_page(row, viewer, now), _build_data_request_actions(row, viewer, now)
     return serve_record(request, record, answers, next_step=papers[0] if papers else step, links=papers)
 
 
@@ -297,7 +297,10 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
 def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve a data request's actions at their former URLs."""
     row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
-    record, action = _build_request_record(row, viewer, now), _build_request_actions(row, viewer, now).get(what)
+    record, action = (
+        _build_data_request_detail_page(row, viewer, now),
+        _build_data_request_actions(row, viewer, now).get(what),
+    )
     if action is None:
         raise Http404
     if request.method != "POST" and not action.offered:
@@ -307,10 +310,10 @@ def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpRe
 
 @declare_page_access(verb="people.edit")
 @never_cache
-def download_data_copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
+def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
     """Let the worker who granted a copy request download the resident's data for two hours; log the access."""
     row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
-    if row.person is None or not _may_print_data_copy(row, viewer, now):
+    if row.person is None or not _may_print_personal_data_copy(row, viewer, now):
         raise Http404
     parts = personal_data.collect_personal_data(row.person)
     discloses = Disclosure([row.person.uuid], "everything", row.thread.number)
@@ -325,12 +328,12 @@ def download_data_copy(request: Request, uuid: UUID, form: str = "html") -> Http
 
 @declare_page_access(verb="people.edit")
 @never_cache
-def download_answer_letter(request: Request, uuid: UUID) -> HttpResponse:
+def download_data_request_answer(request: Request, uuid: UUID) -> HttpResponse:
     """Download the letter that answers a data subject request; a granted request for a copy has no letter."""
     row = _get_data_request_or_404(request, uuid)
     if not _has_answer_letter(row):
         raise Http404
-    piece = data_request_documents.build_answer_letter(
+    piece = data_request_documents.build_data_request_answer_letter(
         row, _load_erasure_summary(row), today=to_local_date(timezone.now())
     )
     discloses = Disclosure([row.person.uuid if row.person else None], "request", row.thread.number)

@@ -46,7 +46,7 @@ def print_initial_passwords(request: Request) -> HttpResponse:
         if form.is_valid() and chosen:
             key = form.cleaned_data["key"]
             given = actions.issue_initial_passwords(chosen[: actions.BATCH_SIZE], by=viewer, now=now, key=key)
-            sheet = [_build_password_slip_context(request, login, first) for login, first in given]
+            sheet = [_build_password_printout_context(request, login, first) for login, first in given]
             discloses = Disclosure([login.uuid for login, _first in given], "login", gettext_noop("打印第一次的密码"))
             return render_printout(
                 request,
@@ -58,7 +58,7 @@ def print_initial_passwords(request: Request) -> HttpResponse:
     return redirect("access:slips")
 
 
-def _build_password_slip_context(request: Request, login: Login, first: str) -> dict[str, object]:
+def _build_password_printout_context(request: Request, login: Login, first: str) -> dict[str, object]:
     door = request.build_absolute_uri(reverse("access:unit" if login.kind == Login.Kind.UNIT else "access:staff"))
     return {
         "login": login,

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.access import access_log_pdf, actions, queries
 from mulin.core.access.actions.stand_ins import MANAGE
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.forms import StandInForm
 from mulin.core.access.models import Login, RoleGrant
@@ -40,11 +40,11 @@ LENDABLE_ROLES = [role.code for role in ROLES.values() if MANAGE not in role.ver
 def show_my_access_log(request: Request) -> HttpResponse:
     """Show who read the signed-in user's personal data, when and why, and its handovers to other bodies."""
     rows = Paginator(queries.list_own_access_log(request.viewer), PAGE).get_page(request.GET.get("page"))
-    named = get_actor_names_for_subject(row.viewer for row in rows)
+    named = get_actor_names_for_data_subject(row.viewer for row in rows)
     told = get_access_log_field_labels()
     lines = [(row.at, named.get(row.viewer, ""), told.get(row.field, row.field), gettext(row.purpose)) for row in rows]
     own_handovers = list(list_own_handovers(request.viewer)) if rows.number == 1 else []
-    givers = get_actor_names_for_subject(row.made_by for row in own_handovers)
+    givers = get_actor_names_for_data_subject(row.made_by for row in own_handovers)
     handovers = [(row.made_at, givers.get(row.made_by, ""), describe_handover(row)) for row in own_handovers]
     return render(request, "access/looks.html", {"page": rows, "lines": lines, "handovers": handovers})
 
@@ -67,7 +67,7 @@ def download_resident_access_log(request: Request, uuid: UUID) -> HttpResponse:
     )
 
 
-def _list_lendable_grants(viewer: Viewer) -> QuerySet[RoleGrant]:
+def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
     """Return the viewer's role grants that can be lent to a stand-in."""
     rows = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
     return rows.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
@@ -89,7 +89,7 @@ def list_stand_ins(request: Request) -> HttpResponse:
     viewer, now = request.viewer, timezone.now()
     if not viewer.grants:
         raise Http404
-    today, own = to_local_date(now), _list_lendable_grants(viewer)
+    today, own = to_local_date(now), _list_roles_lendable_to_stand_in(viewer)
     given = {"starts_on": today, "ends_on": today + timedelta(days=7)}
     standing = RoleGrant.objects.filter(ended_at=None, ends_on__gte=today).exclude(stands_for=None)
     me = viewer.ref.removeprefix("login:")

@@ -53,12 +53,12 @@ def sign_in_with_card(request: Request) -> HttpResponse:
         data, now = form.cleaned_data, timezone.now()
         with refusal_as_form_error(form, "pin"):
             here = f"card:{rate_limits.get_client_ip(request)}"
-            if not rate_limits.consume_attempt(here, limit=TRIES, window=WINDOW, now=now):
+            if not rate_limits.consume_rate_limit_attempt(here, limit=TRIES, window=WINDOW, now=now):
                 raise TooManyTries
-            shown = queries.find_card_by_macs(macs) if macs else queries.find_card_by_number(data["number"])
+            shown = queries.find_card_by_token_hmacs(macs) if macs else queries.find_card_by_number(data["number"])
             login = actions.sign_in_by_card(shown, pin=data["pin"], now=now)
             # Only wrong attempts count: everybody at a service centre shares one IP address.
-            rate_limits.refund_attempt(here)
+            rate_limits.refund_rate_limit_attempt(here)
             response = complete_sign_in(request, login, how=sessions.CARD, onward=data["next"])
             request.session[sessions.CARD_SHOWN] = shown and str(shown.uuid)
             return response
@@ -72,11 +72,11 @@ def sign_in_with_link(request: Request) -> HttpResponse:
     if (cleaned := _move_token_to_session(request, LINK, "link", "access:link")) is not None:
         return cleaned
     macs = request.session.get(LINK)
-    shown = queries.find_link_by_macs(macs) if macs else None
+    shown = queries.find_sign_in_link_by_hmacs(macs) if macs else None
     now = timezone.now()
     with catch_refusal() as tried:
         if request.method == "POST":
-            login = actions.redeem_unit_link(shown, now=now)
+            login = actions.redeem_unit_sign_in_link(shown, now=now)
             return complete_sign_in(request, login, how=sessions.LINK, onward="")
     fresh = shown is not None and shown.used_at is None and shown.expires_at > now
     context = {"link": shown if fresh else None, "refusal": tried.why}

@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.access.actions.wrong_person import move_consent
+from mulin.core.access.actions.wrong_person import move_consent_to_correct_person
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.people.models import Consent, Person
 from mulin.core.web.pages import Request, declare_page_access
@@ -33,7 +33,7 @@ class CorrectPersonForm(forms.Form):
     )
 
 
-def serve_wrong_person_page(
+def serve_record_reassignment_page(
     request: Request,
     subject: ActionSubject,
     label: str,
@@ -66,17 +66,17 @@ def serve_wrong_person_page(
 
 
 @declare_page_access(verb="people.edit", post=True)
-def reassign_consent(request: Request, uuid: UUID) -> HttpResponse:
+def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpResponse:
     """Reassign a consent to the person who really gave it."""
     viewer, now = request.viewer, timezone.now()
     row = gate.get_visible_or_404(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     gate.require_permission(viewer, "people.edit", row.person)
-    return serve_wrong_person_page(
+    return serve_record_reassignment_page(
         request,
         ActionSubject(title=row.person.name, url=reverse("people:person", args=[row.person.uuid])),
         _("更正授权人"),
         what=f"{row.get_purpose_display()}：{row.wording}",
         was=f"{row.person.name} · {row.person.place.title}",
         then=[_("原来那位没有同意过：按这一项公开或者登记的，马上停下。"), _("从现在起算这一位同意。")],
-        move=lambda person, _form: move_consent(consent=row, person=person, by=viewer, now=now),
+        move=lambda person, _form: move_consent_to_correct_person(consent=row, person=person, by=viewer, now=now),
     )

@@ -4,7 +4,7 @@
 """
 
 from mulin.core.meetings.actions.attendance import (
-    correct_seat_holder,
+    reassign_meeting_sign_in,
     record_attendee_return,
     record_sign_in_sheet,
     sign_in_attendee,
@@ -15,16 +15,16 @@ from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.actions.corrections import correct_agenda_item, remove_agenda_item, remove_sign_in
 from mulin.core.meetings.actions.invitations import (
     NewRollLine,
-    add_to_roll,
+    add_to_meeting_roll,
     answer_invitation,
     invite_to_meeting,
-    remove_from_roll,
+    remove_from_meeting_roll,
     set_roll_name_public,
 )
 from mulin.core.meetings.actions.minutes import annotate_minutes, confirm_minutes, object_to_minutes, post_minutes
-from mulin.core.meetings.actions.posting import publish_item_material, record_notice_posted
+from mulin.core.meetings.actions.posting import publish_agenda_item_material, record_notice_posted
 from mulin.core.meetings.actions.postponing import cancel_meeting
-from mulin.core.meetings.actions.results import close_meeting, record_item_result
+from mulin.core.meetings.actions.results import close_meeting, record_agenda_item_result
 from mulin.core.meetings.actions.scheduling import add_agenda_item, call_meeting, create_meeting, request_meeting
 from mulin.core.meetings.actions.seating import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.sitting import (
@@ -41,7 +41,7 @@ __all__ = [
     "NewRollLine",
     "SignInLine",
     "add_agenda_item",
-    "add_to_roll",
+    "add_to_meeting_roll",
     "adjourn_without_quorum",
     "annotate_minutes",
     "answer_invitation",
@@ -52,22 +52,22 @@ __all__ = [
     "close_meeting",
     "confirm_minutes",
     "correct_agenda_item",
-    "correct_seat_holder",
     "create_meeting",
     "invite_to_meeting",
     "object_to_minutes",
     "open_meeting_sitting",
     "post_minutes",
-    "publish_item_material",
+    "publish_agenda_item_material",
+    "reassign_meeting_sign_in",
+    "record_agenda_item_result",
     "record_attendee_recusal",
     "record_attendee_return",
-    "record_item_result",
     "record_mediation_consent",
     "record_meeting_chair",
     "record_notice_posted",
     "record_sign_in_sheet",
     "remove_agenda_item",
-    "remove_from_roll",
+    "remove_from_meeting_roll",
     "remove_sign_in",
     "request_meeting",
     "set_roll_name_public",

@@ -12,7 +12,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.access.actions.wrong_person import record_person_correction
+from mulin.core.access.actions.wrong_person import record_wrong_person_correction
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
@@ -82,16 +82,16 @@ def record_sign_in_sheet(
     """
     with meeting_transaction(number, by=by, now=now) as held:
         door, before = SignInBatch(held, lines), held.state
-        found = [_process_sheet_line(door, one) for one in lines]
+        found = [_record_attendance_sheet_line(door, one) for one in lines]
         door.save()
         held.is_unchanged = held.state is before
         return found
 
 
-def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refusal:
+def _record_attendance_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refusal:
     found: Attendance | Refusal
     try:
-        with _claim_action_token(door.held, one.act) as again:
+        with _claim_idempotency_token(door.held, one.act) as again:
             found = row = door.assign_seat(one, again=again)
     except AlreadyThere as there:
         if isinstance(there, Namesake):
@@ -102,7 +102,7 @@ def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refu
     if one.went:
         try:
             # Leaving is a second action of the same line, so it gets a token derived from the line's.
-            with _claim_action_token(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
+            with _claim_idempotency_token(door.held, uuid.uuid5(one.act, "went") if one.act else None) as again:
                 if not again:
                     door.apply_seat_event(row, "signed_out", left_at=one.went.isoformat())
         except Refusal as refusal:
@@ -111,7 +111,7 @@ def _process_sheet_line(door: SignInBatch, one: SignInLine) -> Attendance | Refu
 
 
 @contextmanager
-def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
+def _claim_idempotency_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iterator[bool]:
     """Yield whether an action sent by a device was already applied; a refused one may be sent again."""
     if act is None:
         yield False
@@ -122,7 +122,7 @@ def _claim_action_token(held: MeetingTransaction, act: uuid.UUID | None) -> Iter
         idempotency.store_form_token_result(format_action_token(act), held.meeting.thread.number)
 
 
-def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
+def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by: Viewer, now: datetime) -> Attendance:
     """Reassign a sign-in to the right person; the speeches and votes recorded for it stay with it."""
     with meeting_transaction(number, by=by, now=now) as held:
         row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
@@ -136,7 +136,7 @@ def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Vie
         if Attendance.objects.filter(meeting=held.meeting, person=person).exists():
             raise Refusal(_("%(name)s 已经签到了。") % {"name": person.name})
         eligibility.require_voting_eligibility(held, person, row.capacity)
-        record_person_correction(
+        record_wrong_person_correction(
             what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now
         )
         row.person, row.name = person, person.name
@@ -144,7 +144,9 @@ def correct_seat_holder(*, number: str, seat: uuid.UUID, person: Person, by: Vie
     return row
 
 
-def _record_seat_event(number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any) -> Attendance:
+def _record_attendance_event(
+    number: str, verb: str, seat: uuid.UUID, by: Viewer, now: datetime, **token: Any
+) -> Attendance:
     fact = token.pop("fact")
     with meeting_transaction(number, by=by, now=now, **token) as held:
         if not held.is_replay:
@@ -163,7 +165,7 @@ def sign_out_attendee(
     key: str = "",
 ) -> Attendance:
     """Record that an attendee left a meeting."""
-    return _record_seat_event(
+    return _record_attendance_event(
         number, "signed_out", seat, by, now, fact={"left_at": (at or now).isoformat()}, act=act, key=key
     )
 
@@ -179,6 +181,6 @@ def record_attendee_return(
     key: str = "",
 ) -> Attendance:
     """Record that an attendee who had left a meeting is back."""
-    return _record_seat_event(
+    return _record_attendance_event(
         number, "came_back", seat, by, now, fact={"at": (at or now).isoformat()}, act=act, key=key
     )

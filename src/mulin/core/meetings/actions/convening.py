@@ -30,7 +30,7 @@ class CallDetails:
     area: int = 0
 
 
-def build_call_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
+def build_convening_details_payload(given: CallDetails | None, state: MeetingState) -> dict[str, Any]:
     """Return a meeting announcement's details as an entry payload; if none are given, keep the last ones."""
     facts = {name: getattr(state, name) for name in ("urgent", "part", "part_name", "women", "area")}
     if given is not None:
@@ -50,7 +50,7 @@ def find_applicable_procedure(state: MeetingState, code: str | None, starts_at: 
     return get_procedure_in_force(wanted, to_local_date(starts_at), state.place) if wanted else None
 
 
-def require_place_and_convenor_fit(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:
+def require_valid_place_and_convenor(procedure: Procedure | None, convenor: Group | None, place: Place) -> None:
     """Refuse a meeting whose procedure is not meant for this kind of place or convenor."""
     if procedure is None:
         return

@@ -12,7 +12,7 @@ from mulin.core.meetings.actions.scheduling import (
     LONGEST_TITLE,
     clean_register_number,
     clean_required_line,
-    infer_item_subject,
+    infer_agenda_item_category,
 )
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance
@@ -25,7 +25,7 @@ from mulin.core.refusals import require
 LONGEST_REASON = 200
 
 
-def _get_editable_item(held: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
+def _get_editable_agenda_item(held: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
     """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
     item, lines = get_agenda_item(held.state, order), held.lines
     in_the_room = app_event_types.get_claimed_event_types()
@@ -51,10 +51,10 @@ def correct_agenda_item(
             clean_required_line(title, LONGEST_TITLE, _("请写议题。")),
             held.state.kind,
         )
-        item = _get_editable_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
-        named = infer_item_subject(title, about, kind)
+        item = _get_editable_agenda_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
+        named = infer_agenda_item_category(title, about, kind)
         # Keep the stored subject, which may have been set by hand, unless the correction implies another.
-        subject = item.subject if named == infer_item_subject(item.title, item.about, kind) else named
+        subject = item.subject if named == infer_agenda_item_category(item.title, item.about, kind) else named
         fact = {"order": order, "was": item.title, "title": title, "about": about, "subject": subject}
         held.apply_entry("item_corrected", {**fact, "purpose": purpose or item.purpose})
 
@@ -63,7 +63,7 @@ def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now:
     """Remove an item from a meeting's agenda, with a public reason."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            title = _get_editable_item(held, order, dropping=True).title
+            title = _get_editable_agenda_item(held, order, dropping=True).title
             why = clean_required_line(reason, LONGEST_REASON, _("请写为什么去掉。"))
             held.apply_entry("item_struck", {"order": order, "title": title, "reason": why})
 

@@ -9,7 +9,7 @@ from mulin.core.records.calendar import load_working_calendar
 from mulin.core.records.days import to_local_date
 
 
-def compute_material_deadline(procedure: Procedure | None, starts_at: datetime) -> str:
+def compute_meeting_papers_deadline(procedure: Procedure | None, starts_at: datetime) -> str:
     """Return the last day for sending a meeting's material, or "" if the procedure sets none."""
     if procedure is None or not procedure.material_days:
         return ""
@@ -29,6 +29,6 @@ def compute_minutes_deadline(procedure: Procedure | None, ended_at: datetime) ->
     return (day + timedelta(days=procedure.summary_days)).isoformat()
 
 
-def compute_posting_period_end(procedure: Procedure, posted_at: datetime) -> date:
+def compute_resolution_posting_end(procedure: Procedure, posted_at: datetime) -> date:
     """Return the first day on which a posted resolution may come into force."""
     return to_local_date(posted_at) + timedelta(days=procedure.posting_days)

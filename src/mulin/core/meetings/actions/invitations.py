@@ -56,11 +56,13 @@ def _get_or_create_roll_guest(line: NewRollLine, meeting: Meeting, now: datetime
     return get_or_create_guest(name=name, phone=line.phone, place_path=meeting.place_path, now=now) if name else None
 
 
-def _is_on_roll(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
+def _is_on_meeting_roll(person: Person, meeting: Meeting, unsaved: Sequence[Listed]) -> bool:
     return any(row.person_id == person.pk for row in unsaved) or meeting.roll.filter(person=person).exists()
 
 
-def _exclude_already_listed(meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer) -> Iterator[NewRollLine]:
+def _exclude_people_already_on_roll(
+    meeting: Meeting, lines: Sequence[NewRollLine], by: Viewer
+) -> Iterator[NewRollLine]:
     """Yield the people who are not on the meeting's roll yet, either as residents or by a typed name."""
 
     def resolve_person(line: NewRollLine | Listed) -> Person | None:
@@ -86,7 +88,9 @@ def _exclude_already_listed(meeting: Meeting, lines: Sequence[NewRollLine], by: 
             yield replace(line, person=person)
 
 
-def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: datetime, key: str = "") -> list[Listed]:
+def add_to_meeting_roll(
+    *, number: str, lines: Sequence[NewRollLine], by: Viewer, now: datetime, key: str = ""
+) -> list[Listed]:
     """Add entitled people, or a hearing's representatives, to a meeting's roll; return the new rows."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
@@ -94,11 +98,11 @@ def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: d
         if len(lines) + len(held.state.roll) > MOST_LINES:
             raise Refusal(_("名单太长了，最多 %(most)s 人。") % {"most": MOST_LINES})
         rows: list[Listed] = []
-        for line in _exclude_already_listed(held.meeting, lines, by):
+        for line in _exclude_people_already_on_roll(held.meeting, lines, by):
             if line.capacity not in Capacity.values:
                 raise Refusal(_("请选以什么身份来。"))
             person = line.person or _get_or_create_roll_guest(line, held.meeting, now)
-            if person and not line.person and _is_on_roll(person, held.meeting, rows):  # found by telephone
+            if person and not line.person and _is_on_meeting_roll(person, held.meeting, rows):  # found by telephone
                 continue
             name = clean_place_name(_get_roll_display_name(line.name, person), 120)
             eligibility.require_voting_eligibility(held, person, line.capacity, of_age=line.of_age)
@@ -119,7 +123,7 @@ def add_to_roll(*, number: str, lines: Sequence[NewRollLine], by: Viewer, now: d
         return Listed.objects.bulk_create(rows)
 
 
-def remove_from_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
+def remove_from_meeting_roll(*, number: str, listed: uuid.UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Remove a person from a meeting's roll, and retract the notice unless the meeting still concerns them."""
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:

@@ -15,7 +15,7 @@ from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Attendance, Minutes, Objection
 from mulin.core.meetings.projection import hash_minutes_text
-from mulin.core.meetings.queries.name_matching import list_seats_of_logins
+from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_logins
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Changed, Refusal
 
@@ -79,7 +79,7 @@ def _require_valid_signatures(held: MeetingTransaction, signed: set[str], refuse
     if not signed | refused <= held.state.attendees:
         raise Refusal(_("只有本人到了会的才能签字；请人代的、只来了没开成那一次的不算。"))
     writers = {line.actor for line in held.lines if line.verb == "minutes_posted"}
-    if signed <= list_seats_of_logins(held.meeting, writers):
+    if signed <= list_meeting_sign_ins_of_logins(held.meeting, writers):
         raise Refusal(_("不能只有写纪要的人自己签字，还要请一位到会的人看过签字。"))
 
 

@@ -45,20 +45,25 @@ def notify_meeting_changes(
 ) -> None:
     """Notify the people concerned of the changes that one action made to a meeting."""
     number = meeting.thread.number
-    if before.starts_at and _get_schedule_key(before) != _get_schedule_key(
+    if before.starts_at and _get_phase_time_and_room(before) != _get_phase_time_and_room(
         after
     ):  # nobody is to be rung up with a day that no longer holds
         delivery_records.expire_pending_notifications(_list_meeting_date_notifications(number).filter(kind=""), now)
-    if struck := [bare_names.encode_line_number(UUID(line)) for line in before.roll.keys() - after.roll.keys()]:
+    if struck := [
+        bare_names.encode_name_only_recipient_number(UUID(line)) for line in before.roll.keys() - after.roll.keys()
+    ]:
         delivery_records.expire_pending_notifications(
             Notification.objects.filter(number__in=struck).exclude(text__startswith=RETRACTION_PREFIX), now
         )
-    if after.phase is MeetingPhase.NOTICED and (_get_schedule_key(before), _get_audience_key(before)) != (
-        _get_schedule_key(after),
-        _get_audience_key(after),
+    if after.phase is MeetingPhase.NOTICED and (
+        _get_phase_time_and_room(before),
+        _fingerprint_agenda_and_invitees(before),
+    ) != (
+        _get_phase_time_and_room(after),
+        _fingerprint_agenda_and_invitees(after),
     ):
-        _notify_meeting_called(meeting, before, after, now)
-    if _list_agenda_numbers(before) - _list_agenda_numbers(after):
+        _notify_meeting_time_and_room(meeting, before, after, now)
+    if _list_thread_numbers_on_agenda(before) - _list_thread_numbers_on_agenda(after):
         _retract_needless_meeting_notices(meeting, before, after, now)
     if after.phase is not before.phase and after.phase is not MeetingPhase.NOTICED:
         _withdraw_meeting_notices(meeting, before, after, now)
@@ -81,15 +86,15 @@ def notify_meeting_changes(
             audience.notify_recipients(concerned, about=number, text=text, now=now, details=MessageDetails(short=short))
 
 
-def _get_schedule_key(state: rules.MeetingState) -> tuple[object, ...]:
+def _get_phase_time_and_room(state: rules.MeetingState) -> tuple[object, ...]:
     return state.phase is MeetingPhase.NOTICED, state.starts_at, state.room
 
 
-def _get_audience_key(state: rules.MeetingState) -> tuple[object, ...]:
-    return _list_agenda_numbers(state), len(state.items), len(state.roll), len(state.invited)
+def _fingerprint_agenda_and_invitees(state: rules.MeetingState) -> tuple[object, ...]:
+    return _list_thread_numbers_on_agenda(state), len(state.items), len(state.roll), len(state.invited)
 
 
-def _list_agenda_numbers(state: rules.MeetingState) -> set[str]:
+def _list_thread_numbers_on_agenda(state: rules.MeetingState) -> set[str]:
     return {item.about for item in state.items.values() if item.about}
 
 
@@ -106,17 +111,17 @@ def _retract_needless_meeting_notices(
     )
 
 
-def _format_relay_prefix(name: str) -> str:
+def _format_please_tell_prefix(name: str) -> str:
     """Return the "please tell <name>" opening of a message for a person whose roll line was deleted."""
     return f"{RETRACTION_PREFIX}请转告{name}，"
 
 
-def _drop_notices_for_relisted_people(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
+def _drop_outdated_roll_removal_notices(rows: Sequence[Notification], _now: datetime) -> dict[int, None]:
     """Drop the "removed from the roll" notices of people who were put back or are listed under another record."""
     lines = Listed.objects.filter(meeting__thread__number__in={row.about for row in rows})
     found = list(lines.values_list("meeting__thread__number", "person", "name"))
     listed = {(number, person) for number, person, _name in found if person}
-    named = {(number, _format_relay_prefix(name)) for number, _person, name in found}
+    named = {(number, _format_please_tell_prefix(name)) for number, _person, name in found}
     return {
         row.pk: None
         for row in rows
@@ -124,7 +129,7 @@ def _drop_notices_for_relisted_people(rows: Sequence[Notification], _now: dateti
     }
 
 
-STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_notices_for_relisted_people)
+STRUCK_OFF = kinds.NotificationKind("meetings.struck_off", reword=_drop_outdated_roll_removal_notices)
 
 
 def retract_meeting_notice(meeting: Meeting, state: rules.MeetingState, person: Person, now: datetime) -> None:
@@ -150,9 +155,11 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
     """Ask a worker to tell an already notified person, known only by name, not to come to the meeting."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
-    number, draft = meeting.thread.number, bare_names.build_bare_name_addressee(line.uuid, meeting.place_path)
+    number, draft = meeting.thread.number, bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
-        text = f"{_format_relay_prefix(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
+        text = (
+            f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
+        )
         # A namesake who stays on the roll must not count as this person being put back.
         has_namesake = meeting.roll.filter(name=line.name).exclude(uuid=line.uuid).exists()
         details = MessageDetails(kind="" if has_namesake else STRUCK_OFF.name, until=state.starts_at)
@@ -180,7 +187,7 @@ def _announce_schedule_change(
     appointments.announce_date_changes(notices, now=now, bystanders=[(subject, change)] if change.before else [])
 
 
-def _notify_meeting_called(
+def _notify_meeting_time_and_room(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
@@ -188,7 +195,7 @@ def _notify_meeting_called(
     if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
         return
     number, concerned = meeting.thread.number, audience.list_meeting_date_recipients(meeting, after)
-    if _get_schedule_key(before) == _get_schedule_key(after):
+    if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
         where, was = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开", None
         told = Notification.objects.filter(
             Q(text__startswith=where) | Q(text__startswith=RETRACTION_PREFIX), about=number

@@ -18,7 +18,7 @@ LONGEST_WHERE = 200
 NOTICE = "notice"  # the role of the photo
 
 
-def format_material_role(order: int) -> str:
+def format_agenda_attachment_role(order: int) -> str:
     """Return the attachment role under which an agenda item's files are stored."""
     return f"material-{order}"
 
@@ -48,7 +48,7 @@ def record_notice_posted(
         return held.state
 
 
-def publish_item_material(
+def publish_agenda_item_material(
     *,
     number: str,
     order: int,
@@ -67,6 +67,6 @@ def publish_item_material(
     said, handed = clean_long_text(text), {"handed_at": handed_at.isoformat()} if handed_at else {}
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
-            kept = [_store_public_attachment(held, data, format_material_role(order)) for data in files]
+            kept = [_store_public_attachment(held, data, format_agenda_attachment_role(order)) for data in files]
             held.apply_entry("material_sent", {"order": order, "text": said, "files": kept, **handed})
         return held.state

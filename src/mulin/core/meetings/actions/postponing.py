@@ -41,11 +41,11 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
     them, with a public reason, cancel a meeting that has no date yet.
     """
     items, called = held.state.items, held.state.starts_at is not None
-    carry_items_over(
+    carry_agenda_items_to_new_meeting(
         held, [n for n, item in items.items() if item.postponed or (called and item.earlier and not item.disposition)]
     )
     if _is_statutory_meeting(held):
-        carry_items_over(held, [n for n, item in items.items() if item.about and not item.disposition])
+        carry_agenda_items_to_new_meeting(held, [n for n, item in items.items() if item.about and not item.disposition])
     for item in held.state.unsettled:
         if item.about:
             request_meeting(
@@ -58,7 +58,7 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
             )
 
 
-def carry_items_over(held: MeetingTransaction, orders: Iterable[int]) -> None:
+def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable[int]) -> None:
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
     before, items = held.meeting, held.state.items
     kind = before.kind if _is_statutory_meeting(held) else ""

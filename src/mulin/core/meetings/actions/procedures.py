@@ -20,10 +20,10 @@ from mulin import canon
 from mulin.core import gate, parsing
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rule_kinds
-from mulin.core.meetings.actions.convening import require_place_and_convenor_fit
+from mulin.core.meetings.actions.convening import require_valid_place_and_convenor
 from mulin.core.meetings.models import LocalFigures, Meeting, ProcedureVersion
 from mulin.core.meetings.queries.procedures import (
-    apply_local_figures,
+    apply_community_rule_overrides,
     build_procedure_columns,
     get_latest_local_rules,
     get_procedure_in_force,
@@ -44,7 +44,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 
-def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
+def _clean_basis_for_rule_change(source: str, starts_on: date, now: datetime) -> str:
     """Return the cleaned authority cited for a rule change; refuse an unusable one or a past start date.
 
     A source that looks like a stored citation is refused: its figure would be shown as the law's own.
@@ -57,7 +57,7 @@ def _clean_rule_source(source: str, starts_on: date, now: datetime) -> str:
     return source
 
 
-def _require_no_laxer_figures(above: Any, changed: Mapping[str, Any]) -> None:
+def _refuse_rules_laxer_than_law(above: Any, changed: Mapping[str, Any]) -> None:
     kind = rule_kinds.get_rule_kind(above.code)
     for rule in kind.figures(above, ()):
         if rule.name in changed and kind.laxer(above, rule.name, changed[rule.name]):
@@ -75,7 +75,7 @@ def create_procedure_version(
     """
     if not by.can_somewhere(VERB):
         raise Http404
-    source = _clean_rule_source(source, starts_on, now)
+    source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         versions = ProcedureVersion.objects.filter(code=code)
         last = versions.select_for_update().order_by("-starts_on").first()
@@ -89,7 +89,7 @@ def create_procedure_version(
         changed = {name: value for name, value in figures.items() if getattr(before, name) != value}
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _require_no_laxer_figures(rule_kinds.get_rule_kind(code).shipped.get(code, before), changed)
+        _refuse_rules_laxer_than_law(rule_kinds.get_rule_kind(code).shipped.get(code, before), changed)
         sources = {**before.sources, **dict.fromkeys(changed, source)}
         made = replace(before, starts_on=starts_on, sources=sources, **changed)
         replaced.delete()
@@ -100,7 +100,7 @@ def create_procedure_version(
 
 
 def _require_valid_local_override(street: Procedure, place: Place, figures: Mapping[str, Any]) -> None:
-    require_place_and_convenor_fit(street, None, place)
+    require_valid_place_and_convenor(street, None, place)
     in_person = is_laxer_than_law(SHIPPED.get(street.code, street), "quorum", None) and not street.by_area
     if in_person and figures.get("proxies", 0) > street.proxies:
         raise Refusal(_("这种会的法定人数按到场的人算，社区不能自己定请人代。"))
@@ -116,7 +116,7 @@ def override_procedure_locally(
     """
     kind = rule_kinds.get_rule_kind(code)
     require_permission_at(by, kind.verb, place.path)
-    source = _clean_rule_source(source, starts_on, now)
+    source = _clean_basis_for_rule_change(source, starts_on, now)
     with transaction.atomic():
         gate.get_visible_or_404(list_communities().select_for_update(), by, "read", pk=place.pk)
         street = (
@@ -130,7 +130,7 @@ def override_procedure_locally(
             _require_valid_local_override(street, place, changed)
         if not changed and starts_on >= before.starts_on:
             raise Refusal(_("没有改动。"))
-        _require_no_laxer_figures(street, changed)
+        _refuse_rules_laxer_than_law(street, changed)
         rows = LocalFigures.objects.filter(place=place, code=code)
         last = rows.order_by("starts_on").last()
         earlier = json.loads(last.sources) if last else {}
@@ -148,4 +148,4 @@ def override_procedure_locally(
             set_by=by.ref,
             set_at=now,
         )
-    return apply_local_figures(street, row)
+    return apply_community_rule_overrides(street, row)

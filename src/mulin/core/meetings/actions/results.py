@@ -8,14 +8,14 @@ from uuid import UUID
 from mulin.core.events import MeetingClosing, MeetingDecided, MeetingHeld, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
-from mulin.core.meetings.actions.postponing import carry_items_over, request_follow_up_meetings
+from mulin.core.meetings.actions.postponing import carry_agenda_items_to_new_meeting, request_follow_up_meetings
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.rules import HELD_PHASES
 
 
-def record_item_result(
+def record_agenda_item_result(
     *,
     number: str,
     order: int,
@@ -39,7 +39,7 @@ def record_item_result(
     return item
 
 
-def correct_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
+def correct_agenda_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
     """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
     item, writer = held.state.items[order], held.writer
     if not item.disposition or item.postponed:
@@ -48,7 +48,7 @@ def correct_item_result(held: MeetingTransaction, order: int, text: str, *, post
     if item.about:
         publish_event(MeetingDecided(held.meeting.thread.number, item.about, text, writer.by.ref, writer.now))
     if postponed and held.state.phase in HELD_PHASES:
-        carry_items_over(held, [order])
+        carry_agenda_items_to_new_meeting(held, [order])
 
 
 def close_meeting(

@@ -16,17 +16,17 @@ from mulin.core.meetings import drafts, rooms
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.convening import (
     CallDetails,
-    build_call_details_payload,
+    build_convening_details_payload,
     find_applicable_procedure,
     invite_residents_committee,
-    require_place_and_convenor_fit,
+    require_valid_place_and_convenor,
 )
-from mulin.core.meetings.actions.deadlines import compute_material_deadline
+from mulin.core.meetings.actions.deadlines import compute_meeting_papers_deadline
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction, write_first_meeting_entry
 from mulin.core.meetings.models import AgendaItem, Answer, Invitation, Meeting
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules import MeetingPhase, MeetingState, Procedure
-from mulin.core.meetings.rules.powers import detect_subject_in_title
+from mulin.core.meetings.rules.powers import detect_agenda_category_in_title
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
@@ -103,10 +103,10 @@ def create_meeting_with_thread(
     return MeetingTransaction(writer, state, meeting)
 
 
-def infer_item_subject(title: str, about: str, kind: str) -> str:
+def infer_agenda_item_category(title: str, about: str, kind: str) -> str:
     """Return an agenda item's topic category: that of the draft it is about, else the one its title names."""
     draft = drafts.find_undecided_draft(kind, about)
-    return draft.subject if draft else detect_subject_in_title(title, kind)
+    return draft.subject if draft else detect_agenda_category_in_title(title, kind)
 
 
 def _append_agenda_item(held: MeetingTransaction, title: str, about: str, purpose: str = "") -> AgendaItem:
@@ -117,14 +117,14 @@ def _append_agenda_item(held: MeetingTransaction, title: str, about: str, purpos
             "order": order,
             "title": title,
             "about": about,
-            "purpose": purpose or _get_default_purpose(held.state.procedure),
-            "subject": infer_item_subject(title, about, held.state.kind),
+            "purpose": purpose or _get_default_agenda_item_purpose(held.state.procedure),
+            "subject": infer_agenda_item_category(title, about, held.state.kind),
         },
     )
     return AgendaItem.objects.get(meeting=held.meeting, order=order)
 
 
-def _get_default_purpose(procedure: Procedure | None) -> str:
+def _get_default_agenda_item_purpose(procedure: Procedure | None) -> str:
     """Return the purpose of an agenda item for which none was chosen: evaluate, decide or hear."""
     if procedure is None:
         return ""
@@ -174,7 +174,7 @@ def request_meeting(
     return held.meeting
 
 
-def on_meeting_wanted(event: MeetingWanted) -> None:
+def request_meeting_on_escalation(event: MeetingWanted) -> None:
     """Request a meeting, in the same transaction, for a matter escalated to the highest level."""
     request_meeting(number=event.number, title=event.title, place_path=event.place_path, now=event.at)
 
@@ -199,7 +199,7 @@ def create_meeting(
         raise Refusal(_("会议由社区、村或街道来开。"))
     name = clean_required_line(title, LONGEST_TITLE, _("请写会议的名称。"))
     follows = get_procedure_in_force(procedure, to_local_date(now), place.path) if procedure else None
-    require_place_and_convenor_fit(follows, convenor, place)
+    require_valid_place_and_convenor(follows, convenor, place)
     with write_to_register(by=by, now=now) as writer:
         earlier = idempotency.claim_form_token(key, now=now)
         if earlier is not None:
@@ -253,7 +253,7 @@ def call_meeting(
             raise Refusal(_("请选一种会。"))
         host = convenor or meeting.convenor
         follows = find_applicable_procedure(held.state, procedure, starts_at)
-        require_place_and_convenor_fit(follows, host, meeting.place)
+        require_valid_place_and_convenor(follows, host, meeting.place)
         payload: dict[str, Any] = {
             "kind": follows.kind if follows else kind or meeting.kind,
             "title": clean_required_line(title or meeting.title, LONGEST_TITLE, _("请写会议的名称。")),
@@ -263,8 +263,8 @@ def call_meeting(
             "notice": clean_long_text(notice, 2000),
             "procedure": follows.facts() if follows else None,
             "entitled": held.state.entitled if entitled is None else entitled,
-            "material_by": compute_material_deadline(follows, starts_at),
-            **build_call_details_payload(particulars, held.state),
+            "material_by": compute_meeting_papers_deadline(follows, starts_at),
+            **build_convening_details_payload(particulars, held.state),
         }
         again = _list_accepted_invitations(held.state) if _is_rescheduled(held.state, starts_at) else []
         if again:

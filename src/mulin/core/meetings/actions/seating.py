@@ -104,10 +104,10 @@ class SignInBatch:
         shown = clean_place_name(
             office.holder_name if office else who.name if who else line.name if line else one.name, 120
         )
-        sits_as = one.capacity or (line.capacity if line else _get_default_capacity(office, unit))
+        sits_as = one.capacity or (line.capacity if line else _get_default_attendee_role(office, unit))
         if sits_as not in Capacity.values or (sits_as == Capacity.OFFICE) != (office is not None):
             raise Refusal(_("请选以什么身份来；任职的人请选职务。"))
-        if office is not None and not _is_office_held_at(office, came_at):
+        if office is not None and not _is_in_office_at_time(office, came_at):
             raise Refusal(_("%(name)s 那天不担任这个职务。") % {"name": shown})
         line = line or eligibility.find_office_holder_roll_line(held, office, self.roll)
         before = self._find_earlier_sign_in(one, who, line, shown)
@@ -225,10 +225,10 @@ class SignInBatch:
         return next((str(row.uuid) for row in same if self._is_in_current_sitting(row)), "")
 
 
-def _get_default_capacity(office: Office | None, unit: Group | None) -> str:
+def _get_default_attendee_role(office: Office | None, unit: Group | None) -> str:
     return Capacity.OFFICE if office else Capacity.UNIT if unit else Capacity.RESIDENT
 
 
-def _is_office_held_at(office: Office, at: datetime) -> bool:
+def _is_in_office_at_time(office: Office, at: datetime) -> bool:
     day = to_local_date(at)
     return office.starts_on <= day and (office.ends_on is None or day <= office.ends_on)

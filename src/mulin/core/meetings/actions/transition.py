@@ -73,7 +73,7 @@ class _MeetingBatch:
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
         last, self.last = self.last, None
-        if last is None or last.lines[self.stored :] != _list_pending_entries(writer, last.meeting):
+        if last is None or last.lines[self.stored :] != _list_unsaved_meeting_entries(writer, last.meeting):
             return None
         return MeetingTransaction(writer, last.state, last.meeting, lines=last.lines)
 
@@ -81,22 +81,22 @@ class _MeetingBatch:
 _current_batch: ContextVar[_MeetingBatch | None] = ContextVar("mulin_kept_meeting", default=None)
 
 
-def _list_pending_entries(writer: RegisterWriter, meeting: Meeting) -> list[EntryData]:
+def _list_unsaved_meeting_entries(writer: RegisterWriter, meeting: Meeting) -> list[EntryData]:
     return [entry for thread, entry in writer.pending if thread.pk == meeting.thread_id]
 
 
-def _find_batch_for_meeting(number: str) -> _MeetingBatch | None:
+def _find_meeting_action_batch(number: str) -> _MeetingBatch | None:
     batch = _current_batch.get()
     return batch if batch is not None and batch.number == number else None
 
 
 def _lock_meeting(writer: RegisterWriter, number: str) -> MeetingTransaction:
-    batch = _find_batch_for_meeting(number)
+    batch = _find_meeting_action_batch(number)
     if batch is not None and (locked := batch.reuse_last_transaction(writer)) is not None:
         return locked
     meeting = lock_row_or_404(Meeting, "thread", "convenor", "place", thread__number=number)
     entries = writer.list_thread_entries(meeting.thread)
-    state = rules.fold_meeting_entries(entries)
+    state = rules.replay_meeting_entries(entries)
     assert state is not None  # noqa: S101  the row exists only behind its first entry
     return MeetingTransaction(writer, state, meeting, lines=entries)
 
@@ -135,7 +135,7 @@ def meeting_transaction(
             for guard in _guards.values():
                 guard(locked.meeting, by)
 
-    batch = _find_batch_for_meeting(number)
+    batch = _find_meeting_action_batch(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
         require_meeting_permission if check_permission else None,
@@ -160,7 +160,7 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
 
     Catch refusals outside the block. Yields the meeting's initial state, for reading only.
     """
-    outer = _find_batch_for_meeting(number)
+    outer = _find_meeting_action_batch(number)
     with action_transaction(
         lambda writer: _lock_meeting(writer, number),
         lambda locked: require_permission_at(by, "meeting.call", locked.meeting.place_path),
@@ -169,7 +169,7 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
         savepoint=outer is None,
     ) as locked:
         batch = outer or _MeetingBatch(
-            number, len(locked.lines) - len(_list_pending_entries(locked.writer, locked.meeting))
+            number, len(locked.lines) - len(_list_unsaved_meeting_entries(locked.writer, locked.meeting))
         )
         batch.last, token = locked, _current_batch.set(batch)
         try:

@@ -19,7 +19,7 @@ from mulin.core.records.writing import load_thread_entries
 
 def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
     """Compute a meeting's state from its register entries, in one query."""
-    found = rules.fold_meeting_entries(load_thread_entries(meeting.thread))
+    found = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
     assert found is not None  # noqa: S101  the row exists only behind its first entry
     return found
 
@@ -37,7 +37,7 @@ def list_procedure_violations(
 ) -> list[ProcedureViolation]:
     """List the rules that an action in a meeting would break at a moment; without a procedure, only basic ones."""
     held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.list_action_violations(held.procedure or rules.NO_PROCEDURE, held, act, at, item)
+    return rules.list_meeting_action_violations(held.procedure or rules.NO_PROCEDURE, held, act, at, item)
 
 
 @dataclass(frozen=True)
@@ -98,7 +98,7 @@ def list_uninvited_responsible_units(meeting: Meeting, units: QuerySet[Group]) -
     return units.filter(uuid__in=list(holders)).exclude(pk__in=asked).exclude(meetings=meeting)
 
 
-def list_visible_roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:
+def list_visible_meeting_roll(meeting: Meeting, viewer: Viewer) -> QuerySet[Listed]:
     """List a meeting's roll: all of it for organisers, for others only those who agreed to be named."""
     rows = gate.filter_visible(Listed.objects.filter(meeting=meeting), viewer, "read")
     return rows.select_related("person__place").order_by("pk")

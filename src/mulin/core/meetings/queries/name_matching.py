@@ -65,7 +65,7 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
         doors = "、".join(one.place.title for one in named[:8])
         said = _("登记的%(name)s住在 %(doors)s。请写对门牌；是另一位，请在名字后面写“不在册”。")
         raise Refusal(said % {"name": name, "doors": doors})
-    if filter_to_meeting_place(people.list_departed_by_name(name, viewer)):
+    if filter_to_meeting_place(people.list_former_residents_by_name(name, viewer)):
         raise Refusal(_("登记上%(name)s已经不在这里住了；是另一位，请在名字后面写“不在册”。") % {"name": name})
     return None
 
@@ -87,7 +87,7 @@ def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tupl
     return found
 
 
-def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
+def list_meeting_sign_ins_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
     """Return the meeting sign-ins of the people behind the given logins, matched as residents or else by name."""
     hers = Q(pk__in=[])
     for login in Login.objects.filter(uuid__in=parse_ref_uuids(refs, "login:")).select_related("person", "resident"):
@@ -97,7 +97,7 @@ def list_seats_of_logins(meeting: Meeting, refs: Collection[str]) -> set[str]:
     return {str(seat) for seat in meeting.attendance.filter(hers).values_list("uuid", flat=True)}
 
 
-def list_logins_matching_seat(seat: Attendance) -> set[str]:
+def list_logins_named_like_attendee(seat: Attendance) -> set[str]:
     """Return the logins named like an attendee who has no resident record or signed in as an office holder."""
     if seat.person_id and not seat.office_id:
         return set()

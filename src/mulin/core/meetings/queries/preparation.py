@@ -16,8 +16,8 @@ from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries.compliance import list_procedure_violations, load_meeting_state
 from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolation
-from mulin.core.meetings.rules.composition import list_roll_violations
-from mulin.core.meetings.rules.powers import SUBJECTS, get_item_subject, list_obstacles_to_vote
+from mulin.core.meetings.rules.composition import list_representative_roll_violations
+from mulin.core.meetings.rules.powers import SUBJECTS, get_agenda_item_category, list_obstacles_to_vote
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.records.days import to_local_date
 
@@ -49,7 +49,7 @@ class MeetingProgress:
             (
                 order,
                 item,
-                str(SUBJECTS[get_item_subject(procedure, item)]),
+                str(SUBJECTS[get_agenda_item_category(procedure, item)]),
                 list(list_obstacles_to_vote(procedure, item, to_local_date(starts_at))),
             )
             for order, item in self.state.items.items()
@@ -59,15 +59,15 @@ class MeetingProgress:
     @cached_property
     def left_out(self) -> str:
         """Return the warning that the meeting's roll is too short, if it is."""
-        return describe_roll_shortfall(self.state)
+        return describe_voter_roll_shortfall(self.state)
 
     @property
     def wants_roll(self) -> bool:
         """Return whether the meeting's procedure needs a roll of entitled people."""
-        return is_roll_needed(self.state.procedure)
+        return is_voter_roll_needed(self.state.procedure)
 
 
-def describe_roll_shortfall(state: rules.MeetingState) -> str:
+def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
     """Return a warning when a meeting counts fewer voters than the resident records show.
 
     It does not block the meeting: the records can be outdated.
@@ -85,7 +85,7 @@ def describe_roll_shortfall(state: rules.MeetingState) -> str:
     return said % {"known": known, "have": have} if 0 < have < known else ""
 
 
-def is_roll_needed(procedure: Procedure | None) -> bool:
+def is_voter_roll_needed(procedure: Procedure | None) -> bool:
     """Return whether a procedure restricts voting to certain people."""
     return procedure is not None and bool(ELIGIBLE[procedure.eligible])
 
@@ -110,7 +110,7 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
         return "agenda"
     procedure = state.procedure or rules.NO_PROCEDURE
     nobody = (procedure.quorum or procedure.representatives_least) and not rules.count_entitled_voters(state)
-    if nobody or any(list_roll_violations(procedure, state)):
+    if nobody or any(list_representative_roll_violations(procedure, state)):
         return "roll"
     return "room" if state.notices or not procedure.notice_days else "posted"
 
@@ -146,7 +146,7 @@ def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgres
         "minutes": state.minutes.posted_at if state.minutes else None,
     }
     days = {code: format_short_date(to_local_date(moment)) for code, moment in moments.items() if moment}
-    asked = {"roll": is_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
+    asked = {"roll": is_voter_roll_needed(procedure), "posted": bool(procedure.notice_days or state.notices)}
     order = [code for code in STEPS if asked.get(code, True)]
     at = order.index(step) if step in order else len(order)
     states = tuple(
@@ -163,7 +163,7 @@ def compute_earliest_meeting_day(procedure: Procedure | None, *, now: datetime) 
     return to_local_date(now) + timedelta(days=procedure.notice_days)
 
 
-def list_previous_roll(meeting: Meeting) -> list[Listed]:
+def list_previous_meeting_roll(meeting: Meeting) -> list[Listed]:
     """List the roll of the latest other meeting at the same place under the same procedure."""
     code = meeting.procedure.partition("@")[0]
     before = Meeting.objects.filter(place=meeting.place, procedure__startswith=f"{code}@", roll__isnull=False)

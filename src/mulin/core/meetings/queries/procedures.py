@@ -33,7 +33,7 @@ def parse_procedure_row(row: ProcedureVersion) -> Any:
     return rule_kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
+def apply_community_rule_overrides(street: Any, row: LocalFigures | None) -> Any:
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if row is None:
         return street
@@ -45,16 +45,16 @@ def apply_local_figures(street: Any, row: LocalFigures | None) -> Any:
     return replace(street, starts_on=max(street.starts_on, row.starts_on), sources=sources, **own)
 
 
-def list_started_local_overrides(day: date) -> QuerySet[LocalFigures]:
+def list_begun_community_rule_overrides(day: date) -> QuerySet[LocalFigures]:
     """List communities' rule overrides begun by a day, oldest first; the last per place and code is in force."""
     return LocalFigures.objects.filter(starts_on__lte=day).order_by("starts_on")
 
 
-def _list_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
+def _list_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVersion]:
     return ProcedureVersion.objects.filter(Q(ends_on=None) | Q(ends_on__gte=day), starts_on__lte=day)
 
 
-def _pick_version_for_day(versions: list[Any], day: date) -> Any:
+def _pick_rule_version_for_day(versions: list[Any], day: date) -> Any:
     return next((one for one in versions if one.starts_on <= day), versions[-1])
 
 
@@ -65,8 +65,8 @@ def list_rule_versions(code: str, path: str = "") -> list[Any]:
         street.append(kind.shipped[code])
     local = list(LocalFigures.objects.filter(code=code, place__path=path).order_by("-starts_on")) if path else []
     return [
-        apply_local_figures(
-            _pick_version_for_day(street, day), next((row for row in local if row.starts_on <= day), None)
+        apply_community_rule_overrides(
+            _pick_rule_version_for_day(street, day), next((row for row in local if row.starts_on <= day), None)
         )
         for day in sorted({one.starts_on for one in street} | {row.starts_on for row in local}, reverse=True)
     ]
@@ -74,7 +74,7 @@ def list_rule_versions(code: str, path: str = "") -> list[Any]:
 
 def get_rules_in_force(code: str, day: date, path: str = "") -> Any:
     """Return the version of a set of rules in force on a day, or the first version for an earlier day."""
-    return _pick_version_for_day(list_rule_versions(code, path), day)
+    return _pick_rule_version_for_day(list_rule_versions(code, path), day)
 
 
 def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
@@ -82,10 +82,10 @@ def list_procedures_in_force(day: date, path: str = "") -> list[Procedure]:
 
     With the path of a community they carry its own figures.
     """
-    own = {row.code: row for row in list_started_local_overrides(day).filter(place__path=path)} if path else {}
+    own = {row.code: row for row in list_begun_community_rule_overrides(day).filter(place__path=path)} if path else {}
     return [
-        apply_local_figures(parse_procedure_row(row), own.get(row.code))
-        for row in _list_versions_in_force(day).exclude(kind="").order_by("order", "pk")
+        apply_community_rule_overrides(parse_procedure_row(row), own.get(row.code))
+        for row in _list_procedure_versions_in_force(day).exclude(kind="").order_by("order", "pk")
     ]
 
 
@@ -93,13 +93,16 @@ def list_app_rules_in_force(kind: rule_kinds.RuleKind, day: date, path: str = ""
     """List an app's dated rules in force on a day; given a community's path, with that community's overrides."""
     holding = {
         **kind.shipped,
-        **{row.code: parse_procedure_row(row) for row in _list_versions_in_force(day).filter(code__in=kind.shipped)},
+        **{
+            row.code: parse_procedure_row(row)
+            for row in _list_procedure_versions_in_force(day).filter(code__in=kind.shipped)
+        },
     }
-    own = {row.code: row for row in list_started_local_overrides(day).filter(place__path=path)} if path else {}
-    return [apply_local_figures(one, own.get(code)) for code, one in holding.items()]
+    own = {row.code: row for row in list_begun_community_rule_overrides(day).filter(place__path=path)} if path else {}
+    return [apply_community_rule_overrides(one, own.get(code)) for code, one in holding.items()]
 
 
-def group_procedures_by_sequence(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
+def group_multi_meeting_procedures(found: list[Procedure]) -> list[tuple[Procedure | None, list[Procedure]]]:
     """Group procedures for display: each multi-meeting procedure with its steps, then the standalone ones.
 
     A step stored after its multi-meeting procedure is listed only under that procedure.
@@ -116,18 +119,20 @@ def get_procedure_in_force(code: str, day: date, path: str = "") -> Procedure:
 
     A procedure of several meetings is refused: one of its steps has to be chosen.
     """
-    row = _list_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
+    row = _list_procedure_versions_in_force(day).exclude(kind="").filter(code=code).order_by("-starts_on").first()
     if row is None:
         raise Refusal(_("没有这个议事规程，或者那天还没有施行。"))
     found: Procedure = parse_procedure_row(row)
     if found.steps:
         raise Refusal(_("“%(title)s”要开几次会，请选其中的一次。") % {"title": found.name})
     if path:
-        found = apply_local_figures(found, list_started_local_overrides(day).filter(code=code, place__path=path).last())
+        found = apply_community_rule_overrides(
+            found, list_begun_community_rule_overrides(day).filter(code=code, place__path=path).last()
+        )
     return found
 
 
 def get_latest_local_rules(code: str, path: str, today: date) -> Any:
     """Return a community's latest rules, even if only planned, as the base for its next change."""
     row = LocalFigures.objects.filter(code=code, place__path=path).order_by("starts_on").last()
-    return apply_local_figures(get_rules_in_force(code, max(today, row.starts_on) if row else today), row)
+    return apply_community_rule_overrides(get_rules_in_force(code, max(today, row.starts_on) if row else today), row)

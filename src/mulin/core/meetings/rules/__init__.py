@@ -1,12 +1,12 @@
 """A meeting's state transitions and the requirements of its procedure, as pure functions.
 
-Only `apply_meeting_entry` and `fold_meeting_entries` know which event may follow which. An action checks
-before it writes, and `mulin verify` checks every stored entry again: both must agree. `list_action_violations`
+Only `apply_meeting_entry` and `replay_meeting_entries` know which event may follow which. An action checks
+before it writes, and `mulin verify` checks every stored entry again: both must agree. `list_meeting_action_violations`
 lists the reasons against an action.
 """
 
 from mulin.core.meetings.rules.app_event_types import get_claimed_event_types, register_event_types
-from mulin.core.meetings.rules.meeting import apply_meeting_entry, fold_meeting_entries
+from mulin.core.meetings.rules.meeting import apply_meeting_entry, replay_meeting_entries
 from mulin.core.meetings.rules.presence import (
     Headcount,
     compute_headcount_at,
@@ -14,9 +14,9 @@ from mulin.core.meetings.rules.presence import (
     describe_missing_quorum,
     find_quorum_lost_time,
     has_voting_right,
-    list_eligible_roll_lines,
-    list_seats_present,
-    list_voting_seats,
+    list_attendees_present,
+    list_attendees_who_may_vote,
+    list_roll_lines_with_vote,
 )
 from mulin.core.meetings.rules.procedure import LOCAL, NO_PROCEDURE, UNVERIFIED, Procedure, deserialize_procedure
 from mulin.core.meetings.rules.scheduling import MAX_TIME_AHEAD, MAX_TIME_BACK
@@ -49,7 +49,7 @@ from mulin.core.meetings.rules.validity import (
     ProcedureViolation,
     count_notice_days_late,
     describe_short_notice_period,
-    list_action_violations,
+    list_meeting_action_violations,
     require_no_blocking_violations,
 )
 
@@ -90,14 +90,14 @@ __all__ = [
     "describe_short_notice_period",
     "deserialize_procedure",
     "find_quorum_lost_time",
-    "fold_meeting_entries",
     "get_claimed_event_types",
     "has_voting_right",
-    "list_action_violations",
-    "list_eligible_roll_lines",
-    "list_seats_present",
-    "list_voting_seats",
+    "list_attendees_present",
+    "list_attendees_who_may_vote",
+    "list_meeting_action_violations",
+    "list_roll_lines_with_vote",
     "register_event_types",
+    "replay_meeting_entries",
     "require_no_blocking_violations",
     "require_plausible_tally",
 ]

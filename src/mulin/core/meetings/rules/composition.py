@@ -7,16 +7,16 @@ from collections.abc import Iterator
 
 from django.utils.translation import gettext as _
 
-from mulin.core.meetings.rules.presence import list_eligible_roll_lines
+from mulin.core.meetings.rules.presence import list_roll_lines_with_vote
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import MeetingState
 
 
-def list_roll_violations(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
+def list_representative_roll_violations(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
     """Yield what is wrong with the roll of a representatives' meeting."""
     if procedure.representatives_share is None:
         return
-    lines = Counter(line.capacity for line in list_eligible_roll_lines(procedure, meeting))
+    lines = Counter(line.capacity for line in list_roll_lines_with_vote(procedure, meeting))
     total, have = lines.total(), lines["representative"]
     if not lines["committee"]:
         yield _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。")
@@ -35,7 +35,7 @@ def list_roll_violations(procedure: Procedure, meeting: MeetingState) -> Iterato
         yield _("妇女代表至少要 %(needed)s 名（组成人员 %(total)s 名），“修改时间地点”里写的是 %(have)s 名。") % facts
 
 
-def list_call_violations(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
+def list_meeting_announcement_faults(procedure: Procedure, meeting: MeetingState) -> Iterator[str]:
     """Yield the details that a meeting's announcement lacks, or contains without being allowed to."""
     if procedure.consent and not meeting.consented:
         yield _("调解要各方都同意，公开开会也要各方都同意：请先在“调解”里登记。")

@@ -6,23 +6,23 @@ from dataclasses import replace
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.preconditions import get_agenda_item, get_signed_in_seat, require_meeting_not_over
+from mulin.core.meetings.rules.preconditions import get_agenda_item, get_signed_in_attendee, require_meeting_not_over
 from mulin.core.meetings.rules.procedure import PURPOSES
 from mulin.core.meetings.rules.state import AgendaItemState, MeetingEntry, MeetingPhase, MeetingState
 from mulin.core.refusals import require
 
 
-def _get_undecided_item(state: MeetingState, order: int) -> AgendaItemState:
+def _get_undecided_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
     require_meeting_not_over(state)
     item = get_agenda_item(state, order)
     require(not item.disposition, _("这个议题已经有结果了。"))
     return item
 
 
-def apply_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Change an agenda item; while it differs from the posted notice it may be discussed but not voted on."""
     fact = said.payload
-    item = _get_undecided_item(state, fact["order"])
+    item = _get_undecided_agenda_item(state, fact["order"])
     title, about, purpose = new = fact["title"], fact["about"], fact["purpose"]
     old = item.title, item.about, item.purpose
     require(new != old, _("和原来的一样，没有改。"))
@@ -35,10 +35,10 @@ def apply_item_corrected(state: MeetingState, said: MeetingEntry) -> MeetingStat
     return replace(state, items={**state.items, fact["order"]: after})
 
 
-def apply_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Remove an agenda item; the others keep their order numbers, by which entries and files refer to them."""
     order = said.payload["order"]
-    _get_undecided_item(state, order)
+    _get_undecided_agenda_item(state, order)
     require(len(state.items) > 1 or not state.notices, _("这是仅有的议题。请先加上对的那个，或者取消这个会。"))
     items = {other: item for other, item in state.items.items() if other != order}
     return replace(state, items=items, struck_items=state.struck_items + 1)
@@ -47,7 +47,7 @@ def apply_item_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
 def apply_sign_in_removed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Remove a mistaken sign-in from every headcount, including those of earlier votes."""
     name = said.payload["seat"]
-    seat = get_signed_in_seat(state, name)
+    seat = get_signed_in_attendee(state, name)
     fixed = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
     require(not fixed, _("纪要已经公布，签到不能再改。请在纪要里写明。"))
     require(

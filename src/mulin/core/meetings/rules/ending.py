@@ -10,8 +10,8 @@ from django.utils.translation import gettext as _
 from mulin.core.meetings.rules.preconditions import (
     get_agenda_item,
     get_event_time,
-    get_signed_in_seat,
-    is_in_session,
+    get_signed_in_attendee,
+    is_meeting_in_session,
     require_meeting_not_over,
 )
 from mulin.core.meetings.rules.procedure import NO_PROCEDURE
@@ -23,16 +23,16 @@ from mulin.core.meetings.rules.state import (
     MinutesState,
     ObjectionState,
 )
-from mulin.core.meetings.rules.validity import list_action_violations, require_no_blocking_violations
+from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.refusals import require
 
 
-def apply_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an agenda item's result, or mark the item as postponed to another meeting."""
     require_meeting_not_over(state)
     fact, at = said.payload, get_event_time(said)
     item = get_agenda_item(state, fact["order"])
-    require(is_in_session(state, at), _("会还没有开，不能记结果。"))
+    require(is_meeting_in_session(state, at), _("会还没有开，不能记结果。"))
     require(state.sitting_seats, _("还没有人签到：请先签到，再记结果。"))
     require(not item.disposition, _("这个议题已经记过结果了。"))
     require(fact["text"], _("请填写议题结果。"))
@@ -40,7 +40,7 @@ def apply_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
     return replace(state, items={**state.items, fact["order"]: after})
 
 
-def apply_result_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_result_corrected(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Replace an agenda item's result after its vote was corrected or invalidated."""
     fact = said.payload
     item = get_agenda_item(state, fact["order"])
@@ -53,10 +53,12 @@ def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingStat
     """Close a meeting; without a procedure its summary is required and serves as the minutes."""
     require_meeting_not_over(state)
     fact, at = said.payload, get_event_time(said)
-    require(is_in_session(state, at), _("会还没有开，不能结束。"))
+    require(is_meeting_in_session(state, at), _("会还没有开，不能结束。"))
     require(state.sitting_seats, _("还没有人签到；没有开成的会请取消。"))
     if state.phase is MeetingPhase.OPEN:
-        require_no_blocking_violations(list_action_violations(state.procedure or NO_PROCEDURE, state, "close", at))
+        require_no_blocking_violations(
+            list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "close", at)
+        )
     require(not state.unsettled, _("还有议题没有记结果；没议到的请记“留到下次”。"))
     require(fact["summary"] or state.procedure is not None, _("请写会议纪要。"))
     by = fact.get("minutes_by")
@@ -81,7 +83,7 @@ def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingStat
     """Publish a new version of the minutes, keeping the objections to earlier versions."""
     fact = said.payload
     require_no_blocking_violations(
-        list_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", said.at)
+        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "post_minutes", said.at)
     )
     before = state.minutes
     require(fact["version"] == (before.version if before else 0) + 1, _("纪要的版本不对。"))
@@ -98,7 +100,7 @@ def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingS
     require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已经确认，不能再改；可以加一条说明。"))
     require(minutes is not None, _("还没有公布纪要。"))
     assert minutes is not None  # noqa: S101  asked just above
-    get_signed_in_seat(state, fact["seat"])
+    get_signed_in_attendee(state, fact["seat"])
     require(fact["text"], _("请写哪里不对。"))
     said_against = ObjectionState(fact["seat"], minutes.version, fact["text"]["sealed"], said.at)
     objections = {**minutes.objections, fact["objection"]: said_against}
@@ -108,14 +110,16 @@ def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingS
 def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Make the minutes final, recording which attendees signed and which refused."""
     fact, minutes = said.payload, state.minutes
-    require_no_blocking_violations(list_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", said.at))
+    require_no_blocking_violations(
+        list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", said.at)
+    )
     assert minutes is not None  # noqa: S101  why() has refused
     require(
         (fact["version"], fact["sha256"]) == (minutes.version, minutes.sha256), _("纪要已经改过，请重新看过再确认。")
     )
     signed, refused = frozenset(fact["signed"]), frozenset(fact["refused"])
     for name in signed | refused:
-        get_signed_in_seat(state, name)
+        get_signed_in_attendee(state, name)
     require(not signed & refused, _("同一位不能又签字又拒签。"))
     after = replace(minutes, signed=signed, refused=refused)
     return replace(state, phase=MeetingPhase.CONFIRMED, minutes=after, confirmed_at=said.at)

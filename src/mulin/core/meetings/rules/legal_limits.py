@@ -13,7 +13,7 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 CEILINGS = frozenset({"summary_days", "every_months", "demand_share", "demand_representatives"})  # less is stricter
 
 
-def _to_comparable_figure(value: int | Share) -> tuple[Fraction, bool]:
+def _make_rule_value_comparable(value: int | Share) -> tuple[Fraction, bool]:
     return (Fraction(value.of, value.out_of), value.strictly) if isinstance(value, Share) else (Fraction(value), False)
 
 
@@ -25,9 +25,9 @@ def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     if not value or not isinstance(value, int | Share):
         return True
     return (
-        _to_comparable_figure(value) > _to_comparable_figure(lawful)
+        _make_rule_value_comparable(value) > _make_rule_value_comparable(lawful)
         if name in CEILINGS
-        else _to_comparable_figure(value) < _to_comparable_figure(lawful)
+        else _make_rule_value_comparable(value) < _make_rule_value_comparable(lawful)
     )
 
 

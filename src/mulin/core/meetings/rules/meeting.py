@@ -18,27 +18,27 @@ from mulin.core.refusals import Refusal
 _STEPS: dict[str, Callable[[Any, MeetingEntry], MeetingState]] = {
     "wanted": scheduling.apply_meeting_requested,
     "called": scheduling.apply_meeting_called,
-    "item_added": scheduling.apply_item_added,
-    "item_corrected": corrections.apply_item_corrected,
-    "item_struck": corrections.apply_item_removed,
-    "item_classified": scheduling.apply_item_classified,
-    "consent_noted": scheduling.apply_consent_noted,
-    "material_sent": scheduling.apply_material_sent,
-    "enlisted": scheduling.apply_added_to_roll,
-    "struck_off": scheduling.apply_removed_from_roll,
+    "item_added": scheduling.apply_agenda_item_added,
+    "item_corrected": corrections.apply_agenda_item_corrected,
+    "item_struck": corrections.apply_agenda_item_removed,
+    "item_classified": scheduling.apply_agenda_item_classified,
+    "consent_noted": scheduling.apply_mediation_consent_noted,
+    "material_sent": scheduling.apply_agenda_material_sent,
+    "enlisted": scheduling.apply_added_to_meeting_roll,
+    "struck_off": scheduling.apply_removed_from_meeting_roll,
     "invited": scheduling.apply_invitation_sent,
     "invitation_answered": scheduling.apply_invitation_answered,
     "notice_posted": scheduling.apply_notice_posted,
-    "signed_in": sitting.apply_signed_in,
+    "signed_in": sitting.apply_attendee_signed_in,
     "sign_in_struck": corrections.apply_sign_in_removed,
-    "signed_out": sitting.apply_signed_out,
+    "signed_out": sitting.apply_attendee_signed_out,
     "came_back": sitting.apply_attendee_returned,
     "stood_aside": sitting.apply_attendee_recused,
-    "chair_taken": sitting.apply_chair_taken,
+    "chair_taken": sitting.apply_meeting_chair_chosen,
     "opened": sitting.apply_meeting_opened,
     "broken_off": sitting.apply_sitting_adjourned,
-    "disposed": ending.apply_item_result,
-    "result_corrected": ending.apply_result_corrected,
+    "disposed": ending.apply_agenda_item_result,
+    "result_corrected": ending.apply_agenda_result_corrected,
     "closed": ending.apply_meeting_closed,
     "cancelled": ending.apply_meeting_cancelled,
     "minutes_posted": ending.apply_minutes_posted,
@@ -63,7 +63,7 @@ def apply_meeting_entry(state: MeetingState | None, said: MeetingEntry) -> Meeti
     return move(state, said)
 
 
-def fold_meeting_entries(entries: Iterable[MeetingEntry]) -> MeetingState | None:
+def replay_meeting_entries(entries: Iterable[MeetingEntry]) -> MeetingState | None:
     """Return the meeting state that results from all entries, or None if there are none."""
     state: MeetingState | None = None
     for said in entries:

@@ -56,10 +56,10 @@ _WRONG_MEETING_MESSAGES = {
 }
 
 
-def detect_subject_in_title(title: str, kind: str = "") -> str:
+def detect_agenda_category_in_title(title: str, kind: str = "") -> str:
     """Return the topic category an agenda item's title names; it is stored, so new patterns spare old items.
 
-    >>> detect_subject_in_title("修改居民公约"), detect_subject_in_title("北门装灯")
+    >>> detect_agenda_category_in_title("修改居民公约"), detect_agenda_category_in_title("北门装灯")
     ('charter', '')
     """
     if kind == "collective":
@@ -68,12 +68,12 @@ def detect_subject_in_title(title: str, kind: str = "") -> str:
     return next((subject for subject, words in _SUBJECT_PATTERNS.items() if re.search(words, title)), "")
 
 
-def get_item_subject(procedure: Procedure, item: AgendaItemState) -> str:
+def get_agenda_item_category(procedure: Procedure, item: AgendaItemState) -> str:
     """Return an agenda item's chosen topic category, or else the default one of the meeting's procedure."""
     return item.subject or _DEFAULT_SUBJECTS.get(procedure.powers, "everyday")
 
 
-def list_delegable_subjects(held_in: str) -> tuple[str, ...]:
+def list_topics_assembly_may_delegate(held_in: str) -> tuple[str, ...]:
     """List the topics an assembly may delegate; village law omits the charter (articles 27, 28, 31)."""
     return tuple(one for one in RESERVED if (held_in, one) != ("village", "charter"))
 
@@ -82,11 +82,11 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
     """Yield the reasons why a meeting cannot pass a resolution on an agenda item on a given day."""
     if not procedure.powers:
         return
-    subject = get_item_subject(procedure, item)
+    subject = get_agenda_item_category(procedure, item)
     if subject not in _DECIDES[procedure.powers]:
         yield str(_WRONG_MEETING_MESSAGES[subject])
     elif subject in RESERVED:
-        if procedure.powers == "delegated" and subject not in list_delegable_subjects(procedure.held_in):
+        if procedure.powers == "delegated" and subject not in list_topics_assembly_may_delegate(procedure.held_in):
             yield str(_WRONG_MEETING_MESSAGES[subject])
         elif procedure.powers == "delegated" and (item.mandate_until is None or item.mandate_until < day):
             yield str(_("代表会议要有居民（村民）会议的授权，才能决定这件事。"))

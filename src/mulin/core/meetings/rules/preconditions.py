@@ -32,7 +32,7 @@ def get_agenda_item(state: MeetingState, order: int) -> AgendaItemState:
     return item
 
 
-def get_signed_in_seat(state: MeetingState, name: str) -> Seat:
+def get_signed_in_attendee(state: MeetingState, name: str) -> Seat:
     """Return the attendee who signed in to a meeting under a uuid, or refuse."""
     seat = state.seats.get(name)
     if seat is None:
@@ -40,7 +40,7 @@ def get_signed_in_seat(state: MeetingState, name: str) -> Seat:
     return seat
 
 
-def is_in_session(state: MeetingState, at: datetime, *, late: bool = False) -> bool:
+def is_meeting_in_session(state: MeetingState, at: datetime, *, late: bool = False) -> bool:
     """Return whether a meeting was sitting at a moment; without a procedure it sits from its start time.
 
     With `late`, finished sittings count too, for events that are recorded afterwards.

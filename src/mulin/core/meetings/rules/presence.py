@@ -48,18 +48,18 @@ class Headcount:
         return _("应到 %(entitled)s，在场 %(present)s") % facts
 
 
-def list_seats_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
+def list_attendees_present(seats: Mapping[str, Seat], moment: datetime) -> tuple[str, ...]:
     """List a meeting's attendees present at a moment; one represented by a proxy is present while the proxy is."""
-    return tuple(uuid for uuid, seat in seats.items() if _is_seat_present(seats, seat, moment))
+    return tuple(uuid for uuid, seat in seats.items() if _is_attendee_present(seats, seat, moment))
 
 
-def _is_seat_present(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
+def _is_attendee_present(seats: Mapping[str, Seat], seat: Seat, moment: datetime) -> bool:
     if not seat.is_present_at(moment):
         return False
     return not seat.proxy or (seat.proxy in seats and seats[seat.proxy].is_present_at(moment))
 
 
-def list_eligible_roll_lines(procedure: Procedure, meeting: MeetingState) -> list[RollLineState]:
+def list_roll_lines_with_vote(procedure: Procedure, meeting: MeetingState) -> list[RollLineState]:
     """List the lines of a meeting's roll whose capacity has a vote under the procedure; guests have none."""
     who = ELIGIBLE[procedure.eligible]
     return [line for line in meeting.roll.values() if not who or line.capacity in who]
@@ -68,7 +68,7 @@ def list_eligible_roll_lines(procedure: Procedure, meeting: MeetingState) -> lis
 def count_entitled_voters(meeting: MeetingState) -> int:
     """Count a meeting's entitled voters: those on its roll, or else the number given when it was scheduled."""
     return (
-        len(list_eligible_roll_lines(meeting.procedure or NO_PROCEDURE, meeting)) if meeting.roll else meeting.entitled
+        len(list_roll_lines_with_vote(meeting.procedure or NO_PROCEDURE, meeting)) if meeting.roll else meeting.entitled
     )
 
 
@@ -82,21 +82,21 @@ def has_voting_right(procedure: Procedure, meeting: MeetingState, seat: Seat) ->
     return seat.capacity in who and (not meeting.roll or seat.listed in meeting.roll)
 
 
-def list_voting_seats(
+def list_attendees_who_may_vote(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
 ) -> tuple[str, ...]:
     """List the attendees who may vote on an item at a moment: one per person or household, none recused."""
-    there, aside = _collect_present_and_recused(procedure, meeting, moment, item)
+    there, aside = _collect_present_and_recused_voters(procedure, meeting, moment, item)
     return tuple(root for root in there if root not in aside)
 
 
-def _collect_present_and_recused(
+def _collect_present_and_recused_voters(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None
 ) -> tuple[dict[str, None], set[str]]:
     seats = meeting.seats
     there: dict[str, None] = {}
     aside: set[str] = set()
-    for uuid in list_seats_present(seats, moment):
+    for uuid in list_attendees_present(seats, moment):
         seat = seats[uuid]
         if not has_voting_right(procedure, meeting, seat):
             continue
@@ -112,7 +112,7 @@ def compute_headcount_at(
     procedure: Procedure, meeting: MeetingState, moment: datetime, item: int | None = None
 ) -> Headcount:
     """Return a meeting's headcount at a moment; with `item`, less the voters recused from that item."""
-    there, aside = _collect_present_and_recused(procedure, meeting, moment, item)
+    there, aside = _collect_present_and_recused_voters(procedure, meeting, moment, item)
     return Headcount(count_entitled_voters(meeting), len(there), len(aside), procedure.quorum)
 
 

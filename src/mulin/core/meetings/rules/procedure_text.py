@@ -79,17 +79,19 @@ class ProcedureFigure:
         return (self.source or _("本地定的")) if self.checked else _("没有对过原文")
 
 
-def describe_share(share: Share) -> str:
+def describe_required_fraction(share: Share) -> str:
     """Describe a required share as "at least" or "more than" a fraction.
 
-    >>> describe_share(Share(4, 5))
+    >>> describe_required_fraction(Share(4, 5))
     '至少 4/5'
     """
     words = _SHARES.get((share.of, share.out_of), f"{share.of}/{share.out_of}")
-    return (_("超过%(share)s") if share.strictly else _("至少%(share)s")) % {"share": _pad_leading_digit(str(words))}
+    return (_("超过%(share)s") if share.strictly else _("至少%(share)s")) % {
+        "share": _add_space_before_leading_digit(str(words))
+    }
 
 
-def _pad_leading_digit(words: str) -> str:
+def _add_space_before_leading_digit(words: str) -> str:
     return f" {words}" if words[0].isdigit() else words
 
 
@@ -111,7 +113,7 @@ def _describe_majority_rule(procedure: Procedure) -> str:
         return _("不表决")
     return _("%(of)s%(share)s赞成") % {
         "of": MAJORITY_BASE_LABELS[procedure.base],
-        "share": describe_share(procedure.majority),
+        "share": describe_required_fraction(procedure.majority),
     }
 
 
@@ -132,11 +134,11 @@ def _describe_speaking_rules(procedure: Procedure) -> str:
     return _("，").join(parts)
 
 
-def _make_share_describer(name: str) -> Callable[[Procedure], str]:
-    return lambda one: describe_share(getattr(one, name)) if getattr(one, name) else ""
+def _make_fraction_field_formatter(name: str) -> Callable[[Procedure], str]:
+    return lambda one: describe_required_fraction(getattr(one, name)) if getattr(one, name) else ""
 
 
-def _make_optional_describer(name: str, words: object) -> Callable[[Procedure], str]:
+def _make_optional_field_formatter(name: str, words: object) -> Callable[[Procedure], str]:
     """Return a function that formats a text with a procedure field's value as `n`, if that field is set."""
     return lambda one: str(words) % {"n": getattr(one, name)} if getattr(one, name) else ""
 
@@ -144,27 +146,35 @@ def _make_optional_describer(name: str, words: object) -> Callable[[Procedure], 
 _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     ("convenes", gettext_lazy("谁来召集"), describe_convenors),
     ("eligible", gettext_lazy("谁来议"), lambda one: str(ELIGIBILITY_LABELS[one.eligible])),
-    ("least_age", gettext_lazy("年龄"), _make_optional_describer("least_age", gettext_lazy("满 %(n)s 周岁"))),
-    ("representatives_share", gettext_lazy("组成人员里的代表"), _make_share_describer("representatives_share")),
-    ("women_share", gettext_lazy("组成人员里的妇女代表"), _make_share_describer("women_share")),
+    ("least_age", gettext_lazy("年龄"), _make_optional_field_formatter("least_age", gettext_lazy("满 %(n)s 周岁"))),
+    (
+        "representatives_share",
+        gettext_lazy("组成人员里的代表"),
+        _make_fraction_field_formatter("representatives_share"),
+    ),
+    ("women_share", gettext_lazy("组成人员里的妇女代表"), _make_fraction_field_formatter("women_share")),
     ("powers", gettext_lazy("能定什么"), lambda one: str(POWERS.get(one.powers, ""))),
     (
         "consent",
         gettext_lazy("自愿"),
-        _make_optional_describer("consent", gettext_lazy("各方都同意调解、接受调解员、同意公开，才能开")),
+        _make_optional_field_formatter("consent", gettext_lazy("各方都同意调解、接受调解员、同意公开，才能开")),
     ),
     (
         "supervisor_chairs",
         gettext_lazy("民主评议"),
-        _make_optional_describer("supervisor_chairs", gettext_lazy("监督委员会主持；连续两次不称职，职务终止")),
+        _make_optional_field_formatter("supervisor_chairs", gettext_lazy("监督委员会主持；连续两次不称职，职务终止")),
     ),
     (
         "every_months",
         gettext_lazy("多久开一次"),
-        _make_optional_describer("every_months", gettext_lazy("每 %(n)s 个月至少一次")),
+        _make_optional_field_formatter("every_months", gettext_lazy("每 %(n)s 个月至少一次")),
     ),
-    ("demand_share", gettext_lazy("多少人提议就要开"), _make_share_describer("demand_share")),
-    ("demand_representatives", gettext_lazy("多少代表提议就要开"), _make_share_describer("demand_representatives")),
+    ("demand_share", gettext_lazy("多少人提议就要开"), _make_fraction_field_formatter("demand_share")),
+    (
+        "demand_representatives",
+        gettext_lazy("多少代表提议就要开"),
+        _make_fraction_field_formatter("demand_representatives"),
+    ),
     (
         "notice_days",
         gettext_lazy("贴通知"),
@@ -175,7 +185,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "short_notice",
         gettext_lazy("临时通知"),
-        _make_optional_describer("short_notice", gettext_lazy("遇有特殊情况可以临时通知")),
+        _make_optional_field_formatter("short_notice", gettext_lazy("遇有特殊情况可以临时通知")),
     ),
     (
         "material_days",
@@ -192,18 +202,20 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
     (
         "affected_share",
         gettext_lazy("代表里牵涉到的人"),
-        _make_share_describer("affected_share"),
+        _make_fraction_field_formatter("affected_share"),
     ),
     (
         "quorum",
         gettext_lazy("到多少人才算数"),
-        lambda one: _("应到的人%(share)s") % {"share": describe_share(one.quorum)} if one.quorum else _("没有要求"),
+        lambda one: (
+            _("应到的人%(share)s") % {"share": describe_required_fraction(one.quorum)} if one.quorum else _("没有要求")
+        ),
     ),
     ("majority", gettext_lazy("怎样算通过"), _describe_majority_rule),
     (
         "by_area",
         gettext_lazy("专有部分面积"),
-        _make_optional_describer("by_area", gettext_lazy("参与的、赞成的，按人数和按面积都要够")),
+        _make_optional_field_formatter("by_area", gettext_lazy("参与的、赞成的，按人数和按面积都要够")),
     ),
     ("channels", gettext_lazy("怎么表决"), lambda one: _("、").join(str(CHANNEL[way]) for way in one.channels)),
     ("speech_seconds", gettext_lazy("发言"), _describe_speaking_rules),
@@ -237,7 +249,7 @@ _FIGURES: tuple[tuple[str, object, Callable[[Procedure], str]], ...] = (
 )
 
 
-def _find_figure_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
+def _find_rule_value_start_date(procedure: Procedure, name: str, earlier: Sequence[Procedure]) -> date | None:
     """Return the day since which a procedure's rule has had its value, or None if it never changed."""
     for other in earlier:
         if getattr(other, name) != getattr(procedure, name):
@@ -246,7 +258,9 @@ def _find_figure_start_date(procedure: Procedure, name: str, earlier: Sequence[P
     return None if procedure.starts_on == SINCE else procedure.starts_on
 
 
-def list_procedure_figures(procedure: Procedure, earlier: Sequence[Procedure] = ()) -> Iterator[ProcedureFigure]:
+def list_procedure_rules_for_display(
+    procedure: Procedure, earlier: Sequence[Procedure] = ()
+) -> Iterator[ProcedureFigure]:
     """Yield a procedure's rules for display, in the order they apply; `earlier` versions come newest first."""
     for name, title, words in _FIGURES:
         said = words(procedure)
@@ -264,7 +278,7 @@ def list_procedure_figures(procedure: Procedure, earlier: Sequence[Procedure] = 
             if binds:
                 shown = f"{shown} · {law}"
             yield ProcedureFigure(
-                name, str(title), said, shown, checked, binds, _find_figure_start_date(procedure, name, earlier)
+                name, str(title), said, shown, checked, binds, _find_rule_value_start_date(procedure, name, earlier)
             )
 
 
@@ -274,6 +288,6 @@ def summarize_procedure(procedure: Procedure) -> str:
     if procedure.notice_days:
         parts.append(_("提前 %(days)s通知") % {"days": describe_day_count(procedure, "notice_days")})
     if procedure.quorum:
-        parts.append(_("应到的人%(share)s到场") % {"share": describe_share(procedure.quorum)})
+        parts.append(_("应到的人%(share)s到场") % {"share": describe_required_fraction(procedure.quorum)})
     parts.append(_describe_majority_rule(procedure))
     return " · ".join(parts)

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.meetings.rules.composition import list_call_violations
+from mulin.core.meetings.rules.composition import list_meeting_announcement_faults
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.meetings.rules.preconditions import get_agenda_item, require_meeting_not_over
 from mulin.core.meetings.rules.procedure import NO_PROCEDURE, PURPOSES, Procedure, deserialize_procedure
@@ -25,7 +25,7 @@ from mulin.core.meetings.rules.state import (
 from mulin.core.meetings.rules.time_formats import parse_entry_datetime, to_local_date
 from mulin.core.meetings.rules.validity import (
     describe_late_meeting_notice,
-    list_action_violations,
+    list_meeting_action_violations,
     require_no_blocking_violations,
 )
 from mulin.core.refusals import require
@@ -81,7 +81,7 @@ def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingStat
         opened_at=None,
         chair="" if again else state.chair,
         notices=() if moved else state.notices,
-        items=_mark_items_announced(state) if moved else state.items,
+        items=_mark_agenda_items_announced(state) if moved else state.items,
         invited=_reset_invitation_answers(state, fact.get("ask_again", ())),
         urgent=fact.get("urgent", ""),
         part=fact.get("part", ""),
@@ -89,7 +89,7 @@ def apply_meeting_called(state: MeetingState, said: MeetingEntry) -> MeetingStat
         women=fact.get("women", 0),
         area=fact.get("area", 0),
     )
-    missing = "".join(list_call_violations(after.procedure or NO_PROCEDURE, after))
+    missing = "".join(list_meeting_announcement_faults(after.procedure or NO_PROCEDURE, after))
     require(not missing, missing)
     return after
 
@@ -99,11 +99,11 @@ def _reset_invitation_answers(state: MeetingState, guests: Collection[str]) -> M
     return {name: replace(one, answer="") if name in guests else one for name, one in state.invited.items()}
 
 
-def _mark_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:
+def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:
     return {order: replace(item, unannounced=False, as_posted=None) for order, item in state.items.items()}
 
 
-def apply_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add an agenda item; one added after the notice may be discussed but not voted on."""
     require_meeting_not_over(state)
     fact = said.payload
@@ -119,7 +119,7 @@ def apply_item_added(state: MeetingState, said: MeetingEntry) -> MeetingState:
     return replace(state, items={**state.items, fact["order"]: item})
 
 
-def apply_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an agenda item's topic category, its prior discussion by the Party body, and any mandate for it."""
     require_meeting_not_over(state)
     fact = said.payload
@@ -139,12 +139,12 @@ def apply_item_classified(state: MeetingState, said: MeetingEntry) -> MeetingSta
     return replace(state, items={**state.items, fact["order"]: after})
 
 
-def apply_consent_noted(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_mediation_consent_noted(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set whether all parties consent to a public mediation."""
     return replace(state, consented=said.payload["given"])
 
 
-def apply_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_agenda_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add reading material to an agenda item; the latest addition counts as the time of sending."""
     require_meeting_not_over(state)
     fact = said.payload
@@ -161,7 +161,7 @@ def apply_material_sent(state: MeetingState, said: MeetingEntry) -> MeetingState
     return replace(state, items={**state.items, fact["order"]: sent})
 
 
-def apply_added_to_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_added_to_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add lines to a meeting's roll of entitled people."""
     require_meeting_not_over(state)
     require(said.payload["lines"], _("名单是空的。"))
@@ -172,7 +172,7 @@ def apply_added_to_roll(state: MeetingState, said: MeetingEntry) -> MeetingState
     return replace(state, roll=roll)
 
 
-def apply_removed_from_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_removed_from_meeting_roll(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Remove a line from a meeting's roll, unless somebody is signed in for it."""
     require_meeting_not_over(state)
     name = said.payload["listed"]
@@ -218,11 +218,11 @@ def apply_notice_posted(state: MeetingState, said: MeetingEntry) -> MeetingState
     require(state.phase is MeetingPhase.NOTICED and state.starts_at is not None, _("还没有定开会的时间和地点。"))
     procedure = state.procedure
     if procedure is not None and not state.notices:
-        require_no_blocking_violations(list_action_violations(procedure, state, "notice", posted_at))
+        require_no_blocking_violations(list_meeting_action_violations(procedure, state, "notice", posted_at))
     # A notice posted in time also announces the items added since an earlier one, so they may be voted on.
     in_time = procedure is None or not describe_late_meeting_notice(procedure, state, posted_at)
     return replace(
         state,
         notices=(*state.notices, PostedNotice(posted_at, fact["where"], fact["photo"])),
-        items=_mark_items_announced(state) if in_time else state.items,
+        items=_mark_agenda_items_announced(state) if in_time else state.items,
     )

@@ -29,13 +29,13 @@ _DEBATE = {"speech_seconds": 120, "speeches_each": 2, "alternate": True, "neutra
 _DEBATED = dict.fromkeys(_DEBATE, NANTANG)
 
 
-def _build_shipped_procedure(
+def _build_default_meeting_procedure(
     code: str, title: str, title_en: str, kind: str, *, sources: Mapping[str, str] | None = None, **facts: object
 ) -> Procedure:
     return Procedure(code, SINCE, title, title_en, kind, edition=EDITION, sources=sources or {}, **facts)  # type: ignore[arg-type]
 
 
-TALK = _build_shipped_procedure(
+TALK = _build_default_meeting_procedure(
     "talk",
     "民生恳谈会",
     "Residents' forum",
@@ -47,7 +47,7 @@ TALK = _build_shipped_procedure(
     summary_days=7,
     sources={"convenes": CONSULTING, "eligible": WENLING, "majority": WENLING},
 )
-COUNCIL = _build_shipped_procedure(
+COUNCIL = _build_default_meeting_procedure(
     "council",
     "居民议事会",
     "Residents' council",
@@ -74,7 +74,7 @@ COUNCIL = _build_shipped_procedure(
     },
     **_DEBATE,
 )
-APPRAISAL = _build_shipped_procedure(
+APPRAISAL = _build_default_meeting_procedure(
     "appraisal",
     "居民评议会",
     "Review meeting",
@@ -86,7 +86,7 @@ APPRAISAL = _build_shipped_procedure(
     summary_days=7,
     sources={"eligible": SHANGHAI, "convenes": SHANGHAI},
 )
-MAJOR_HEARING = _build_shipped_procedure(
+MAJOR_HEARING = _build_default_meeting_procedure(
     "major_hearing",
     "重大事项听证会",
     "Hearing on a major matter",
@@ -113,13 +113,13 @@ MAJOR_HEARING = _build_shipped_procedure(
     },
 )
 DEFAULT_PROCEDURES = (
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "three_meetings", "三会：恳谈、议事、评议", "The three meetings", "talk", steps=("talk", "council", "appraisal")
     ),
     TALK,
     COUNCIL,
     APPRAISAL,
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "hearing",
         "居民听证会",
         "Residents' hearing",
@@ -153,7 +153,7 @@ DEFAULT_PROCEDURES = (
             "summary_days": format_citation("land", 17),
         },
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "mediation",
         "协调会",
         "Mediation",
@@ -165,14 +165,14 @@ DEFAULT_PROCEDURES = (
         consent=True,
         sources={"convenes": SHANGHAI, "consent": format_citation("mediation", 17, 23)},
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "party_three",
         "党务公开三会：恳谈、议事、评议",
         "The three open party meetings",
         "talk",
         steps=("party_talk", "party_council", "party_appraisal"),
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "party_talk",
         "党员恳谈会",
         "Members' forum",
@@ -184,7 +184,7 @@ DEFAULT_PROCEDURES = (
         speech_seconds=180,
         summary_days=7,
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "party_council",
         "党员议事会",
         "Members' council",
@@ -203,7 +203,7 @@ DEFAULT_PROCEDURES = (
         sources={"quorum": UNVERIFIED, "majority": UNVERIFIED, "base": UNVERIFIED, **_DEBATED},
         **_DEBATE,
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "party_appraisal",
         "党员评议会",
         "Members' review meeting",
@@ -215,7 +215,7 @@ DEFAULT_PROCEDURES = (
         summary_days=7,
     ),
     *STATUTORY,
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "four_steps",
         "四议两公开",
         "Four discussions, two public notices",
@@ -223,7 +223,7 @@ DEFAULT_PROCEDURES = (
         steps=("branch_proposes", "committees_discuss", "members_review", "village_delegates"),
         sources={"steps": UNVERIFIED},
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "branch_proposes",
         "党支部提议",
         "The Party branch makes a proposal",
@@ -239,7 +239,7 @@ DEFAULT_PROCEDURES = (
         posting_days=7,
         powers="advises",
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "committees_discuss",
         "村“两委”商议",
         "Both committees discuss it",
@@ -254,7 +254,7 @@ DEFAULT_PROCEDURES = (
         powers="advises",
         sources={"posting_days": format_citation("villagers", 35)},
     ),
-    _build_shipped_procedure(
+    _build_default_meeting_procedure(
         "members_review",
         "党员大会审议",
         "Party members review it",

@@ -14,13 +14,17 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.meetings.rules.preconditions import (
     get_agenda_item,
     get_event_time,
-    get_signed_in_seat,
+    get_signed_in_attendee,
     require_meeting_not_over,
 )
 from mulin.core.meetings.rules.presence import compute_headcount_at, describe_missing_quorum
 from mulin.core.meetings.rules.procedure import NO_PROCEDURE
 from mulin.core.meetings.rules.state import AdjournedSitting, MeetingEntry, MeetingPhase, MeetingState, Seat
-from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME, list_action_violations, require_no_blocking_violations
+from mulin.core.meetings.rules.validity import (
+    SIGN_IN_LEAD_TIME,
+    list_meeting_action_violations,
+    require_no_blocking_violations,
+)
 from mulin.core.refusals import require
 
 
@@ -37,12 +41,12 @@ def _get_checked_event_time(state: MeetingState, said: MeetingEntry, name: str =
     return at
 
 
-def apply_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add a person who signed in to the attendees in a meeting's state."""
     fact = said.payload
     came_at = _get_checked_event_time(state, said, "came_at")
     require(state.starts_at is not None, _("还没有定开会的时间和地点。"))
-    sitting, ends = _find_sitting_at(state, came_at)
+    sitting, ends = _find_meeting_sitting_at_time(state, came_at)
     if ends is None:
         require(state.phase is not MeetingPhase.INQUORATE, _("人没有到齐，会要另外定时间。"))
         require(
@@ -63,12 +67,12 @@ def apply_signed_in(state: MeetingState, said: MeetingEntry) -> MeetingState:
         proxy=fact.get("proxy", ""),
         listed=fact.get("listed", ""),
     )
-    _require_roll_line_unused(state, seat)
+    _require_voter_not_yet_signed_in(state, seat)
     _require_valid_proxy(state, seat)
     return replace(state, seats={**state.seats, fact["seat"]: seat})
 
 
-def _find_sitting_at(state: MeetingState, at: datetime) -> tuple[int, datetime | None]:
+def _find_meeting_sitting_at_time(state: MeetingState, at: datetime) -> tuple[int, datetime | None]:
     """Return the number of the sitting at a moment, and the time it was adjourned, if it was."""
     for one in state.broken:
         if at <= one.at:
@@ -76,7 +80,7 @@ def _find_sitting_at(state: MeetingState, at: datetime) -> tuple[int, datetime |
     return state.sitting, None
 
 
-def _require_roll_line_unused(state: MeetingState, seat: Seat) -> None:
+def _require_voter_not_yet_signed_in(state: MeetingState, seat: Seat) -> None:
     if not seat.listed:
         return
     require(seat.listed in state.roll, _("名单上没有这一位。"))
@@ -90,16 +94,16 @@ def _require_valid_proxy(state: MeetingState, seat: Seat) -> None:
         return
     most = state.procedure.proxies if state.procedure else 0
     require(most, _("按规程，这个会不能请人代。"))
-    require(not get_signed_in_seat(state, seat.proxy).proxy, _("代人来的人要自己在场。"))
+    require(not get_signed_in_attendee(state, seat.proxy).proxy, _("代人来的人要自己在场。"))
     standing = sum(other.proxy == seat.proxy for other in state.seats.values())
     require(standing < most, _("一个人最多代 %(most)s 位。") % {"most": most})
 
 
-def apply_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_attendee_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an attendee's time of leaving; it may replace the later time at which the sitting was adjourned."""
     fact = said.payload
     left_at = _get_checked_event_time(state, said, "left_at")
-    seat = get_signed_in_seat(state, fact["seat"])
+    seat = get_signed_in_attendee(state, fact["seat"])
     ended = {one.at for one in state.broken}
     require(seat.left_at is None or (seat.left_at in ended and left_at < seat.left_at), _("已经签退了。"))
     since = seat.away[-1][1] if seat.away else seat.came_at
@@ -110,10 +114,10 @@ def apply_signed_out(state: MeetingState, said: MeetingEntry) -> MeetingState:
 def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Mark an attendee who had left as present again."""
     fact, at = said.payload, _get_checked_event_time(state, said)
-    seat = get_signed_in_seat(state, fact["seat"])
+    seat = get_signed_in_attendee(state, fact["seat"])
     require(seat.left_at is not None, _("这位没有离场。"))
     assert seat.left_at is not None  # noqa: S101  asked just above
-    sitting, ends = _find_sitting_at(state, at)
+    sitting, ends = _find_meeting_sitting_at_time(state, at)
     require(seat.sitting == sitting and seat.left_at <= at, _("回来的时间不能早于离场。"))
     after = replace(seat, away=(*seat.away, (seat.left_at, at)), left_at=ends)
     return replace(state, seats={**state.seats, fact["seat"]: after})
@@ -125,17 +129,17 @@ def apply_attendee_recused(state: MeetingState, said: MeetingEntry) -> MeetingSt
     _get_checked_event_time(state, said)
     item = get_agenda_item(state, fact["order"])
     require(not item.disposition, _("这个议题已经有结果了。"))
-    seat = get_signed_in_seat(state, fact["seat"])
+    seat = get_signed_in_attendee(state, fact["seat"])
     require(fact["order"] not in seat.conflicts, _("已经记了回避。"))
     after = replace(seat, conflicts=seat.conflicts | {fact["order"]})
     return replace(state, seats={**state.seats, fact["seat"]: after})
 
 
-def apply_chair_taken(state: MeetingState, said: MeetingEntry) -> MeetingState:
+def apply_meeting_chair_chosen(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Make an attendee who is present the chair of the meeting."""
     require_meeting_not_over(state)
     at = _get_checked_event_time(state, said)
-    require(get_signed_in_seat(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
+    require(get_signed_in_attendee(state, said.payload["seat"]).is_present_at(at), _("主持的人要在场。"))
     return replace(state, chair=said.payload["seat"])
 
 
@@ -143,7 +147,7 @@ def apply_meeting_opened(state: MeetingState, said: MeetingEntry) -> MeetingStat
     """Open a meeting, unless its procedure forbids it."""
     require_meeting_not_over(state)
     at = _get_checked_event_time(state, said)
-    require_no_blocking_violations(list_action_violations(state.procedure or NO_PROCEDURE, state, "open", at))
+    require_no_blocking_violations(list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "open", at))
     return replace(state, phase=MeetingPhase.OPEN, opened_at=at)
 
 

@@ -16,12 +16,12 @@ HALF, TWO_THIRDS, THIRD, FIFTH = Share(1, 2, strictly=True), Share(2, 3), Share(
 ADULT, POSTING_DAYS = 18, 15
 
 
-def _build_figure_sources(law: str, articles: dict[int, str]) -> dict[str, str]:
+def _map_rules_to_law_citations(law: str, articles: dict[int, str]) -> dict[str, str]:
     """Map each rule of a meeting procedure to its legal citation, given the rules that each article sets."""
     return {name: format_citation(law, article) for article, names in articles.items() for name in names.split()}
 
 
-def _derive_procedure(other: Procedure, code: str, title: str, title_en: str, **facts: Any) -> Procedure:
+def _copy_procedure_with_changes(other: Procedure, code: str, title: str, title_en: str, **facts: Any) -> Procedure:
     return replace(other, code=code, title=title, title_en=title_en, **facts)
 
 
@@ -44,7 +44,7 @@ _VOTING = Procedure(
 _CALLING = "convenes eligible least_age notice_days short_notice demand_share demand_representatives"
 _COUNTING = "quorum majority base"
 
-ASSEMBLY = _derive_procedure(
+ASSEMBLY = _copy_procedure_with_changes(
     _VOTING,
     "assembly",
     "居民会议（全体成年居民）",
@@ -58,20 +58,20 @@ ASSEMBLY = _derive_procedure(
     demand_share=Share(1, 10),
     demand_representatives=THIRD,
     powers="all",
-    sources=_build_figure_sources("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
+    sources=_map_rules_to_law_citations("residents", {26: _CALLING, 27: _COUNTING, 30: "powers", 34: "posting_days"}),
 )
-VILLAGE_ASSEMBLY = _derive_procedure(
+VILLAGE_ASSEMBLY = _copy_procedure_with_changes(
     ASSEMBLY,
     "village_assembly",
     "村民会议（全体成年村民）",
     "Villagers' assembly (every adult)",
     held_in="village",
     every_months=12,
-    sources=_build_figure_sources(
+    sources=_map_rules_to_law_citations(
         "villagers", {25: f"{_CALLING} every_months", 26: _COUNTING, 28: "powers", 35: "posting_days"}
     ),
 )
-DELEGATES = _derive_procedure(
+DELEGATES = _copy_procedure_with_changes(
     _VOTING,
     "delegates",
     "居民代表会议",
@@ -84,7 +84,7 @@ DELEGATES = _derive_procedure(
     demand_representatives=FIFTH,
     every_months=6,
     powers="delegated",
-    sources=_build_figure_sources(
+    sources=_map_rules_to_law_citations(
         "residents",
         {
             28: "convenes eligible representatives_share demand_representatives every_months",
@@ -94,7 +94,7 @@ DELEGATES = _derive_procedure(
         },
     ),
 )
-VILLAGE_DELEGATES = _derive_procedure(
+VILLAGE_DELEGATES = _copy_procedure_with_changes(
     DELEGATES,
     "village_delegates",
     "村民代表会议",
@@ -102,7 +102,7 @@ VILLAGE_DELEGATES = _derive_procedure(
     held_in="village",
     women_share=THIRD,
     every_months=3,
-    sources=_build_figure_sources(
+    sources=_map_rules_to_law_citations(
         "villagers",
         {
             28: "powers",
@@ -112,7 +112,7 @@ VILLAGE_DELEGATES = _derive_procedure(
         },
     ),
 )
-VILLAGE_GROUP = _derive_procedure(
+VILLAGE_GROUP = _copy_procedure_with_changes(
     _VOTING,
     "village_group",
     "村民小组会议（全体成年村民）",
@@ -123,9 +123,9 @@ VILLAGE_GROUP = _derive_procedure(
     eligible="residents",
     least_age=ADULT,
     powers="everyday",
-    sources=_build_figure_sources("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
+    sources=_map_rules_to_law_citations("villagers", {28: "powers", 32: f"eligible least_age {_COUNTING}"}),
 )
-OWNERS = _derive_procedure(
+OWNERS = _copy_procedure_with_changes(
     _VOTING,
     "owners",
     "业主大会",
@@ -139,10 +139,10 @@ OWNERS = _derive_procedure(
     notice_days=15,
     demand_share=FIFTH,
     powers="owners",
-    sources=_build_figure_sources("code", {278: f"eligible by_area powers {_COUNTING}"})
-    | _build_figure_sources("property", {13: "demand_share", 14: "notice_days"}),
+    sources=_map_rules_to_law_citations("code", {278: f"eligible by_area powers {_COUNTING}"})
+    | _map_rules_to_law_citations("property", {13: "demand_share", 14: "notice_days"}),
 )
-MEMBER_ASSEMBLY = _derive_procedure(
+MEMBER_ASSEMBLY = _copy_procedure_with_changes(
     _VOTING,
     "member_assembly",
     "集体经济组织成员大会",
@@ -157,11 +157,11 @@ MEMBER_ASSEMBLY = _derive_procedure(
     base="entitled",
     proxies=3,
     powers="collective",
-    sources=_build_figure_sources(
+    sources=_map_rules_to_law_citations(
         "collectives", {26: "powers", 27: f"eligible notice_days {_COUNTING}", 46: "material_days"}
     ),
 )
-MEMBER_DELEGATES = _derive_procedure(
+MEMBER_DELEGATES = _copy_procedure_with_changes(
     MEMBER_ASSEMBLY,
     "member_delegates",
     "集体经济组织成员代表大会",
@@ -171,16 +171,18 @@ MEMBER_DELEGATES = _derive_procedure(
     representatives_least=21,
     proxies=0,
     powers="collective_delegated",
-    sources=_build_figure_sources(
+    sources=_map_rules_to_law_citations(
         "collectives", {28: "eligible representatives_least powers majority base", 46: "material_days"}
     ),
 )
 
 
-def _derive_appraisal_procedure(body: Procedure, code: str, title: str, title_en: str, source: str) -> Procedure:
+def _build_committee_appraisal_procedure(
+    body: Procedure, code: str, title: str, title_en: str, source: str
+) -> Procedure:
     """Build the procedure by which representatives appraise the committee; it passes no resolutions."""
     sources = {name: one for name, one in body.sources.items() if name != "majority"}
-    return _derive_procedure(
+    return _copy_procedure_with_changes(
         body,
         code,
         title,
@@ -199,7 +201,7 @@ def _derive_appraisal_procedure(body: Procedure, code: str, title: str, title_en
 
 STATUTORY = (
     ASSEMBLY,
-    _derive_procedure(
+    _copy_procedure_with_changes(
         ASSEMBLY,
         "household_assembly",
         "居民会议（每户一位代表）",
@@ -207,7 +209,7 @@ STATUTORY = (
         eligible="households",
     ),
     DELEGATES,
-    _derive_appraisal_procedure(
+    _build_committee_appraisal_procedure(
         DELEGATES,
         "yearly_appraisal",
         "居委会成员民主评议",
@@ -215,7 +217,7 @@ STATUTORY = (
         format_citation("residents", 37),
     ),
     VILLAGE_ASSEMBLY,
-    _derive_procedure(
+    _copy_procedure_with_changes(
         VILLAGE_ASSEMBLY,
         "village_households",
         "村民会议（每户一位代表）",
@@ -224,7 +226,7 @@ STATUTORY = (
         quorum=TWO_THIRDS,
     ),
     VILLAGE_DELEGATES,
-    _derive_appraisal_procedure(
+    _build_committee_appraisal_procedure(
         VILLAGE_DELEGATES,
         "village_appraisal",
         "村委会成员民主评议",
@@ -232,14 +234,14 @@ STATUTORY = (
         format_citation("villagers", 38),
     ),
     VILLAGE_GROUP,
-    _derive_procedure(
+    _copy_procedure_with_changes(
         VILLAGE_GROUP,
         "group_households",
         "村民小组会议（每户一位代表）",
         "Village group meeting (one for each household)",
         eligible="households",
     ),
-    _derive_procedure(
+    _copy_procedure_with_changes(
         _VOTING,
         "supervisors",
         "居（村）务监督委员会会议",
@@ -248,10 +250,10 @@ STATUTORY = (
         convenes=("supervisors",),
         eligible="supervisors",
         powers="everyday",
-        sources=_build_figure_sources("residents", {30: "powers", 36: "eligible"}),
+        sources=_map_rules_to_law_citations("residents", {30: "powers", 36: "eligible"}),
     ),
     OWNERS,
-    _derive_procedure(
+    _copy_procedure_with_changes(
         OWNERS,
         "owners_major",
         "业主大会（重大事项）",

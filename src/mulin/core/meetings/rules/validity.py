@@ -9,9 +9,9 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.core.i18n.language import format_short_date
-from mulin.core.meetings.rules.composition import list_call_violations, list_roll_violations
+from mulin.core.meetings.rules.composition import list_meeting_announcement_faults, list_representative_roll_violations
 from mulin.core.meetings.rules.powers import list_obstacles_to_resolution, list_obstacles_to_vote
-from mulin.core.meetings.rules.presence import count_entitled_voters, describe_missing_quorum, list_eligible_roll_lines
+from mulin.core.meetings.rules.presence import count_entitled_voters, describe_missing_quorum, list_roll_lines_with_vote
 from mulin.core.meetings.rules.procedure import Procedure
 from mulin.core.meetings.rules.state import HELD_PHASES, AgendaItemState, MeetingPhase, MeetingState
 from mulin.core.meetings.rules.time_formats import to_local_date
@@ -30,7 +30,7 @@ class ProcedureViolation:
     blocks: bool = True
 
 
-def list_action_violations(
+def list_meeting_action_violations(
     procedure: Procedure, meeting: MeetingState, act: str, at: datetime, item: int | None = None
 ) -> list[ProcedureViolation]:
     """List the procedure violations that an action would cause at a moment; empty if there are none.
@@ -77,9 +77,12 @@ def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, po
     return describe_short_notice_period(procedure, meeting.starts_at, posted_at)
 
 
-def _check_representatives(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
-    yield from (ProcedureViolation("representatives", words) for words in list_roll_violations(procedure, meeting))
-    there = list_eligible_roll_lines(procedure, meeting)
+def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
+    yield from (
+        ProcedureViolation("representatives", words)
+        for words in list_representative_roll_violations(procedure, meeting)
+    )
+    there = list_roll_lines_with_vote(procedure, meeting)
     have, least = len(there), procedure.representatives_least
     if have < least:
         facts = {"short": least - have, "least": least, "have": have}
@@ -97,7 +100,7 @@ def _check_representatives(procedure: Procedure, meeting: MeetingState) -> Itera
             )
 
 
-def _check_posting_notice(
+def _check_notice_may_be_posted(
     procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if not meeting.items:
@@ -106,7 +109,7 @@ def _check_posting_notice(
         yield ProcedureViolation("time", _("还没有定开会的时间和地点。"))
     elif words := describe_late_meeting_notice(procedure, meeting, at):
         yield ProcedureViolation("notice", words)
-    yield from _check_representatives(procedure, meeting)
+    yield from _check_representatives_on_roll(procedure, meeting)
 
 
 def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
@@ -122,7 +125,7 @@ def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Ite
         yield ProcedureViolation("notice", words)
 
 
-def _check_opening_meeting(
+def _check_meeting_may_open(
     procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.NOTICED or meeting.starts_at is None:
@@ -134,16 +137,16 @@ def _check_opening_meeting(
     if not meeting.items:
         yield ProcedureViolation("agenda", _("还没有议题：通知上要写明议什么。"))
     yield from _check_notice_was_posted(procedure, meeting)
-    yield from (ProcedureViolation("call", words) for words in list_call_violations(procedure, meeting))
+    yield from (ProcedureViolation("call", words) for words in list_meeting_announcement_faults(procedure, meeting))
     late = procedure.material_first and any(
-        _is_material_late(meeting, one) for one in meeting.items.values() if not one.unannounced
+        _is_agenda_material_late(meeting, one) for one in meeting.items.values() if not one.unannounced
     )
     if late and meeting.material_by:
         yield ProcedureViolation(
             "material",
             _("听证材料最晚要在 %(day)s 送到，否则要改期。") % {"day": format_short_date(meeting.material_by)},
         )
-    yield from _check_representatives(procedure, meeting)
+    yield from _check_representatives_on_roll(procedure, meeting)
     if procedure.quorum is not None and not count_entitled_voters(meeting):
         yield ProcedureViolation("entitled", _("还没有写应到多少人，算不出够不够法定人数。"))
     elif not early and (words := describe_missing_quorum(procedure, meeting, at)):
@@ -162,12 +165,12 @@ def _check_quorum(
         yield ProcedureViolation("quorum", words)
 
 
-def _is_material_late(meeting: MeetingState, item: AgendaItemState) -> bool:
+def _is_agenda_material_late(meeting: MeetingState, item: AgendaItemState) -> bool:
     by: date | None = meeting.material_by
     return by is not None and (item.material_at is None or to_local_date(item.material_at) > by)
 
 
-def _check_holding_vote(
+def _check_vote_may_be_held(
     procedure: Procedure, meeting: MeetingState, at: datetime, order: int | None
 ) -> Iterator[ProcedureViolation]:
     if procedure.majority is None:
@@ -186,7 +189,7 @@ def _check_holding_vote(
         yield ProcedureViolation("unannounced", _("这个议题没有写进通知，今天只能谈，不能表决。"))
     if item.purpose in ("inform", "hear"):
         yield ProcedureViolation("purpose", _("这个议题不是拿来表决的。"))
-    elif _is_material_late(meeting, item):
+    elif _is_agenda_material_late(meeting, item):
         by = format_short_date(meeting.material_by) if meeting.material_by else ""
         yield ProcedureViolation("material", _("材料没有在 %(day)s 以前送到，今天不能表决。") % {"day": by})
     yield from (
@@ -195,7 +198,7 @@ def _check_holding_vote(
     yield from _check_quorum(procedure, meeting, at, order)
 
 
-def _check_passing_resolution(
+def _check_resolution_may_pass(
     procedure: Procedure, meeting: MeetingState, at: datetime, order: int | None
 ) -> Iterator[ProcedureViolation]:
     if order is not None:
@@ -206,7 +209,7 @@ def _check_passing_resolution(
         )
 
 
-def _check_closing_meeting(
+def _check_meeting_may_close(
     _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is not MeetingPhase.OPEN or meeting.opened_at is None or at < meeting.opened_at:
@@ -218,7 +221,7 @@ def _check_closing_meeting(
         )
 
 
-def _check_posting_minutes(
+def _check_minutes_may_be_posted(
     _procedure: Procedure, meeting: MeetingState, at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
@@ -231,7 +234,7 @@ def _check_posting_minutes(
         yield ProcedureViolation("late", _("纪要晚了 %(late)s 天：应当在 %(by)s 以前公布。") % facts, blocks=False)
 
 
-def _check_confirming_minutes(
+def _check_minutes_may_be_confirmed(
     _procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if meeting.phase is MeetingPhase.CONFIRMED:
@@ -240,7 +243,7 @@ def _check_confirming_minutes(
         yield ProcedureViolation("minutes", _("还没有公布纪要，不能确认。"))
 
 
-def _check_posting_resolution(
+def _check_resolution_may_be_posted(
     procedure: Procedure, meeting: MeetingState, _at: datetime, _item: int | None
 ) -> Iterator[ProcedureViolation]:
     if procedure.majority is None:
@@ -252,12 +255,12 @@ def _check_posting_resolution(
 _CHECKS_BY_ACTION: dict[
     str, Callable[[Procedure, MeetingState, datetime, int | None], Iterator[ProcedureViolation]]
 ] = {
-    "notice": _check_posting_notice,
-    "open": _check_opening_meeting,
-    "vote": _check_holding_vote,
-    "close": _check_closing_meeting,
-    "post_minutes": _check_posting_minutes,
-    "confirm": _check_confirming_minutes,
-    "resolve": _check_passing_resolution,
-    "post_resolution": _check_posting_resolution,
+    "notice": _check_notice_may_be_posted,
+    "open": _check_meeting_may_open,
+    "vote": _check_vote_may_be_held,
+    "close": _check_meeting_may_close,
+    "post_minutes": _check_minutes_may_be_posted,
+    "confirm": _check_minutes_may_be_confirmed,
+    "resolve": _check_resolution_may_pass,
+    "post_resolution": _check_resolution_may_be_posted,
 }

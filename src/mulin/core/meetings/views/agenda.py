@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
-from mulin.core.meetings.actions.posting import NOTICE, format_material_role
+from mulin.core.meetings.actions.posting import NOTICE, format_agenda_attachment_role
 from mulin.core.meetings.forms.preparation import MaterialForm, NoticePostedForm
 from mulin.core.meetings.forms.scheduling import AgendaItemForm, RemoveAgendaItemForm
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
@@ -78,7 +78,7 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def upload_item_material(request: Request, number: str, order: int) -> HttpResponse:
+def upload_agenda_item_material(request: Request, number: str, order: int) -> HttpResponse:
     """Show and handle the form that publishes an agenda item's reading material."""
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
     state = queries.load_meeting_state(row)
@@ -88,13 +88,15 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
     def save_agenda_material(form: MaterialForm) -> None:
         file = form.cleaned_data.pop("file")
         files = [file.read()] if file else []
-        actions.publish_item_material(number=number, order=order, files=files, by=by, now=now, **form.cleaned_data)
+        actions.publish_agenda_item_material(
+            number=number, order=order, files=files, by=by, now=now, **form.cleaned_data
+        )
 
     def build_material_page_context() -> dict[str, Any]:
         return {
             "item": state.items[order],
             "late": state.material_by is not None and to_local_date(now) > state.material_by,
-            "files": list(row.thread.attachments.filter(role=format_material_role(order)).order_by("pk")),
+            "files": list(row.thread.attachments.filter(role=format_agenda_attachment_role(order)).order_by("pk")),
         }
 
     action = Action(
@@ -112,7 +114,7 @@ def upload_item_material(request: Request, number: str, order: int) -> HttpRespo
 
 
 @declare_page_access(verb="meeting.call", post=True)
-def enter_notice_posting(request: Request, number: str) -> HttpResponse:
+def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
 

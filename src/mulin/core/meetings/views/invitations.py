@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.forms.preparation import InvitationAnswerForm, MeetingInvitationForm
-from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
@@ -23,7 +23,7 @@ from mulin.core.workbench import Action, serve_action
 def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     """Show and handle the invitation form, beside those already invited; it reopens for the next invitee."""
     row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
-    units = list_groups_near_meeting(row).filter(answers=True)
+    units = list_groups_in_meeting_area(row).filter(answers=True)
 
     def send_invitation(form: MeetingInvitationForm) -> str:
         actions.invite_to_meeting(number=number, by=by, now=now, **form.cleaned_data)

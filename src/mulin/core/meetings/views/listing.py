@@ -59,7 +59,7 @@ def build_meeting_status_cell(row: Meeting) -> Cell:
     return Cell(text, style=style)
 
 
-def _build_title_cell(row: Meeting) -> Cell:
+def _build_meeting_title_cell(row: Meeting) -> Cell:
     return Cell(
         translate_stored_text(row.title),
         href=reverse("meetings:keep", args=[row.thread.number]),
@@ -68,7 +68,7 @@ def _build_title_cell(row: Meeting) -> Cell:
 
 
 COLUMNS = (
-    Column(_("会议"), _build_title_cell, sort="title"),
+    Column(_("会议"), _build_meeting_title_cell, sort="title"),
     Column(_("状态"), build_meeting_status_cell, sort="state"),
     Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
     Column(_("社区"), lambda row: row.place.title, sort="place_path"),

@@ -28,7 +28,7 @@ def get_managed_meeting_or_404(request: Request, number: str) -> Meeting:
     return row
 
 
-def list_groups_near_meeting(row: Meeting) -> QuerySet[Group]:
+def list_groups_in_meeting_area(row: Meeting) -> QuerySet[Group]:
     """List the active organisations of a meeting's community and of the sub-district."""
     root = row.place_path.partition("/")[0] + "/"
     here = Q(place_path__startswith=row.place_path) | Q(place_path=root)

@@ -62,13 +62,13 @@ class RollPasteTarget:
             )
             for who in party
         ]
-        added = actions.add_to_roll(lines=lines, **how)
+        added = actions.add_to_meeting_roll(lines=lines, **how)
         self.meeting.roll.filter(uuid__in=[row.uuid for row in added]).update(line_key=line_key)
 
     def remove_party(self, line_key: str) -> None:
         """Remove from the roll the people who came from one pasted line."""
         for row in self.meeting.roll.filter(line_key=line_key).order_by("pk"):
-            actions.remove_from_roll(listed=row.uuid, **self._build_action_kwargs())
+            actions.remove_from_meeting_roll(listed=row.uuid, **self._build_action_kwargs())
 
 
 @declare_page_access(verb="meeting.call", post=True)

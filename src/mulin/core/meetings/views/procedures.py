@@ -20,7 +20,7 @@ from mulin.core.meetings.forms.procedures import ProcedureForm
 from mulin.core.meetings.models import LocalFigures, Meeting
 from mulin.core.meetings.queries.procedures import (
     get_latest_local_rules,
-    group_procedures_by_sequence,
+    group_multi_meeting_procedures,
     list_app_rules_in_force,
     list_rule_versions,
 )
@@ -54,7 +54,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
     """Show all procedures in force today, each with a one-line summary."""
     place = _find_requested_community(request)
     today, path = to_local_date(timezone.now()), place.path if place else ""
-    found = group_procedures_by_sequence(queries.list_procedures_in_force(today, path))
+    found = group_multi_meeting_procedures(queries.list_procedures_in_force(today, path))
     groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
     others = [
         (kind, [(one, kind.in_short(one)) for one in list_app_rules_in_force(kind, today, path)])
@@ -65,7 +65,7 @@ def list_procedures_page(request: Request) -> HttpResponse:
     return render(request, "meetings/procedures.html", {"groups": groups, "place": place, "others": others})
 
 
-def _list_versions_or_404(code: str, place: Place | None) -> list[Any]:
+def _list_rule_versions_or_404(code: str, place: Place | None) -> list[Any]:
     versions = list_rule_versions(code, place.path if place else "")
     if not versions or getattr(versions[0], "steps", None):
         raise Http404
@@ -92,7 +92,7 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
         place = meeting.place if meeting.place.kind in COMMUNITIES else None
     else:
         place = _find_requested_community(request)
-    versions = _list_versions_or_404(code, place)
+    versions = _list_rule_versions_or_404(code, place)
     current = next((one for one in versions if one.starts_on <= today), versions[-1])
     one = held = next((one for one in versions if one.starts_on.isoformat() == version), current)
     if meeting and (followed := queries.load_meeting_state(meeting).procedure):
@@ -152,7 +152,7 @@ def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> Ht
 @declare_page_access(verb=VERB, post=True)
 def edit_procedure(request: Request, code: str) -> HttpResponse:
     """Show and handle the form that changes a meeting procedure's rules for the whole sub-district."""
-    return _serve_procedure_form(request, _list_versions_or_404(code, None)[0], None)
+    return _serve_procedure_form(request, _list_rule_versions_or_404(code, None)[0], None)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -160,7 +160,7 @@ def edit_local_procedure(request: Request, code: str, community: str) -> HttpRes
     """Show and handle the form that changes a meeting procedure's rules for one community."""
     place = gate.get_visible_or_404(list_communities(), request.viewer, "read", code=community)
     require_permission_at(request.viewer, rule_kinds.get_rule_kind(code).verb, place.path)
-    if _list_versions_or_404(code, None)[0].held_in not in ("", place.kind):
+    if _list_rule_versions_or_404(code, None)[0].held_in not in ("", place.kind):
         raise Http404
     return _serve_procedure_form(
         request, get_latest_local_rules(code, place.path, to_local_date(timezone.now())), place

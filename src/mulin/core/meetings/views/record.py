@@ -65,7 +65,7 @@ def build_meeting_link(row: Meeting) -> Link:
     return Link(translate_stored_text(row.title), reverse("meetings:keep", args=[row.thread.number]))
 
 
-def _build_facts_context(row: Meeting, state: rules.MeetingState) -> dict[str, Any]:
+def _build_meeting_sidebar_context(row: Meeting, state: rules.MeetingState) -> dict[str, Any]:
     procedure = state.procedure
     return {
         "meeting": row,
@@ -86,14 +86,17 @@ def build_meeting_subject(
         number=row.thread.number,
         parent=Link(TITLE, reverse("meetings:desk")),
         facts=facts or "meetings/facts.html",
-        context=lambda: {**_build_facts_context(row, queries.load_meeting_state(row)), **context()},
+        context=lambda: {**_build_meeting_sidebar_context(row, queries.load_meeting_state(row)), **context()},
     )
 
 
-def _build_available_links(row: Meeting, plan: queries.MeetingProgress) -> dict[str, Link]:
+def _build_preparation_step_links(row: Meeting, plan: queries.MeetingProgress) -> dict[str, Link]:
     """Return links to the meeting's pages that can be opened now, keyed by preparation step."""
     number, procedure = row.thread.number, plan.state.procedure
-    running, before = _is_upcoming_or_open(plan), _is_upcoming_or_open(plan) and row.state != Meeting.State.OPEN
+    running, before = (
+        _is_meeting_upcoming_or_open(plan),
+        _is_meeting_upcoming_or_open(plan) and row.state != Meeting.State.OPEN,
+    )
     preparing, other = _("会前准备"), _("其他")
     call = _("修改时间地点") if plan.step != "call" else _("改期") if row.starts_at else _("安排会议")
     pages = {
@@ -114,7 +117,7 @@ def _build_available_links(row: Meeting, plan: queries.MeetingProgress) -> dict[
     }
 
 
-def _is_upcoming_or_open(plan: queries.MeetingProgress) -> bool:
+def _is_meeting_upcoming_or_open(plan: queries.MeetingProgress) -> bool:
     return plan.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
 
 
@@ -140,7 +143,7 @@ def _find_next_meeting_step(
     return MeetingNextStep(link, texts[plan.step])
 
 
-def _list_deadlines(row: Meeting, plan: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
+def _list_meeting_deadlines(row: Meeting, plan: queries.MeetingProgress, today: date) -> list[tuple[str, Any]]:
     state = plan.state
     unsent = row.prepare_by and any(not item.material_at for item in state.items.values())
     days = (
@@ -161,17 +164,19 @@ def _build_meeting_record_context(
     viewer, state = request.viewer, plan.state
     threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
     subjects = {
-        order: (subject, against) for order, _item, subject, against in plan.subjects if _is_upcoming_or_open(plan)
+        order: (subject, against)
+        for order, _item, subject, against in plan.subjects
+        if _is_meeting_upcoming_or_open(plan)
     }
     headings = MEETING_HEADINGS | {verb: one for part in extensions for verb, one in part.headings.items()}
     return {
         **{name: value for part in extensions for name, value in part.context.items()},
-        **_build_facts_context(row, state),
+        **_build_meeting_sidebar_context(row, state),
         "plan": plan,
         "turn": turn,
         "status": build_meeting_status_cell(row),
-        "deadlines": _list_deadlines(row, plan, to_local_date(timezone.now())),
-        "running": _is_upcoming_or_open(plan),
+        "deadlines": _list_meeting_deadlines(row, plan, to_local_date(timezone.now())),
+        "running": _is_meeting_upcoming_or_open(plan),
         "items": [
             (order, item, threads.get(item.about), subjects.get(order)) for order, item in sorted(state.items.items())
         ],
@@ -193,7 +198,7 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
         queries.build_meeting_progress(row, now=now),
         [extend(request, row) for extend in _extenders.values()],
     )
-    links = _build_available_links(row, plan)
+    links = _build_preparation_step_links(row, plan)
     added = next((part.turn for part in extensions if part.turn), None)
     turn = added if added and added.first else _find_next_meeting_step(row, plan, links, to_local_date(now)) or added
     context = partial(_build_meeting_record_context, request, row, plan, extensions, turn)

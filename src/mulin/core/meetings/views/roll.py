@@ -25,10 +25,10 @@ from mulin.core.meetings.forms.preparation import AddToRollForm, PublishNameForm
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.personal_data import ERASED_NAME
 from mulin.core.meetings.queries.name_matching import match_pasted_names
-from mulin.core.meetings.queries.preparation import list_previous_roll
+from mulin.core.meetings.queries.preparation import list_previous_meeting_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
-from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_near_meeting
+from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
 from mulin.core.people.call_button import build_call_cell
 from mulin.core.records.days import to_local_date
@@ -53,7 +53,7 @@ TITLE = gettext_lazy("应到名单")
 EDITABLE_STATES = frozenset({Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.INQUORATE})
 
 
-def _collect_new_roll_lines(
+def _collect_people_to_add_to_roll(
     form: AddToRollForm, meeting: Meeting, before: list[Listed], by: Viewer, now: datetime
 ) -> list[actions.NewRollLine]:
     """List everybody to add to a meeting's roll: picked, typed, in the chosen group or on the previous roll."""
@@ -74,7 +74,7 @@ def _collect_new_roll_lines(
     return lines
 
 
-def _build_roll_page_subject(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
+def _build_roll_page_header(row: Meeting, context: Callable[[], Mapping[str, Any]], facts: str = "") -> ActionSubject:
     url = reverse("meetings:roll", args=[row.thread.number])
     return replace(
         build_meeting_subject(row, context, facts=facts), title=TITLE, url=url, parent=build_meeting_link(row)
@@ -84,18 +84,18 @@ def _build_roll_page_subject(row: Meeting, context: Callable[[], Mapping[str, An
 def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingState) -> HttpResponse:
     """Serve the form that adds people to a roll: by search, pasted, a whole group or the previous roll."""
     by, now, words = request.viewer, timezone.now(), request.GET.get("q", "")[:120]
-    before = list_previous_roll(row) if row.procedure else []
+    before = list_previous_meeting_roll(row) if row.procedure else []
 
     def add_people(form: AddToRollForm) -> str:
-        actions.add_to_roll(
-            number=row.thread.number, lines=_collect_new_roll_lines(form, row, before, by, now), by=by, now=now
+        actions.add_to_meeting_roll(
+            number=row.thread.number, lines=_collect_people_to_add_to_roll(form, row, before, by, now), by=by, now=now
         )
         return f"{request.path}?do=add" if words else request.path  # whoever searches has more names to find
 
     form = partial(
         AddToRollForm,
         found=queries.search_possible_attendees(words, row, by),
-        groups=list_groups_near_meeting(row).filter(memberships__isnull=False).distinct(),
+        groups=list_groups_in_meeting_area(row).filter(memberships__isnull=False).distinct(),
         last=len(before),
         adults=bool(state.procedure and state.procedure.least_age),
         capacities=ELIGIBLE[state.procedure.eligible] if state.procedure else (),
@@ -110,7 +110,7 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
         intro="meetings/roll_search.html",
     )
     return serve_action(
-        request, _build_roll_page_subject(row, lambda: {"words": words}, "meetings/roll_facts.html"), action
+        request, _build_roll_page_header(row, lambda: {"words": words}, "meetings/roll_facts.html"), action
     )
 
 
@@ -119,7 +119,7 @@ def _build_remove_from_roll_action(request: Request, number: str, lines: Sequenc
         by, now = request.viewer, timezone.now()
         with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
-                actions.remove_from_roll(number=number, listed=line.uuid, by=by, now=now)
+                actions.remove_from_meeting_roll(number=number, listed=line.uuid, by=by, now=now)
 
     return Action(_("移出名单"), remove_people, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。"))
 
@@ -140,7 +140,7 @@ def _build_publish_names_action(request: Request, number: str, lines: Sequence[L
     )
 
 
-def _build_name_cell(line: Listed) -> Cell:
+def _build_roll_member_name_cell(line: Listed) -> Cell:
     if line.person is None:
         return Cell(line.name, note=_("未关联居民档案，请另行通知"))
     tags = ((_("已迁出或去世"), "warm"),) if line.person.left_on else ()
@@ -152,7 +152,7 @@ def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
         return reverse(name, args=[row.thread.number, line.uuid])
 
     return [
-        Column(_("姓名"), _build_name_cell, sort="name"),
+        Column(_("姓名"), _build_roll_member_name_cell, sort="name"),
         Column(
             _("身份"),
             lambda line: Cell(line.get_capacity_display(), tags=((_("利害相关"), "gold"),) if line.affected else ()),
@@ -194,7 +194,7 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
         title=TITLE,
         subtitle=number,
         parent=build_meeting_link(row),
-        rows=queries.list_visible_roll(row, request.viewer),
+        rows=queries.list_visible_meeting_roll(row, request.viewer),
         columns=_build_roll_columns(row, request.viewer),
         filters=[
             SearchFilter(_("姓名"), ["name"], name="name"),
@@ -219,25 +219,25 @@ def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     return serve_list(request, listing, "meetings/roll.html", {"against": against})
 
 
-def _serve_roll_line_action(
+def _serve_action_on_roll_member(
     request: Request, number: str, listed: UUID, build: Callable[[Request, str, list[Listed]], Action]
 ) -> HttpResponse:
     row = get_managed_meeting_or_404(request, number)
-    line = queries.list_visible_roll(row, request.viewer).filter(uuid=listed).first()
+    line = queries.list_visible_meeting_roll(row, request.viewer).filter(uuid=listed).first()
     if line is None:  # a colleague removed the line, or the button was pressed twice
         messages.warning(request, _("名单上没有这一位。"))
         return redirect("meetings:roll", number)
     action = replace(build(request, number, [line]), intro="meetings/roll_line.html")
-    return serve_action(request, _build_roll_page_subject(row, lambda: {"line": line}), action)
+    return serve_action(request, _build_roll_page_header(row, lambda: {"line": line}), action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def confirm_roll_removal(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Show and handle the form that removes a person from a meeting's roll."""
-    return _serve_roll_line_action(request, number, listed, _build_remove_from_roll_action)
+    return _serve_action_on_roll_member(request, number, listed, _build_remove_from_roll_action)
 
 
 @declare_page_access(verb="meeting.call", post=True)
 def edit_roll_name_visibility(request: Request, number: str, listed: UUID) -> HttpResponse:
     """Show and handle the form that sets whether a name on a meeting's roll is public."""
-    return _serve_roll_line_action(request, number, listed, _build_publish_names_action)
+    return _serve_action_on_roll_member(request, number, listed, _build_publish_names_action)

@@ -24,13 +24,13 @@ from mulin.core.meetings.forms.scheduling import (
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries.electorate import count_electorate
 from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
-from mulin.core.meetings.rules.procedure_text import list_procedure_figures
+from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
 from mulin.core.meetings.rules.validity import describe_late_meeting_notice, describe_short_notice_period
 from mulin.core.meetings.views.listing import TITLE
 from mulin.core.meetings.views.page_context import (
     find_viewer_community,
     get_managed_meeting_or_404,
-    list_groups_near_meeting,
+    list_groups_in_meeting_area,
 )
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.places import bookings
@@ -62,7 +62,7 @@ def add_meeting(request: Request) -> HttpResponse:
         title=TITLE,
         url=reverse("meetings:desk"),
         facts="meetings/new_facts.html",
-        context=lambda: {"rules": chosen, "figures": list(list_procedure_figures(chosen)) if chosen else []},
+        context=lambda: {"rules": chosen, "figures": list(list_procedure_rules_for_display(chosen)) if chosen else []},
     )
     action = Action(
         _("新建会议"),
@@ -97,7 +97,7 @@ def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime,
         "room": row.room,
         "hours": row.hours,
         "convenor": row.convenor
-        or list_groups_near_meeting(row).filter(kind=GroupKind.COMMITTEE, place_path=row.place_path).first(),
+        or list_groups_in_meeting_area(row).filter(kind=GroupKind.COMMITTEE, place_path=row.place_path).first(),
         "entitled": state.entitled or None,
         "notice": row.notice,
         **{name: getattr(state, name) or None for name in ("urgent", "part", "women", "area")},
@@ -106,7 +106,7 @@ def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime,
     parts = Place.objects.filter(path__startswith=row.place_path).exclude(kind=Kind.DOOR).order_by("path")
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(
-        *sent, groups=list_groups_near_meeting(row), parts=parts, procedures=procedures, initial=initial
+        *sent, groups=list_groups_in_meeting_area(row), parts=parts, procedures=procedures, initial=initial
     )
     if form.chosen.eligible in ("residents", "households") and (state.part or not form.chosen.of_part):
         hint = _("登记的成年人有 %(adults)s 位，共 %(households)s 户；有名单就按名单算")

@@ -59,10 +59,10 @@ class Account:
 
     def __init__(self, prefix: str) -> None:
         self.id, self.secret = (get_required_gateway_setting(f"{prefix}_{name}") for name in ("ID", "SECRET"))
-        self.templates = {str(TemplateKind.NEWS): _read_template(prefix, "")}
+        self.templates = {str(TemplateKind.NEWS): _read_message_template_settings(prefix, "")}
         for form in set(TemplateKind) - {TemplateKind.NEWS}:
             if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):
-                self.templates[form] = _read_template(prefix, f"_{form.name}")
+                self.templates[form] = _read_message_template_settings(prefix, f"_{form.name}")
         self.template, self.variables = (
             self.templates[TemplateKind.NEWS].code,
             self.templates[TemplateKind.NEWS].variables,
@@ -83,7 +83,7 @@ class Account:
         return template_filling.fill_template_variables(fitted, general, is_within_limit)
 
 
-def _read_template(prefix: str, suffix: str) -> Template:
+def _read_message_template_settings(prefix: str, suffix: str) -> Template:
     code, name = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}"), f"{prefix}_VARIABLES{suffix}"
     pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(name))]
     variables = {pair[0]: pair[-1] for pair in pairs}

@@ -43,7 +43,7 @@ def _join_sentences(*parts: str) -> str:
     return text
 
 
-def _list_text_splits(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
+def _list_ways_to_split_text(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
     """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma."""
     names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
     if not text:
@@ -75,13 +75,13 @@ def _list_variable_arrangements(message: Message, template: Template) -> Iterato
         titles.append(("", ""))
     for title, heading in titles:
         for body in bodies:
-            for texts in _list_text_splits(
+            for texts in _list_ways_to_split_text(
                 heading + _join_sentences(body, ours["note"]), template, len(heading + body)
             ):
                 yield ours | {"title": title, "news": "", "note": ""} | texts
 
 
-def _are_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
+def _are_template_values_accepted(values: Mapping[str, str], template: Template, accepts: Accepts) -> bool:
     return all(accepts(name, ours, values[ours]) for name, ours in template.variables.items() if values.get(ours))
 
 
@@ -94,7 +94,7 @@ def fit_message_to_template(
     """
     for form in dict.fromkeys((message.form, TemplateKind.NEWS)):
         for values in _list_variable_arrangements(message, templates[form]) if form in templates else ():
-            if _are_values_accepted(values, templates[form], accepts):
+            if _are_template_values_accepted(values, templates[form], accepts):
                 return replace(message, form=form, variables={**message.variables, **values})
     general = templates[TemplateKind.NEWS]
     news, note, title = (_collapse_to_one_line(message.variables.get(name, "")) for name in ("news", "note", "title"))
@@ -103,7 +103,7 @@ def fit_message_to_template(
     for text in [*([f"{news}{MORE}"] if note else []), notice]:
         shorter = replace(message, variables=blank | {"title": title, "news": text})
         for values in _list_variable_arrangements(shorter, general):
-            if _are_values_accepted(values, general, accepts):
+            if _are_template_values_accepted(values, general, accepts):
                 return replace(message, form=TemplateKind.NEWS, variables=blank | values, whole=False)
     return replace(message, form=TemplateKind.NEWS, variables=blank | {"title": title, "news": notice}, whole=False)
 

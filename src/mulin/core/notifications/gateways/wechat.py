@@ -52,7 +52,7 @@ def _post_to_wechat(path: str, body: dict[str, Any]) -> dict[str, Any]:
     )
 
 
-def _load_envelope_from_settings(app_id: str) -> WeChatEnvelope | None:
+def _load_wechat_verifier_from_settings(app_id: str) -> WeChatEnvelope | None:
     """Read the settings for receiving WeChat messages; return None without a token."""
     token, key = (settings.MULIN_GATEWAYS.get(f"MULIN_WECHAT_{name}", "") for name in ("TOKEN", "AES_KEY"))
     if key and not token:
@@ -72,7 +72,7 @@ class OfficialAccount(FittingGateway):
     def __init__(self, _way: str) -> None:
         self.account = Account("MULIN_WECHAT")
         self.credentials = {"appid": self.account.id, "secret": self.account.secret}
-        self.envelope = _load_envelope_from_settings(self.account.id)
+        self.envelope = _load_wechat_verifier_from_settings(self.account.id)
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the template's name gives the type

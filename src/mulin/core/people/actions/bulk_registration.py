@@ -84,7 +84,7 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
                 search.index_person(person)
                 person.save(update_fields=[*UPDATED_FIELDS])
         for start in range(0, len(returned), BATCH):
-            departures.record_return(returned[start : start + BATCH], by=by, now=now)
+            departures.record_return_of_departed_people(returned[start : start + BATCH], by=by, now=now)
         for start in range(0, len(moved), BATCH):
             publish_event(PeopleMoved(tuple(moved[start : start + BATCH]), now))
     return new

@@ -14,7 +14,7 @@ from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.people.queries import load_consent_facts
+from mulin.core.people.queries import load_person_consent_data
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
@@ -53,7 +53,7 @@ def record_consent(
         raise Refusal(_("同意的事情请写编号。"))
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
-        known, day = load_consent_facts(person), to_local_date(now)
+        known, day = load_person_consent_data(person), to_local_date(now)
         if given_by is not None and not consent.may_act_as_delegate(known, str(given_by.uuid), purpose, day):
             raise Refusal(_("%(name)s 没有受托代为同意这一项，请先登记委托。") % {"name": given_by.name})
         if given_by is None and consent.may_be_under_14(known.birth_year, day, known.birth_date):

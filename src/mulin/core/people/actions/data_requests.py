@@ -24,7 +24,7 @@ from mulin.core.people.actions.registration import update_person
 from mulin.core.people.entry_text import KIND
 from mulin.core.people.erasure import AppErasureResult, erase_person
 from mulin.core.people.models import DataRequest, Person
-from mulin.core.people.queries import load_consent_facts
+from mulin.core.people.queries import load_person_consent_data
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -72,7 +72,7 @@ def _require_identity_proof(person: Person, proof: str, delegate: Person | None,
     own = bool(by.person) and by.person == str(person.uuid)
     if proof not in Proof.values or (own and proof != Proof.CARD):
         raise Refusal(_("请选是怎么证明身份的。"))
-    day, known = to_local_date(now), load_consent_facts(person)
+    day, known = to_local_date(now), load_person_consent_data(person)
     if (proof == Proof.DELEGATE) != (delegate is not None):
         raise Refusal(_("受托人来办的，请选是哪一位；本人来办的，不选受托人。"))
     if delegate is not None and not consent.may_act_as_delegate(known, str(delegate.uuid), RIGHTS, day):

@@ -19,16 +19,16 @@ BATCH = 500
 UPDATED_FIELDS = ["value", "starts_on", "ends_on", "checked_on", "checked_by", "check_due_on"]
 
 
-def _require_sensitive_permission(keys: Iterable[int], by: Viewer) -> None:
+def _require_sensitive_data_permission(keys: Iterable[int], by: Viewer) -> None:
     for path in Person.records.filter(pk__in=set(keys)).values_list("place_path", flat=True).distinct():
         require_permission_at(by, SENSITIVE, path)
 
 
-def save_imported_facts(
+def save_imported_id_numbers_and_marks(
     *, numbers: Mapping[int, str], marks: Sequence[Mark], by: Viewer, now: datetime
 ) -> list[IdentityNumber | Mark]:
     """Store imported identity numbers and new or changed resident tags (marks); return the new rows."""
-    _require_sensitive_permission([*numbers, *(mark.person_id for mark in marks)], by)
+    _require_sensitive_data_permission([*numbers, *(mark.person_id for mark in marks)], by)
     rows = [
         encryption.encrypt_identity_number(IdentityNumber(person_id=key, recorded_at=now, recorded_by=by.ref), number)
         for key, number in numbers.items()
@@ -42,16 +42,18 @@ def save_imported_facts(
     return [*rows, *new]
 
 
-def delete_imported_facts(*, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def delete_imported_id_numbers_and_marks(
+    *, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime
+) -> None:  # noqa: ARG001
     """Delete the identity numbers, or the resident tags (marks), that an import created."""
-    _require_sensitive_permission((row.person_id for row in rows), by)
+    _require_sensitive_data_permission((row.person_id for row in rows), by)
     if rows:
         type(rows[0]).objects.filter(pk__in=[row.pk for row in rows]).delete()
 
 
-def restore_mark(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def restore_resident_mark_before_import(*, mark: Mark, values: Mapping[str, Any], by: Viewer, now: datetime) -> None:  # noqa: ARG001
     """Restore the fields of a resident's tag (mark) to the values they had before an import changed them."""
-    _require_sensitive_permission([mark.person_id], by)
+    _require_sensitive_data_permission([mark.person_id], by)
     try:
         with transaction.atomic():
             Mark.objects.filter(pk=mark.pk).update(**values)

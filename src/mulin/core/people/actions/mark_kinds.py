@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.people import facts
-from mulin.core.people.mark_rules import require_allowed_subject, require_not_stored_elsewhere
+from mulin.core.people.mark_rules import require_mark_not_duplicating_field, require_no_forbidden_topic
 from mulin.core.people.models import APPROVE, SENSITIVE, Mark, MarkKind
 from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.places.models import Place
@@ -21,15 +21,15 @@ from mulin.core.refusals import Refusal, require
 LONGEST_PERIOD = 60  # months
 
 
-def _validate_kind_name(name: str, path: str, by: Viewer) -> None:
-    require_not_stored_elsewhere(name)
+def _validate_resident_mark_kind_name(name: str, path: str, by: Viewer) -> None:
+    require_mark_not_duplicating_field(name)
     others = MarkKind.objects.filter(retired_at=None).values_list("name", "place_path")
     near = {build_name_key(other) for other, at in others if at.startswith(path) or path.startswith(at)}
     taken = build_name_key(name) in near or facts.find_fact_by_heading(name, facts.list_facts(by, path))
     require(not taken, _("已经有“%(name)s”这一项了，不用再设。") % {"name": name})
 
 
-def propose_mark_kind(
+def propose_resident_mark_kind(
     *,
     place: Place,
     name: str,
@@ -51,11 +51,11 @@ def propose_mark_kind(
     require(name and purpose and ground, _("名称、用途和依据都要写，它们会写进隐私说明。"))
     require(type in MarkKind.Type.values, _("请从列表里选一项。"))
     require(1 <= months <= LONGEST_PERIOD, _("核实周期要在 1 到 %(most)s 个月之间。") % {"most": LONGEST_PERIOD})
-    require_allowed_subject(name)
-    require_allowed_subject(purpose)
+    require_no_forbidden_topic(name)
+    require_no_forbidden_topic(purpose)
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # one of two presses proposes it
-        _validate_kind_name(name, place.path, by)
+        _validate_resident_mark_kind_name(name, place.path, by)
         key = uuid4()
         return MarkKind.objects.create(
             uuid=key,
@@ -71,28 +71,28 @@ def propose_mark_kind(
         )
 
 
-def _lock_mark_kind(kind: MarkKind) -> MarkKind:
+def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
     row = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
     if row is None:
         raise Refusal(_("这个标签已经撤回、驳回或停用了。"))
     return row
 
 
-def approve_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
+def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
     """Approve a kind of resident tag (mark) that another worker proposed, adding it to the privacy notice."""
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
-        row = _lock_mark_kind(kind)
+        row = _lock_resident_mark_kind(kind)
         require(row.proposed_by != by.ref, _("自己提交的标签，要由另一位社区书记或街道办审核。"))
         if row.approved_at is None:
             row.approved_at, row.approved_by = now, by.ref
             row.save(update_fields=["approved_at", "approved_by"])
 
 
-def retire_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
+def retire_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> int:
     """Decline, withdraw or retire a kind of resident tag (mark), delete its tags and return how many."""
     with transaction.atomic():
-        row = _lock_mark_kind(kind)
+        row = _lock_resident_mark_kind(kind)
         is_own_proposal = row.approved_at is None and row.proposed_by == by.ref
         require_permission_at(by, SENSITIVE if is_own_proposal else APPROVE, row.place_path)
         row.retired_at = now

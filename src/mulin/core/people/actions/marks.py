@@ -10,8 +10,8 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.people.mark_kinds import get_mark_kinds_by_code, list_mark_kinds_at
-from mulin.core.people.mark_rules import compute_review_date, require_allowed_subject
+from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
+from mulin.core.people.mark_rules import compute_next_review_date, require_no_forbidden_topic
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
 from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.places.permission import require_permission_at
@@ -21,17 +21,21 @@ from mulin.core.refusals import Refusal, require
 LONGEST_VALUE = 80
 
 
-def clean_mark_value(kind: MarkKind, text: str) -> str:
+def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
     """Validate and normalise the detail text of a tag (mark) on a resident's record."""
     value = clean_unencrypted_text(text, LONGEST_VALUE)
-    require_allowed_subject(value)
+    require_no_forbidden_topic(value)
     require(value or kind.type != MarkKind.Type.TEXT, _("“%(name)s”要写内容。") % {"name": kind.title})
     return value
 
 
-def set_mark_checked(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
+def set_resident_mark_reviewed(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
     """Record that a resident's tag (mark) was reviewed today and set its next review date; the caller saves."""
-    mark.checked_on, mark.checked_by, mark.check_due_on = today, viewer.ref, compute_review_date(today, kind.months)
+    mark.checked_on, mark.checked_by, mark.check_due_on = (
+        today,
+        viewer.ref,
+        compute_next_review_date(today, kind.months),
+    )
 
 
 def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
@@ -49,7 +53,7 @@ def _lock_person_and_reload_mark(mark: Mark, by: Viewer) -> Mark:
     return row
 
 
-def _require_no_duplicate_mark(mark: Mark, kind: MarkKind, today: date) -> None:
+def _refuse_duplicate_resident_mark(mark: Mark, kind: MarkKind, today: date) -> None:
     """Refuse a resident's tag (mark) if the person has another of the same kind and neither has ended."""
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     if mark.ends_on is None or mark.ends_on >= today:
@@ -74,13 +78,15 @@ def add_resident_mark(
         row, today = Person.records.select_for_update(no_key=True).get(pk=person.pk), to_local_date(now)
         require_permission_at(by, SENSITIVE, row.place_path)
         require(row.merged_into_id is None, _("这份档案已经合并或删除，请重新打开。"))
-        known = next((one for one in list_mark_kinds_at([row.place_path]) if one.code == kind), None)
+        known = next((one for one in list_mark_kinds_for_places([row.place_path]) if one.code == kind), None)
         if known is None:
             raise Refusal(_("这个标签没有在这个社区启用。"))
         _validate_date_order(starts_on, ends_on)
-        mark = Mark(person=row, kind=kind, value=clean_mark_value(known, value), starts_on=starts_on, ends_on=ends_on)
-        _require_no_duplicate_mark(mark, known, today)
-        set_mark_checked(mark, known, by, today)
+        mark = Mark(
+            person=row, kind=kind, value=clean_resident_mark_detail(known, value), starts_on=starts_on, ends_on=ends_on
+        )
+        _refuse_duplicate_resident_mark(mark, known, today)
+        set_resident_mark_reviewed(mark, known, by, today)
         mark.save()
     return mark
 
@@ -92,26 +98,26 @@ def update_resident_mark(
     with transaction.atomic():
         row, kind, today = (
             _lock_person_and_reload_mark(mark, by),
-            get_mark_kinds_by_code()[mark.kind],
+            get_resident_mark_kinds_by_code()[mark.kind],
             to_local_date(now),
         )
         _validate_date_order(starts_on, ends_on)
-        row.value, row.starts_on, row.ends_on = clean_mark_value(kind, value), starts_on, ends_on
-        _require_no_duplicate_mark(row, kind, today)
-        set_mark_checked(row, kind, by, today)
+        row.value, row.starts_on, row.ends_on = clean_resident_mark_detail(kind, value), starts_on, ends_on
+        _refuse_duplicate_resident_mark(row, kind, today)
+        set_resident_mark_reviewed(row, kind, by, today)
         row.save()
     return row
 
 
-def confirm_marks(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
+def confirm_resident_marks_still_true(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
     """Record that these tags (marks) on residents' records were reviewed and are still true."""
     rows, kinds = (
         list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person")),
-        get_mark_kinds_by_code(),
+        get_resident_mark_kinds_by_code(),
     )
     for row in rows:
         require_permission_at(by, SENSITIVE, row.person.place_path)
-        set_mark_checked(row, kinds[row.kind], by, to_local_date(now))
+        set_resident_mark_reviewed(row, kinds[row.kind], by, to_local_date(now))
     Mark.objects.bulk_update(rows, ["checked_on", "checked_by", "check_due_on"])
 
 

@@ -20,7 +20,7 @@ from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.place_entries import PlaceEntryWriter, write_place_entries
+from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
@@ -35,9 +35,9 @@ SELECTABLE_FIELDS = {
 
 
 @contextmanager
-def _write_community_entries(person: Person, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
+def _open_community_register_writer(person: Person, by: Viewer, now: datetime) -> Iterator[PlaceEntryWriter]:
     path = get_community_path(person.place_path) or person.place_path
-    with write_place_entries(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as acts:
+    with write_place_register_entries(path, kind=LIST_KIND, title=LIST_TITLE, by=by, now=now) as acts:
         yield acts
 
 
@@ -73,13 +73,13 @@ def merge_people(
     if other.guest:
         taken, two_homes = [name for name in taken if name != HOME], False
     require(keep.pk != other.pk, _("这就是同一份登记。"))
-    with transaction.atomic(), _write_community_entries(keep, by, now) as acts:
+    with transaction.atomic(), _open_community_register_writer(keep, by, now) as acts:
         kept, gone = _lock_both_people(keep, other, by)
         if kept.merged_into_id or gone.merged_into_id:
             raise Refusal(_("其中一份登记已经并到别的登记里了，请重新打开这一页。"))
         work = MergeContext(kept, gone, by, now)
         if (gone if HOME in taken else kept).left_on is None:
-            departures.record_return((kept, gone), by=by, now=now)
+            departures.record_return_of_departed_people((kept, gone), by=by, now=now)
         one_lived_here = kept.left_on is None or gone.left_on is None
         merging.apply_merge_rules(work)
         kept_row = Person.records.filter(pk=kept.pk)
@@ -98,7 +98,7 @@ def merge_people(
         Merge.objects.create(other=gone, kept=kept, one_of_each=True, **made)
         kept.refresh_from_db()
         if kept.left_on and one_lived_here:
-            _apply_departure(kept, departures.has_died(kept), by, now)
+            _apply_person_departure(kept, departures.has_died(kept), by, now)
         search.index_person(kept)
         search.remove_person_from_index(gone)
         publish_event(PeopleMoved((str(kept.uuid),), now))
@@ -106,19 +106,21 @@ def merge_people(
     return kept
 
 
-def _apply_departure(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
+def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetime) -> None:  # noqa: FBT001
     departures.run_departure_handlers(person, died=died, by=by, now=now)
     publish_event(PersonLeft(str(person.uuid), now))
 
 
-def _reassign_departures(work: MergeContext, since: datetime) -> None:
+def _reassign_departures_after_unmerge(work: MergeContext, since: datetime) -> None:
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
     later = Departure.objects.filter(person=work.kept, noted_at__gte=since)
     moments, died = sorted(set(later.values_list("noted_at", flat=True))), later.filter(died=True).exists()
     work.said += departures.undo_departures(later, by=work.by, now=work.now)
     for person in (work.kept, work.other):
         if person.left_on:
-            _apply_departure(person, (died and person == work.kept) or departures.has_died(person), work.by, work.now)
+            _apply_person_departure(
+                person, (died and person == work.kept) or departures.has_died(person), work.by, work.now
+            )
         else:
             for moment in moments:
                 publish_event(PersonStayed(str(person.uuid), moment, work.now))
@@ -130,7 +132,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
     Data added since the merge stays with the kept record. `report` is called with a sentence for each
     thing that could not be restored.
     """
-    with transaction.atomic(), _write_community_entries(merge.kept, by, now) as acts:
+    with transaction.atomic(), _open_community_register_writer(merge.kept, by, now) as acts:
         kept, gone = _lock_both_people(merge.kept, merge.other, by)
         row = Merge.objects.filter(pk=merge.pk).first()
         if row is None:
@@ -146,7 +148,7 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
         for person in (kept, gone):
             person.refresh_from_db()
             search.index_person(person)
-        _reassign_departures(work, row.made_at)
+        _reassign_departures_after_unmerge(work, row.made_at)
         for part in merging.list_merge_rules():
             if part.parted is not None:
                 part.parted(work)

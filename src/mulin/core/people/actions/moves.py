@@ -37,7 +37,7 @@ def move_person(*, person: Person, to: Place, by: Viewer, now: datetime, based_o
         set_person_address(row, to)
         row.left_on = row.left_noted_at = None
         row.save(update_fields=["place", "place_path", "household", "left_on", "left_noted_at"])
-        departures.record_return([row], by=by, now=now)
+        departures.record_return_of_departed_people([row], by=by, now=now)
         publish_event(PeopleMoved((str(row.uuid),), now))
     return row
 
@@ -96,7 +96,7 @@ def record_departure(
     return row
 
 
-def close_vacancy(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
+def close_vacancy_without_successor(*, vacancy: Vacancy, by: Viewer, now: datetime) -> None:  # noqa: ARG001 - as every action
     """Close the task of finding a successor without naming one."""
     gate.require_permission(by, "close", vacancy)
     Vacancy.objects.filter(pk=vacancy.pk).delete()

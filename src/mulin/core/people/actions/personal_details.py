@@ -46,7 +46,7 @@ def _lock_person(person: Person, by: Viewer, verb: str) -> Person:
     return row
 
 
-def _describe_number_mismatches(number: str, born: date | int | None, sex: str) -> list[str]:
+def _describe_identity_number_conflicts(number: str, born: date | int | None, sex: str) -> list[str]:
     """Return a sentence for each conflict between an identity number and a birth date, year or sex."""
     day, said = extract_birth_date(number), []
     if born not in {None, day, day.year}:
@@ -87,7 +87,7 @@ def update_personal_details(
         stored = IdentityNumber.objects.filter(person=row).first()
         if stored and not despite_number and (number := encryption.decrypt_identity_number(stored)):
             born, sex = row.birth_date if "birth_date" in changed else None, row.sex if "sex" in changed else ""
-            if _describe_number_mismatches(number, born, sex):
+            if _describe_identity_number_conflicts(number, born, sex):
                 raise Disagreement(_("新填的出生日期或性别和登记的身份证号不一致，请核对。"))
         row.save(update_fields=changed)
     return row
@@ -107,12 +107,12 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
             said = _("这个身份证号已经登记给%(name)s（%(home)s）。是同一个人，请合并两份档案；不是，请核对号码。")
             raise Refusal(said % {"name": other.name, "home": format_full_address(other.place)})
         if (
-            differences := _describe_number_mismatches(read, row.birth_date or row.birth_year, row.sex)
+            differences := _describe_identity_number_conflicts(read, row.birth_date or row.birth_year, row.sex)
         ) and right not in {NUMBER, RECORD}:
             raise Disagreement(" ".join(differences))
         taken = []
         if row.birth_date != born and (
-            right == NUMBER or not _describe_number_mismatches(read, row.birth_date or row.birth_year, "")
+            right == NUMBER or not _describe_identity_number_conflicts(read, row.birth_date or row.birth_year, "")
         ):
             row.birth_date = born
             taken.append("birth_date")

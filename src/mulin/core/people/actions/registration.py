@@ -15,7 +15,7 @@ from mulin.core.people import phone as phones
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.people.personal_details import OLDEST
-from mulin.core.people.queries import Namesake, build_namesake, list_residents_by_name, list_second_homes
+from mulin.core.people.queries import Namesake, build_namesake_details, list_residents_by_name, list_second_homes
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -138,7 +138,7 @@ def find_or_add_person(
                 _fill_missing_phone(sure[0], number)
                 return FindOrAddResult(sure[0])
             if like:
-                return FindOrAddResult(None, tuple(build_namesake(person) for person in sure or like))
+                return FindOrAddResult(None, tuple(build_namesake_details(person) for person in sure or like))
         person = add_person(name=kept, place=place, phone=number, birth_year=year, by=by, now=now, key=key)
     return FindOrAddResult(person, added=True)
 

@@ -12,17 +12,17 @@ from mulin.core.people.facts.catalogue import (
     FactContext,
     FactType,
     Value,
-    build_heading_key,
     find_fact_by_heading,
     get_facts,
     list_facts,
+    normalize_column_heading,
     register,
     register_fact_source,
 )
-from mulin.core.people.facts.criteria import build_choice_criterion, build_flag_criterion, build_range_criterion
+from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_flag_criterion, build_range_criterion
 from mulin.core.people.facts.households import HouseholdRow, group_households
 from mulin.core.people.facts.selection import Condition, Selection, SelectionCount, SelectionResult
-from mulin.core.people.facts.values import load_fact_values, load_household_values
+from mulin.core.people.facts.values import load_fact_values, load_household_attribute_values
 
 __all__ = [
     "NO",
@@ -40,16 +40,16 @@ __all__ = [
     "SelectionCount",
     "SelectionResult",
     "Value",
-    "build_choice_criterion",
+    "build_choice_filter_criterion",
     "build_flag_criterion",
-    "build_heading_key",
     "build_range_criterion",
     "find_fact_by_heading",
     "get_facts",
     "group_households",
     "list_facts",
     "load_fact_values",
-    "load_household_values",
+    "load_household_attribute_values",
+    "normalize_column_heading",
     "register",
     "register_builtin_facts",
     "register_fact_source",

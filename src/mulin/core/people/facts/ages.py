@@ -31,12 +31,12 @@ _TURNING = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
 _NO_YEAR, _NO_DAY = Q(birth_date=None, birth_year=None), Q(birth_date=None)
 
 
-def _compute_certain_age(person: Person, day: date) -> int | None:
+def _compute_age_if_certain(person: Person, day: date) -> int | None:
     age = compute_age(person, day)
     return age if age is not None and age >= 0 and has_reached_age(person, age, day) else None
 
 
-def _build_age_match(value: str, reading: FactContext) -> ConditionMatch:
+def _build_age_filter(value: str, reading: FactContext) -> ConditionMatch:
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
     day, (low, high) = reading.day, BANDS.get(value) or parse_number_range(value) or (None, None)
@@ -75,7 +75,7 @@ def _describe_age_range(value: str, _reading: FactContext) -> str:
     return _("%(low)s 至 %(high)s 岁") % {"low": low, "high": high} if low else _("%(n)s 岁以下") % {"n": high + 1}
 
 
-def _build_birthday_match(value: str, reading: FactContext) -> ConditionMatch:
+def _build_birthday_filter(value: str, reading: FactContext) -> ConditionMatch:
     age, _dash, period = value.partition("-")
     year, month = reading.day.year, reading.day.month
     if period == "next":
@@ -122,8 +122,8 @@ FACTS = (
         gettext_lazy("年龄"),
         FactType.NUMBER,
         ("年龄", "周岁", "实足年龄", "实际年龄", "岁数", "现年"),
-        lambda reading: {one.pk: _compute_certain_age(one, reading.day) for one in reading.people},
-        Criterion(_build_age_match, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
+        lambda reading: {one.pk: _compute_age_if_certain(one, reading.day) for one in reading.people},
+        Criterion(_build_age_filter, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
         read=lambda text: parsing.parse_int(text.removesuffix("岁").removesuffix("周")),
     ),
     Fact(
@@ -133,7 +133,7 @@ FACTS = (
         ("出生月日",),
         _load_birthdays,
         Criterion(
-            _build_birthday_match,
+            _build_birthday_filter,
             _describe_birthday_filter,
             (
                 *(f"{age}-{period}" for age in (80, 90, 100, 60) for period in ("month", "next", "year")),

@@ -171,7 +171,7 @@ class Fact:
 
     def _parse_yes_no(self, text: str) -> bool:
         word = _CODE.sub("", build_name_key(text))
-        if word in _SAID_YES or word in map(build_heading_key, self.headings):
+        if word in _SAID_YES or word in map(normalize_column_heading, self.headings):
             return True
         if word in _SAID_NO:
             return False
@@ -234,10 +234,10 @@ def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
     return {key: known[key] for key in wanted if key in known}
 
 
-def build_heading_key(heading: str) -> str:
+def normalize_column_heading(heading: str) -> str:
     """Normalise a column heading for comparison: drop blanks, stars and bracketed text.
 
-    >>> [build_heading_key(heading) for heading in ("姓  名", "*出生日期 (YYYYMMDD)", "现住址（社区填）")]
+    >>> [normalize_column_heading(heading) for heading in ("姓  名", "*出生日期 (YYYYMMDD)", "现住址（社区填）")]
     ['姓名', '出生日期', '现住址']
     """
     return _HINT.sub("", build_name_key(heading))
@@ -245,5 +245,5 @@ def build_heading_key(heading: str) -> str:
 
 def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
     """Return the resident attribute with exactly this column heading, or None; the caller decides whose it is."""
-    key = build_heading_key(heading)
-    return next((fact for fact in catalogue if key and key in map(build_heading_key, fact.headings)), None)
+    key = normalize_column_heading(heading)
+    return next((fact for fact in catalogue if key and key in map(normalize_column_heading, fact.headings)), None)

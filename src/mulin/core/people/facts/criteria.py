@@ -71,7 +71,7 @@ def build_range_criterion(
     )
 
 
-def build_choice_criterion(column: str, choices: Sequence[FactChoice]) -> Criterion:
+def build_choice_filter_criterion(column: str, choices: Sequence[FactChoice]) -> Criterion:
     """Build a filter criterion for a column of choice codes, in which "" means unknown."""
     labels, missing = {choice.code: choice.label for choice in choices}, Q((column, ""))
     return Criterion(

@@ -26,13 +26,13 @@ def _load_place_names(reading: FactContext) -> dict[int, dict[str, str]]:
     return {person.pk: names[person.place_path] for person in reading.people}
 
 
-def _pick_place_name(names: dict[str, str], kinds: Collection[str]) -> str:
+def _pick_place_name_by_kind(names: dict[str, str], kinds: Collection[str]) -> str:
     return next((names[kind] for kind in kinds if kind in names), "")
 
 
 def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, Value]]:
     return lambda reading: {
-        pk: _pick_place_name(names, kinds) or None for pk, names in reading.load_once(_load_place_names).items()
+        pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in reading.load_once(_load_place_names).items()
     }
 
 
@@ -40,7 +40,10 @@ def _load_addresses(reading: FactContext) -> dict[int, Value]:
     """Return each person's address as compound plus door; a door's name already includes its building."""
     found: dict[int, Value] = {}
     for pk, names in reading.load_once(_load_place_names).items():
-        compound, house = _pick_place_name(names, COMPOUNDS), _pick_place_name(names, (Kind.DOOR, Kind.BUILDING))
+        compound, house = (
+            _pick_place_name_by_kind(names, COMPOUNDS),
+            _pick_place_name_by_kind(names, (Kind.DOOR, Kind.BUILDING)),
+        )
         found[pk] = (house if house.startswith(compound) else compound + house) or None
     return found
 
@@ -64,7 +67,7 @@ def _load_visible_places(reading: FactContext) -> dict[str, tuple[str, str]]:
     return {place.path: (place.kind, place.title) for place in rows.only("path", "kind", "name", "name_en")}
 
 
-def _build_place_criterion(*kinds: str) -> Criterion:
+def _build_home_place_filter(*kinds: str) -> Criterion:
     """Build a filter by place; a person registered only at an enclosing place counts as unknown."""
 
     def describe_place(path: str, reading: FactContext) -> str:
@@ -86,12 +89,12 @@ def _describe_grid(value: str, reading: FactContext) -> str:
     return _("未划入网格") if value == grids.NO_GRID else reading.load_once(load_grid_labels).get(value, "")
 
 
-def _build_grid_match(value: str, _reading: FactContext) -> ConditionMatch:
+def _build_lives_in_grid_condition(value: str, _reading: FactContext) -> ConditionMatch:
     if value == grids.NO_GRID:
-        return ConditionMatch(grids.build_grid_condition(value))
+        return ConditionMatch(grids.build_within_grid_condition(value))
     inside = GridPlace.objects.filter(grid__uuid=value, place__path__startswith=OuterRef("place_path"))
     vague = Person.objects.exclude(place__kind=Kind.DOOR).filter(Exists(inside))
-    return ConditionMatch(grids.build_grid_condition(value), Q(pk__in=vague.values("pk")))
+    return ConditionMatch(grids.build_within_grid_condition(value), Q(pk__in=vague.values("pk")))
 
 
 _ADDRESS = (
@@ -119,7 +122,7 @@ FACTS = (
         FactType.TEXT,
         _COMMUNITY,
         _build_place_name_loader(*COMMUNITIES),
-        _build_place_criterion(*COMMUNITIES),
+        _build_home_place_filter(*COMMUNITIES),
         of_household=True,
     ),
     Fact(
@@ -128,7 +131,7 @@ FACTS = (
         FactType.TEXT,
         ("网格", "所属网格", "所在网格", "网格名称", "网格号", "责任网格"),
         _load_grid_names,
-        Criterion(_build_grid_match, _describe_grid),
+        Criterion(_build_lives_in_grid_condition, _describe_grid),
         of_household=True,
     ),
     Fact(
@@ -137,7 +140,7 @@ FACTS = (
         FactType.TEXT,
         ("小区", "小区名称", "所在小区", "所属小区", "居住小区", "自然村"),
         _build_place_name_loader(*COMPOUNDS),
-        _build_place_criterion(*COMPOUNDS),
+        _build_home_place_filter(*COMPOUNDS),
         of_household=True,
     ),
     Fact(
@@ -146,7 +149,7 @@ FACTS = (
         FactType.TEXT,
         ("楼栋", "楼栋号", "楼幢", "楼号", "幢号", "栋号", "组别", "村民小组", "村民组"),
         _build_place_name_loader(Kind.BUILDING),
-        _build_place_criterion(Kind.BUILDING),
+        _build_home_place_filter(Kind.BUILDING),
         of_household=True,
     ),
     Fact(

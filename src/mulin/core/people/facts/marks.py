@@ -38,59 +38,62 @@ DETAIL_HEADINGS = {
 }
 
 
-def _load_marks(reading: FactContext) -> dict[str, dict[int, Mark]]:
+def _load_resident_marks_by_kind(reading: FactContext) -> dict[str, dict[int, Mark]]:
     """Return, by kind and person, the resident's tag (mark) in force on the day, or else one that has ended."""
     rows = gate.filter_visible(Mark.objects.filter(reading.build_people_filter()), reading.viewer, "list")
     found = defaultdict[str, dict[int, Mark]](dict)
     begun = rows.exclude(starts_on__gt=reading.day).order_by("checked_on", "pk")
-    for mark in sorted(begun, key=partial(_is_mark_in_force, reading)):
+    for mark in sorted(begun, key=partial(_is_resident_mark_in_force, reading)):
         found[mark.kind][mark.person_id] = mark
     return found
 
 
-def _is_mark_in_force(reading: FactContext, mark: Mark) -> bool:
+def _is_resident_mark_in_force(reading: FactContext, mark: Mark) -> bool:
     return mark.ends_on is None or mark.ends_on >= reading.day
 
 
-def _load_mark_flags(code: str, reading: FactContext) -> dict[int, Value]:
+def _load_whether_residents_have_mark(code: str, reading: FactContext) -> dict[int, Value]:
     """Return by person whether a tag (mark) is in force: unknown if never recorded, no only if it has ended."""
-    return {pk: _is_mark_in_force(reading, mark) for pk, mark in reading.load_once(_load_marks)[code].items()}
-
-
-def _load_mark_details(code: str, reading: FactContext) -> dict[int, Value]:
     return {
-        pk: mark.value or None
-        for pk, mark in reading.load_once(_load_marks)[code].items()
-        if _is_mark_in_force(reading, mark)
+        pk: _is_resident_mark_in_force(reading, mark)
+        for pk, mark in reading.load_once(_load_resident_marks_by_kind)[code].items()
     }
 
 
-def load_visible_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
+def _load_resident_mark_detail_texts(code: str, reading: FactContext) -> dict[int, Value]:
+    return {
+        pk: mark.value or None
+        for pk, mark in reading.load_once(_load_resident_marks_by_kind)[code].items()
+        if _is_resident_mark_in_force(reading, mark)
+    }
+
+
+def load_visible_resident_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
     """Return the kinds of resident tag (mark) that the viewer may see, by code."""
-    return {kind.code: kind for kind in mark_kinds.list_visible_mark_kinds(reading.viewer)}
+    return {kind.code: kind for kind in mark_kinds.list_visible_resident_mark_kinds(reading.viewer)}
 
 
-def _load_mark_names(reading: FactContext) -> dict[int, Value]:
+def _load_mark_names_per_resident(reading: FactContext) -> dict[int, Value]:
     names = defaultdict[int, list[str]](list)
-    for code, kind in reading.load_once(load_visible_mark_kinds).items():
-        for pk, holds in _load_mark_flags(code, reading).items():
+    for code, kind in reading.load_once(load_visible_resident_mark_kinds).items():
+        for pk, holds in _load_whether_residents_have_mark(code, reading).items():
             names[pk] += [kind.name] * bool(holds)
     return {pk: "、".join(some) or None for pk, some in names.items()}
 
 
-def _build_mark_match(code: str, reading: FactContext) -> ConditionMatch:
+def _build_residents_with_mark_filter(code: str, reading: FactContext) -> ConditionMatch:
     rows = gate.filter_visible(Mark.objects.in_force_on(reading.day).filter(kind=code), reading.viewer, "list")
     return ConditionMatch(Q(pk__in=rows.values("person")))
 
 
-def _build_scoped_mark_match(kind: MarkKind, reading: FactContext) -> ConditionMatch:
+def _build_community_mark_filter(kind: MarkKind, reading: FactContext) -> ConditionMatch:
     """Match the residents who have a tag (mark); outside the community that defined its kind, it is unknown."""
-    found = _build_mark_match(kind.code, reading)
+    found = _build_residents_with_mark_filter(kind.code, reading)
     return ConditionMatch(found.yes, ~Q(place_path__startswith=kind.place_path)) if kind.place_path else found
 
 
-def _describe_mark(code: str, reading: FactContext) -> str:
-    kind = reading.load_once(load_visible_mark_kinds).get(code)
+def _get_resident_mark_kind_title(code: str, reading: FactContext) -> str:
+    kind = reading.load_once(load_visible_resident_mark_kinds).get(code)
     return kind.title if kind else ""
 
 
@@ -99,20 +102,27 @@ def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     asked = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
     build = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
     criterion, details = (
-        build_flag_criterion(partial(_build_scoped_mark_match, kind)),
-        partial(_load_mark_details, kind.code),
+        build_flag_criterion(partial(_build_community_mark_filter, kind)),
+        partial(_load_resident_mark_detail_texts, kind.code),
     )
     if kind.type == MarkKind.Type.TEXT:
         yield build(key, kind.title, FactType.TEXT, names, details, criterion)
         return
-    yield build(key, kind.title, FactType.YES_NO, (*names, *asked), partial(_load_mark_flags, kind.code), criterion)
+    yield build(
+        key,
+        kind.title,
+        FactType.YES_NO,
+        (*names, *asked),
+        partial(_load_whether_residents_have_mark, kind.code),
+        criterion,
+    )
     headings = DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别"))
     yield build(f"{key}.detail", _("%(mark)s：具体情况") % {"mark": kind.title}, FactType.TEXT, headings, details)
 
 
 def list_mark_facts() -> list[Fact]:
     """Return the filterable resident attributes for every kind of tag (mark) in use, with one query."""
-    return [fact for kind in mark_kinds.list_mark_kinds_at([""]) for fact in _build_mark_facts(kind)]
+    return [fact for kind in mark_kinds.list_mark_kinds_for_places([""]) for fact in _build_mark_facts(kind)]
 
 
 FACTS = (
@@ -121,8 +131,8 @@ FACTS = (
         gettext_lazy("标签"),
         FactType.TEXT,
         ("人员类别", "人员类型", "对象类别", "困难类别", "困难类型", "人员标签", "特殊身份", "标签", "标记"),
-        _load_mark_names,
-        Criterion(_build_mark_match, _describe_mark),
+        _load_mark_names_per_resident,
+        Criterion(_build_residents_with_mark_filter, _get_resident_mark_kind_title),
         verb=SENSITIVE,
         logged_as=LOGGED_AS,
     ),

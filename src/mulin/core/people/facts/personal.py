@@ -15,7 +15,7 @@ from mulin.core.parsing.identity_numbers import parse_identity_number
 from mulin.core.people import encryption, phone, profile
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
-from mulin.core.people.facts.criteria import build_choice_criterion, build_flag_criterion
+from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Consent, IdentityNumber, Person, Purpose
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
@@ -58,7 +58,7 @@ _HUKOUS = {
 }
 
 
-def _build_column_loader(column: str) -> Callable[[FactContext], dict[int, Value]]:
+def _build_person_column_loader(column: str) -> Callable[[FactContext], dict[int, Value]]:
     return lambda reading: {person.pk: getattr(person, column) or None for person in reading.people}
 
 
@@ -67,8 +67,10 @@ def _build_choice_fact(
 ) -> Fact:
     column = "hukou_kind" if key == "hukou" else key
     choices = tuple(FactChoice(one.value, one.label, tuple(spellings[one.value].split())) for one in labels)
-    criterion = build_choice_criterion(column, choices)
-    return Fact(key, label, FactType.CHOICE, tuple(headings.split()), _build_column_loader(column), criterion, choices)
+    criterion = build_choice_filter_criterion(column, choices)
+    return Fact(
+        key, label, FactType.CHOICE, tuple(headings.split()), _build_person_column_loader(column), criterion, choices
+    )
 
 
 def _load_phones(reading: FactContext) -> dict[int, Value]:
@@ -99,7 +101,7 @@ def _load_last_visits(reading: FactContext) -> dict[int, Value]:
     }
 
 
-def _build_last_visit_match(value: str, reading: FactContext) -> ConditionMatch:
+def _build_last_visit_filter(value: str, reading: FactContext) -> ConditionMatch:
     """Match people by their last visit, counted back from today whatever day the selection names."""
     found, seen = _VISITED.fullmatch(value), profile.build_visits_visible_filter(reading.viewer)
     since = start_of_day(to_local_date(reading.now) - timedelta(days=int(found[2]))) if found else None
@@ -113,7 +115,7 @@ def _describe_last_visit(value: str, _reading: FactContext) -> str:
     return (_("%(n)s 天内走访过") if found[1] == "within" else _("%(n)s 天内没有走访")) % {"n": found[2]}
 
 
-def _build_residence_state_match(value: str, reading: FactContext) -> ConditionMatch:
+def _build_resident_or_departed_filter(value: str, reading: FactContext) -> ConditionMatch:
     here = Q(left_on=None) | Q(left_on__gt=reading.named_day) if reading.named_day else Q(left_on=None)
     return ConditionMatch(here if value == HERE.code else ~here)
 
@@ -122,7 +124,7 @@ def _load_residence_states(reading: FactContext) -> dict[int, Value]:
     return {one.pk: (LEFT if one.left_on and one.left_on <= reading.day else HERE).code for one in reading.people}
 
 
-def _load_missing_fields(reading: FactContext) -> dict[int, Value]:
+def _load_missing_fields_per_resident(reading: FactContext) -> dict[int, Value]:
     rows = Person.objects.filter(reading.build_people_filter("pk"))
     flags = {f"lacks_{code}": ExpressionWrapper(gap, BooleanField()) for code, (_label, gap) in _MISSING_FIELDS.items()}
     labels = [str(label) for label, _gap in _MISSING_FIELDS.values()]
@@ -174,7 +176,9 @@ _ETHNICITIES = tuple(
     FactChoice(name, name, (name, name.removesuffix("族"))) for name in (*ETHNICITIES, *OTHER_ETHNICITIES)
 )
 FACTS = (
-    Fact("name", gettext_lazy("姓名"), FactType.TEXT, _NAME, _build_column_loader("name"), read=clean_typed_name),
+    Fact(
+        "name", gettext_lazy("姓名"), FactType.TEXT, _NAME, _build_person_column_loader("name"), read=clean_typed_name
+    ),
     _build_choice_fact("sex", gettext_lazy("性别"), "性别 男女", Sex, _SEXES),
     Fact(
         "id_number",
@@ -208,8 +212,8 @@ FACTS = (
         gettext_lazy("民族"),
         FactType.CHOICE,
         ("民族", "族别"),
-        _build_column_loader("ethnicity"),
-        build_choice_criterion("ethnicity", _ETHNICITIES),
+        _build_person_column_loader("ethnicity"),
+        build_choice_filter_criterion("ethnicity", _ETHNICITIES),
         _ETHNICITIES,
         verb=SENSITIVE,
         logged_as="ethnicity",
@@ -222,7 +226,11 @@ FACTS = (
         _HUKOUS,
     ),
     Fact(
-        "hukou_address", gettext_lazy("户籍地址"), FactType.TEXT, _HUKOU_ADDRESS, _build_column_loader("hukou_address")
+        "hukou_address",
+        gettext_lazy("户籍地址"),
+        FactType.TEXT,
+        _HUKOU_ADDRESS,
+        _build_person_column_loader("hukou_address"),
     ),
     Fact(
         "newcomer",
@@ -239,7 +247,7 @@ FACTS = (
         ("居住状态",),
         _load_residence_states,
         Criterion(
-            _build_residence_state_match,
+            _build_resident_or_departed_filter,
             lambda value, _reading: {HERE.code: HERE.label, LEFT.code: LEFT.label}.get(value, ""),
             (HERE.code, LEFT.code),
         ),
@@ -250,7 +258,7 @@ FACTS = (
         gettext_lazy("待补全"),
         FactType.TEXT,
         (),
-        _load_missing_fields,
+        _load_missing_fields_per_resident,
         Criterion(
             lambda value, _reading: ConditionMatch(_MISSING_FIELDS[value][1]),
             lambda value, _reading: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
@@ -272,7 +280,7 @@ FACTS = (
         ),
         _load_last_visits,
         Criterion(
-            _build_last_visit_match, _describe_last_visit, ("within-30", "within-90", "over-30", "over-90", NEVER)
+            _build_last_visit_filter, _describe_last_visit, ("within-30", "within-90", "over-30", "over-90", NEVER)
         ),
     ),
 )

@@ -30,7 +30,7 @@ MOST_VALUES = 100  # SQLite limits the depth of a condition
 PURPOSE = gettext_noop("查名单或做统计")
 
 
-def parse_selection_date(text: str) -> date:
+def parse_resident_filter_date(text: str) -> date:
     """Parse the date as of which a filter on residents is evaluated, refusing an implausible year."""
     day = parsing.parse_typed_date(text)
     if not FIRST_YEAR <= day.year <= LAST_YEAR:
@@ -95,7 +95,7 @@ class Selection:
             raise Refusal(_("年龄的下限比上限还大，请核对。"))
         conditions += [] if low is None and high is None else [Condition.between("age", low, high)]
         return cls(
-            tuple(conditions), parse_selection_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
+            tuple(conditions), parse_resident_filter_date(given[DAY][-1]) if DAY in given else None, UNCOUNTED in given
         )
 
     def to_query(self) -> QueryDict:
@@ -134,7 +134,7 @@ class Selection:
         if sum(len(condition.values) for condition in self.conditions) > MOST_VALUES:
             raise Refusal(_("条件太多了，请少选几个。"))
         reading, known = FactContext(viewer, now, self.day), get_facts(one.key for one in self.conditions)
-        checked = [validate_condition(one, known.get(one.key), reading) for one in self.conditions]
+        checked = [validate_resident_filter_condition(one, known.get(one.key), reading) for one in self.conditions]
         if among is None:
             among = Person.objects.all() if STATE in known else list_current_residents(self.day)
             among = among.exclude(birth_date__gt=reading.day).exclude(birth_year__gt=reading.day.year)
@@ -162,7 +162,9 @@ class CheckedCondition:
         return ConditionMatch(yes & permitted, unknown | ~permitted) if permitted else ConditionMatch(yes, unknown)
 
 
-def validate_condition(condition: Condition, fact: Fact | None, reading: FactContext) -> CheckedCondition:
+def validate_resident_filter_condition(
+    condition: Condition, fact: Fact | None, reading: FactContext
+) -> CheckedCondition:
     """Validate a filter condition, refusing one that is unknown or not permitted to the viewer."""
     if fact is None or fact.criterion is None:
         raise Refusal(_("有一个条件已经不能用了，请清除后重新选择。"))

@@ -13,7 +13,7 @@ from mulin.core.people.facts.selection import PURPOSE
 from mulin.core.people.models import Person
 
 
-def _filter_permitted_people(people: Sequence[Person], fact: Fact, viewer: Viewer) -> Sequence[Person]:
+def _keep_people_with_readable_attribute(people: Sequence[Person], fact: Fact, viewer: Viewer) -> Sequence[Person]:
     if not fact.verb:
         return people
     paths = tuple(grant.path for grant in viewer.grants if grant.verb == fact.verb)
@@ -41,7 +41,7 @@ def load_fact_values(
     values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(wanted) for person in reading.people}
     seen = {}
     for key, fact in get_facts(wanted).items():
-        admitted = _filter_permitted_people(reading.people, fact, viewer)
+        admitted = _keep_people_with_readable_attribute(reading.people, fact, viewer)
         loaded = fact.load(reading) if admitted else {}
         for person in admitted:
             values[person.pk][key] = loaded.get(person.pk)
@@ -54,7 +54,7 @@ def load_fact_values(
     return values
 
 
-def load_household_values(
+def load_household_attribute_values(
     households: Sequence[HouseholdRow],
     keys: Iterable[str],
     *,
@@ -76,11 +76,11 @@ def load_household_values(
     each = load_fact_values(members, shared, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
     for row in households:
         for key in shared:
-            values[row.head.pk][key] = _combine_member_values([each[one.pk][key] for one in row.members])
+            values[row.head.pk][key] = _combine_household_member_values([each[one.pk][key] for one in row.members])
     return values
 
 
-def _combine_member_values(values: list[Value]) -> Value:
+def _combine_household_member_values(values: list[Value]) -> Value:
     if words := [word for value in values if isinstance(value, str) for word in value.split("、")]:
         return "、".join(dict.fromkeys(words))
     return True if any(values) else None if None in values else False

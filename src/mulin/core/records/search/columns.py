@@ -9,7 +9,7 @@ from operator import and_, or_
 
 from django.db.models import Q
 
-from mulin.engines.text.query_parsing import Spellings, build_number_pattern, parse_search_question
+from mulin.engines.text.query_parsing import Spellings, build_numbered_word_regex, parse_search_question
 from mulin.engines.text.tokens import normal
 
 
@@ -19,7 +19,7 @@ def build_regex_filter(pattern: str, columns: Sequence[str]) -> Q:
 
 
 def _build_word_filter(ways: Spellings, columns: Sequence[str]) -> Q:
-    if pattern := build_number_pattern(ways):
+    if pattern := build_numbered_word_regex(ways):
         return build_regex_filter(pattern, columns)
     return reduce(or_, (Q((f"{column}__icontains", ways[0])) for column in columns))
 
@@ -45,5 +45,5 @@ def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
     """Return whether every search word occurs in one of the texts."""
     whole = "\n".join(map(normal, texts))
     return all(
-        re.search(build_number_pattern(ways) or re.escape(ways[0]), whole) for ways in parse_search_question(text)
+        re.search(build_numbered_word_regex(ways) or re.escape(ways[0]), whole) for ways in parse_search_question(text)
     )

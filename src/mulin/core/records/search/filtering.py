@@ -16,9 +16,9 @@ from django.db.models import BigIntegerField, BooleanField, Exists, Expression, 
 
 from mulin.core.records.models import Findable
 from mulin.core.records.search.columns import build_regex_filter
-from mulin.core.records.search.kinds import KEYS_PER_KIND, compute_key_range_start, get_search_columns
+from mulin.core.records.search.kinds import KEYS_PER_KIND, compute_search_key_offset, get_search_columns
 from mulin.core.records.terms import OVERFLOW_TERM, encode_tag_as_term
-from mulin.engines.text.query_parsing import build_number_pattern, parse_search_question
+from mulin.engines.text.query_parsing import build_numbered_word_regex, parse_search_question
 from mulin.engines.text.tokens import Query, build_query_from_spellings, query
 
 ROWS = Findable._meta.db_table  # noqa: SLF001 - Django's documented options
@@ -43,7 +43,7 @@ class IndexMatch(Func):
         key, parameters = compiler.compile(self.source_expressions[0])
         marks = " OR ".join(f'"{one}"' for one in self.marks)
         words = " AND ".join(part for part in (self.asked.fts5, f"({marks})" if marks else "") if part)
-        start = compute_key_range_start(self.kind)
+        start = compute_search_key_offset(self.kind)
         return (
             f"({FTS_TABLE} MATCH %s AND {FTS_TABLE}.rowid BETWEEN %s AND %s AND {key} = {FTS_TABLE}.rowid - %s)",
             (words, start, start + KEYS_PER_KIND - 1, *parameters, start),
@@ -53,13 +53,13 @@ class IndexMatch(Func):
         """Compile the match for PostgreSQL as a join with the index table."""
         key, parameters = compiler.compile(self.source_expressions[0])
         said, asked = self._build_tsquery_sql()
-        return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, compute_key_range_start(self.kind), *asked)
+        return f"({key} = {ROWS}.id - %s AND {said})", (*parameters, compute_search_key_offset(self.kind), *asked)
 
     def _build_tsquery_sql(self) -> tuple[str, list[Any]]:
         """Return the tsquery condition: phrases where all positions are indexed, else character pairs and LIKE."""
         marks = " | ".join(f"'{one}'" for one in self.marks)
         tagged = f" & ({marks})" if marks else ""
-        start = compute_key_range_start(self.kind)
+        start = compute_search_key_offset(self.kind)
         exact, loose = (
             f"{self.asked.tsquery}{tagged}".lstrip(" &"),
             f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}",
@@ -84,7 +84,7 @@ class RareWordMatch(IndexMatch):
         key, parameters = compiler.compile(self.source_expressions[0])
         said, asked = self._build_tsquery_sql()
         found = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {said}"  # noqa: S608 - the table's own name
-        return f"({key} = ANY(ARRAY({found})))", (*parameters, compute_key_range_start(self.kind), *asked)
+        return f"({key} = ANY(ARRAY({found})))", (*parameters, compute_search_key_offset(self.kind), *asked)
 
 
 class IndexOrder(Func):
@@ -101,11 +101,11 @@ class IndexOrder(Func):
         return f"{ROWS}.id", ()
 
 
-def _exclude_longer_numbers(rows: QuerySet[Row], asked: Query, columns: Sequence[str]) -> QuerySet[Row]:
+def _exclude_partial_number_matches(rows: QuerySet[Row], asked: Query, columns: Sequence[str]) -> QuerySet[Row]:
     """Drop rows in which a searched number occurs only as the end of a longer one (7号楼 in 17号楼)."""
     same = rows.model._default_manager.filter(pk=OuterRef("pk"))  # noqa: SLF001 - documented by Django
     for ways in asked.spellings if columns else ():
-        if whole := build_number_pattern(ways):
+        if whole := build_numbered_word_regex(ways):
             # The columns are not in normal form: a row in which they show no spelling at all stays.
             spelled = Exists(same.filter(build_regex_filter("|".join(ways), columns)))
             rows = rows.filter(Exists(same.filter(build_regex_filter(whole, columns))) | ~spelled)
@@ -124,7 +124,7 @@ def filter_by_search(
     asked = query(words[:LONGEST]) if exact else build_query_from_spellings(parse_search_question(words[:LONGEST]))
     if not asked and not marks:
         return queryset.order_by("-pk")
-    queryset = _exclude_longer_numbers(queryset, asked, get_search_columns(kind))
+    queryset = _exclude_partial_number_matches(queryset, asked, get_search_columns(kind))
     sqlite = connections[queryset.db].vendor == "sqlite"
     if few and not sqlite:
         return queryset.filter(RareWordMatch(F("pk"), kind, asked, marks)).order_by("-pk")

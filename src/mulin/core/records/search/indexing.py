@@ -10,7 +10,7 @@ from django.db import connections
 from django.db.utils import DEFAULT_DB_ALIAS
 
 from mulin.core.records.models import Findable
-from mulin.core.records.search.kinds import SearchText, compute_key_range_start, get_search_kind
+from mulin.core.records.search.kinds import SearchText, compute_search_key_offset, get_search_kind
 from mulin.core.records.terms import OVERFLOW_TERM, build_search_terms, exceeds_tsvector_limits
 from mulin.engines.text.tokens import normal
 
@@ -30,9 +30,9 @@ def build_index_row(kind: str, one: SearchText, vendor: str) -> Findable:
     terms = build_search_terms(one.text, one.marks)
     if vendor == "postgresql" and exceeds_tsvector_limits(terms):
         return Findable(
-            id=compute_key_range_start(kind) + one.pk, terms=f"{OVERFLOW_TERM} {terms}", text=normal(one.text)
+            id=compute_search_key_offset(kind) + one.pk, terms=f"{OVERFLOW_TERM} {terms}", text=normal(one.text)
         )
-    return Findable(id=compute_key_range_start(kind) + one.pk, terms=terms, text="")
+    return Findable(id=compute_search_key_offset(kind) + one.pk, terms=terms, text="")
 
 
 def index_search_texts(kind: str, texts: Iterable[SearchText], *, using: str = DEFAULT_DB_ALIAS) -> None:
@@ -55,7 +55,7 @@ def index_search_text(kind: str, pk: int, text: str, *, marks: Sequence[str] = (
 def remove_from_search_index(kind: str, pks: Iterable[int]) -> None:
     """Remove objects' texts from the search index."""
     for some in iter_batches(pks):
-        Findable.objects.filter(id__in=[compute_key_range_start(kind) + pk for pk in some]).delete()
+        Findable.objects.filter(id__in=[compute_search_key_offset(kind) + pk for pk in some]).delete()
 
 
 def refresh_search_index(kind: str, pks: Sequence[int]) -> None:

@@ -53,13 +53,13 @@ class SearchKind:
 _kinds: Registry[str, SearchKind] = Registry()
 
 
-def compute_key_range_start(kind: str) -> int:
+def compute_search_key_offset(kind: str) -> int:
     """Return where an object type's keys start in the search index; an object's key is this plus its pk.
 
     Examples
     --------
-    >>> start = compute_key_range_start("voice")
-    >>> start % KEYS_PER_KIND, start < 2**62, start != compute_key_range_start("matter")
+    >>> start = compute_search_key_offset("voice")
+    >>> start % KEYS_PER_KIND, start < 2**62, start != compute_search_key_offset("matter")
     (0, True, True)
     """
     return zlib.crc32(kind.encode()) % KINDS * KEYS_PER_KIND
@@ -74,7 +74,9 @@ def register(kind: SearchKind) -> None:
         Its range is already another's: it needs another name.
     """
     if any(
-        compute_key_range_start(other) == compute_key_range_start(kind.name) for other in _kinds if other != kind.name
+        compute_search_key_offset(other) == compute_search_key_offset(kind.name)
+        for other in _kinds
+        if other != kind.name
     ):
         raise ValueError(kind.name)
     _kinds.add(kind.name, kind)

@@ -19,7 +19,7 @@ from mulin.core.records.search.kinds import (
     KEYS_PER_KIND,
     SearchKind,
     SearchText,
-    compute_key_range_start,
+    compute_search_key_offset,
     list_search_kinds,
 )
 
@@ -62,25 +62,25 @@ def _clear_search_index(using: str) -> None:
 
 def verify_search_kind(kind: SearchKind) -> Iterator[int | Finding]:
     """Yield a finding wherever an object type's search index differs from its texts, and progress counts."""
-    start = compute_key_range_start(kind.name)
+    start = compute_search_key_offset(kind.name)
     behind = start
     for some in iter_batches(kind.texts(None)):
         top = start + some[-1].pk
         there = set(Findable.objects.filter(id__gt=behind, id__lte=top).values_list("id", flat=True))
         wanted = {start + one.pk: one for one in some}
         for key in sorted(there - set(wanted)):
-            yield _build_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
+            yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
         for key in sorted(set(wanted) - there):
-            yield _build_index_finding(kind, key - start, "检索里找不到它")
+            yield _build_search_index_finding(kind, key - start, "检索里找不到它")
         for key in _list_stale_index_keys(kind.name, [one for one in some if start + one.pk in there]):
-            yield _build_index_finding(kind, key - start, "检索里的字和原文不一样")
+            yield _build_search_index_finding(kind, key - start, "检索里的字和原文不一样")
         behind = top
         yield len(some)
     for key in Findable.objects.filter(id__gt=behind, id__lt=start + KEYS_PER_KIND).values_list("id", flat=True):
-        yield _build_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
+        yield _build_search_index_finding(kind, key - start, "检索里还有它，原文已经没有了")
 
 
-def _build_index_finding(kind: SearchKind, pk: int, what: str) -> Finding:
+def _build_search_index_finding(kind: SearchKind, pk: int, what: str) -> Finding:
     return Finding(f"{kind.title} {pk}", f"{what}：运行 mulin reindex 可以重建")
 
 
@@ -106,7 +106,7 @@ def _verify_search_index() -> Iterator[int | Finding]:
         yield from _verify_fts_integrity()
     for kind in list_search_kinds():
         yield from verify_search_kind(kind)
-    known = [compute_key_range_start(kind.name) for kind in list_search_kinds()]
+    known = [compute_search_key_offset(kind.name) for kind in list_search_kinds()]
     others = Findable.objects.all()
     for start in known:
         others = others.exclude(id__gte=start, id__lt=start + KEYS_PER_KIND)
@@ -133,7 +133,7 @@ def restore_index_after_migrate(using: str = DEFAULT_DB_ALIAS, **_: Any) -> None
     if using != DEFAULT_DB_ALIAS or not _is_fully_migrated():
         return
     for kind in list_search_kinds():
-        start = compute_key_range_start(kind.name)
+        start = compute_search_key_offset(kind.name)
         if not Findable.objects.filter(id__gte=start, id__lt=start + KEYS_PER_KIND).exists() and kind.size():
             with transaction.atomic():
                 index_search_texts(kind.name, kind.texts(None))

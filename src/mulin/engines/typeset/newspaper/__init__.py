@@ -5,7 +5,7 @@
 at every width is known exactly before anything is compiled.
 """
 
-from mulin.engines.typeset.newspaper.copyfit import LineBlock, break_into_lines, split_after_lines
+from mulin.engines.typeset.newspaper.copyfit import LineBlock, break_into_lines, split_text_at_line_limit
 from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
 from mulin.engines.typeset.newspaper.grid import A3, Grid
 from mulin.engines.typeset.newspaper.layout import DroppedStory, Frame, Layout
@@ -34,5 +34,5 @@ __all__ = [
     "render_issue_pdf",
     "render_issue_pngs",
     "render_pdf_page_png",
-    "split_after_lines",
+    "split_text_at_line_limit",
 ]

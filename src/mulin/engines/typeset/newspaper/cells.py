@@ -85,12 +85,12 @@ class CellPlan(NamedTuple):
     text: tuple[PlacedBlock, ...]
 
 
-def get_preferred_columns(priority: int) -> int:
+def get_preferred_story_width(priority: int) -> int:
     """Return the preferred width in columns for a story of the given priority.
 
     Examples
     --------
-    >>> [get_preferred_columns(priority) for priority in (10, 8, 5, 2)]
+    >>> [get_preferred_story_width(priority) for priority in (10, 8, 5, 2)]
     [4, 3, 2, 1]
 
     """
@@ -123,7 +123,7 @@ class CellLayouts:
             weight = item.story.priority
             modest = 0 if weight >= 8 else 1 if weight >= 5 else 2
             if weight < LEAD_PRIORITY:  # standing wide for want of others makes nothing more important
-                modest += max(0, columns - get_preferred_columns(weight))
+                modest += max(0, columns - get_preferred_story_width(weight))
             story = replace(item.story, byline="") if item.part else item.story
             self._heads[index, columns] = lay_out_headline(
                 story,
@@ -263,7 +263,7 @@ class CellLayouts:
     def _compute_story_shape_penalty(self, item: StoryPart, columns: int, body: int, across: int) -> int:
         """Return the penalty for a width that ill suits a story's priority or photo, or for extreme column lengths."""
         weight = item.story.priority
-        wider = columns - get_preferred_columns(weight)
+        wider = columns - get_preferred_story_width(weight)
         cost = wider * 2 * APPEARANCE_COST if wider > 0 else -wider * (30 if weight >= 8 else 5) * APPEARANCE_COST
         cost += APPEARANCE_COST * max(0, body - 34) + APPEARANCE_COST * max(0, 2 + 2 * columns - body)
         if across and not item.table:

@@ -86,36 +86,38 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
     limit = measure * EM
     made: list[list[str]] = [[]]
     width, before = _compute_first_line_indent(text, indent), ""
-    for group in _split_unbreakable_groups(text, limit, widths):
-        grown = width + _measure_advance(group, before, widths)
+    for group in _split_into_unbreakable_text_runs(text, limit, widths):
+        grown = width + _measure_text_advance_width(group, before, widths)
         if made[-1] and grown - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
             made.append([])
-            grown = _measure_advance(group, "", widths) - (HALF if group[0] in OPENING else 0)
+            grown = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
         if made[-1] or not group.isspace():
             made[-1].append(group)
             width, before = grown, group[-1]
     if len(made) > 1 and len(made[-1]) == 1 and HAN.match(made[-1][0]):
-        _fix_orphan_character(made, limit, _compute_first_line_indent(text, indent), widths)
+        _avoid_single_character_last_line(made, limit, _compute_first_line_indent(text, indent), widths)
     found = ["".join(groups).strip() for groups in made]
     for order, line in enumerate(found[:-1]):
         if (
             line
-            and limit - _measure_advance(line, "", widths) - (0 if order else _compute_first_line_indent(text, indent))
+            and limit
+            - _measure_text_advance_width(line, "", widths)
+            - (0 if order else _compute_first_line_indent(text, indent))
             >= RAGGED
         ):
             found[order] = line + " "
     return tuple(found)
 
 
-def _fix_orphan_character(made: list[list[str]], limit: int, indent: int, widths: CharWidths) -> None:
+def _avoid_single_character_last_line(made: list[list[str]], limit: int, indent: int, widths: CharWidths) -> None:
     """Avoid a single character on the last line by moving line ends down until a line can spare one."""
     moved = [list(groups) for groups in made]
     for at in range(len(made) - 2, -1, -1):
         moved[at + 1].insert(0, moved[at].pop())
         below, line = "".join(moved[at + 1]), "".join(moved[at])
-        if _measure_advance(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
+        if _measure_text_advance_width(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
             return
-        if limit - _measure_advance(line, "", widths) - (0 if at else indent) <= LOOSEST:
+        if limit - _measure_text_advance_width(line, "", widths) - (0 if at else indent) <= LOOSEST:
             made[:] = moved
             return
 
@@ -124,7 +126,7 @@ def _compute_first_line_indent(text: str, indent: int) -> int:
     return indent * EM - (HALF if indent and text[:1] in OPENING and text else 0)
 
 
-def _measure_advance(group: str, before: str, widths: CharWidths) -> int:
+def _measure_text_advance_width(group: str, before: str, widths: CharWidths) -> int:
     """Return the advance width of a group of characters after the character `before`, as typst sets it."""
     total = 0
     for char in group:
@@ -137,7 +139,7 @@ def _measure_advance(group: str, before: str, widths: CharWidths) -> int:
     return total
 
 
-def _split_unbreakable_groups(text: str, limit: int, widths: CharWidths) -> list[str]:
+def _split_into_unbreakable_text_runs(text: str, limit: int, widths: CharWidths) -> list[str]:
     """Split text into groups that must stay on one line; a group wider than a line may break anywhere."""
     groups: list[str] = []
     for unit in UNIT.findall(text):
@@ -151,20 +153,22 @@ def _split_unbreakable_groups(text: str, limit: int, widths: CharWidths) -> list
     return [
         part
         for group in groups
-        for part in (group if len(group) > 1 and _measure_advance(group, "", widths) > limit else [group])
+        for part in (group if len(group) > 1 and _measure_text_advance_width(group, "", widths) > limit else [group])
     ]
 
 
-def split_after_lines(runs: Sequence[LineBlock], most: int) -> tuple[tuple[LineBlock, ...], tuple[LineBlock, ...]]:
+def split_text_at_line_limit(
+    runs: Sequence[LineBlock], most: int
+) -> tuple[tuple[LineBlock, ...], tuple[LineBlock, ...]]:
     """Split a text after at most `most` lines, leaving no heading at the end of the first part.
 
     Examples
     --------
     >>> text = [LineBlock("text", ("一", "二", "三")), LineBlock("head", ("题",)), LineBlock("text", ("四",))]
-    >>> first, rest = split_after_lines(text, 2)
+    >>> first, rest = split_text_at_line_limit(text, 2)
     >>> first, rest[0].lines
     ((LineBlock(kind='text', lines=('一', '二'), opens=True, closes=False),), ('三',))
-    >>> [run.kind for run in split_after_lines(text, 4)[1]]
+    >>> [run.kind for run in split_text_at_line_limit(text, 4)[1]]
     ['head', 'text']
 
     """

@@ -12,7 +12,12 @@ from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.newspaper import measuring
 from mulin.engines.typeset.newspaper.cells import FILLER_ROW_RANGE, GAP, CellLayouts, StoryPart
 from mulin.engines.typeset.newspaper.copyfit import LineBlock
-from mulin.engines.typeset.newspaper.frames import FOLIO_ROWS, MASTHEAD_ROWS, build_page_frames, find_empty_strip
+from mulin.engines.typeset.newspaper.frames import (
+    FOLIO_ROWS,
+    MASTHEAD_ROWS,
+    find_empty_rows_at_page_bottom,
+    position_stories_on_page,
+)
 from mulin.engines.typeset.newspaper.grid import A3, COLUMNS, Grid
 from mulin.engines.typeset.newspaper.headlines import HeadlineBreakCosts
 from mulin.engines.typeset.newspaper.layout import Box, DroppedStory, Frame, Layout
@@ -67,11 +72,11 @@ def fit_stories_to_pages(
 
     """
     pins = pins or {}
-    _validate_issue_input(items, pages, pins)
+    _validate_newspaper_issue_input(items, pages, pins)
     book = book or FontBook.of_machine()
     ink = TextSanitizer(book, measuring.ANY_LENGTH)
-    stories = [measuring.sanitize_story(story, ink) for story in items]
-    small = tuple(measuring.sanitize_filler(filler, ink) for filler in fillers)
+    stories = [measuring.make_story_printable(story, ink) for story in items]
+    small = tuple(measuring.make_filler_text_printable(filler, ink) for filler in fillers)
     plain, bold = measuring.measure_char_widths(
         book, [text for story in stories for text in measuring.list_story_texts(story)]
     )
@@ -80,12 +85,12 @@ def fit_stories_to_pages(
     rows = [grid.rows - (FOLIO_ROWS if page else MASTHEAD_ROWS) for page in range(pages)]
     dropped: list[DroppedStory] = []
     while True:
-        pieces, places, refused = _split_and_pin_stories(broken, grid, pins, pages)
+        pieces, places, refused = _split_stories_and_pin_pages(broken, grid, pins, pages)
         cells = CellLayouts(grid, pieces, seams, bold, fillers=bool(small), rows=max(rows))
         search = PageAssignmentSearch(cells, PageSolver(cells, fillers=bool(small)), rows, places)
         search.run(random.Random(seed), node_budget)  # noqa: S311 - a search, not a secret
         solved = [search.get_solved_page(page) for page in range(pages)]
-        frames = [build_page_frames(cells, search.pages, number, page) for number, page in enumerate(solved)]
+        frames = [position_stories_on_page(cells, search.pages, number, page) for number, page in enumerate(solved)]
         standing = {(frame.story.key, frame.part) for page in frames for frame in page}
         # A long story whose continuation found no place is dropped whole, and the issue is fitted again.
         torn = {item.story.key for item in pieces if item.part and (item.story.key, item.part) not in standing}
@@ -97,12 +102,12 @@ def fit_stories_to_pages(
         broken = [(story, runs) for story, runs in broken if story.key not in torn]
     dropped += refused
     dropped += [
-        DroppedStory(item.story.key, _describe_drop_reason(item.story, search.estimate_story_area(index)))
+        DroppedStory(item.story.key, _explain_why_story_was_dropped(item.story, search.estimate_story_area(index)))
         for index, item in enumerate(pieces)
         if (item.story.key, item.part) not in standing
     ]
-    strips = [find_empty_strip(page, grid) for page in solved]
-    bare = [strip.rows if strip and not _can_fill_strip(strip, small) else 0 for strip in strips]
+    strips = [find_empty_rows_at_page_bottom(page, grid) for page in solved]
+    bare = [strip.rows if strip and not _can_filler_text_fill_gap(strip, small) else 0 for strip in strips]
     return Layout(
         grid=grid,
         pages=tuple(map(tuple, frames)),
@@ -117,7 +122,7 @@ def fit_stories_to_pages(
     )
 
 
-def _split_and_pin_stories(
+def _split_stories_and_pin_pages(
     broken: Sequence[tuple[Story, tuple[LineBlock, ...]]], grid: Grid, pins: Mapping[str, int], pages: int
 ) -> tuple[list[StoryPart], dict[int, int], list[DroppedStory]]:
     """Return the story parts to lay out, the pages of those pinned to one, and the stories that cannot fit."""
@@ -142,7 +147,7 @@ def _split_and_pin_stories(
     return pieces, places, refused
 
 
-def _validate_issue_input(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
+def _validate_newspaper_issue_input(items: Sequence[Story], pages: int, pins: Mapping[str, int]) -> None:
     keys = {story.key for story in items}
     if not 1 <= len(items) <= MOST_PIECES:
         raise BadSheet("稿件", f"要有 1 到 {MOST_PIECES} 篇")
@@ -155,11 +160,11 @@ def _validate_issue_input(items: Sequence[Story], pages: int, pins: Mapping[str,
             raise BadSheet("指定的版", f"没有这篇稿件或这一版：{key}，第 {page} 版")
 
 
-def _can_fill_strip(strip: Box, fillers: Sequence[Filler]) -> bool:
+def _can_filler_text_fill_gap(strip: Box, fillers: Sequence[Filler]) -> bool:
     return bool(fillers) and FILLER_ROW_RANGE[0] <= strip.rows + GAP <= FILLER_ROW_RANGE[1]
 
 
-def _describe_drop_reason(story: Story, area: int) -> str:
+def _explain_why_story_was_dropped(story: Story, area: int) -> str:
     if not area:
         return "它的标题、照片或表在哪种宽度里都排不下。请改短，或换一张照片。"
     if story.must:

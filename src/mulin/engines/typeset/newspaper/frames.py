@@ -13,12 +13,12 @@ MASTHEAD_ROWS: Final = 10  # rows of the first page
 FOLIO_ROWS: Final = 2  # rows of the others
 
 
-def find_empty_strip(page: SolvedPage, grid: Grid) -> Box | None:
+def find_empty_rows_at_page_bottom(page: SolvedPage, grid: Grid) -> Box | None:
     """Return the box of rows at the foot of a page that no story fills, or None."""
     return Box(0, grid.rows + GAP - page.strip, COLUMNS, page.strip - GAP) if page.strip > GAP else None
 
 
-def build_page_frames(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
+def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int, page: SolvedPage) -> list[Frame]:
     """Position a page's stories, mirroring every other row of stories so that wide ones do not line up."""
     frames = []
     row = FOLIO_ROWS if number else MASTHEAD_ROWS
@@ -27,14 +27,14 @@ def build_page_frames(cells: CellLayouts, pages: PageSolver, number: int, page: 
         for width, pieces in band.columns if (order + number) % 2 == 0 else band.columns[::-1]:
             top = row
             for piece, height in zip(pieces, pages.split_column_height(width, pieces, band.height), strict=True):
-                frames.append(_build_story_frame(cells, piece, Box(column, top, width, height)))
+                frames.append(_build_positioned_story_frame(cells, piece, Box(column, top, width, height)))
                 top += height
             column += width
         row += band.height
     return frames
 
 
-def _build_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
+def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
     plan, head = cells.get_cell_plan(piece, box.columns, box.rows), cells.get_headline(piece, box.columns)
     top = box.row + head.rows + plan.air
     beside = box.columns - plan.photo_columns

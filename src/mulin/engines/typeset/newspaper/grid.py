@@ -46,12 +46,12 @@ class Grid:
 A3: Final = Grid(width=841.89, height=1190.55, measure=14, size=10, pitch=15.5, gutter=15, rows=72)
 
 
-def enlarge_grid(grid: Grid, measure: int) -> Grid:
+def scale_grid_for_large_print(grid: Grid, measure: int) -> Grid:
     """Return the grid for larger print on the same paper: fewer characters per line, everything scaled up.
 
     Examples
     --------
-    >>> [(round(enlarge_grid(A3, measure).times * 10, 1), enlarge_grid(A3, measure).rows) for measure in (14, 12, 10)]
+    >>> [(round(scale_grid_for_large_print(A3, measure).times * 10, 1), scale_grid_for_large_print(A3, measure).rows) for measure in (14, 12, 10)]
     [(10.0, 72), (11.5, 62), (13.6, 53)]
 
     """

@@ -114,7 +114,7 @@ class Headline:
         return len(self.lines) * self.size * LEADING + len(self.deck) * DECK * 1.4 + len(self.byline) * SMALL * 1.6
 
 
-def _compute_mixed_script_gaps(text: str) -> list[int]:
+def _compute_chinese_latin_spacing(text: str) -> list[int]:
     """Return the space set before each character: a quarter em between Chinese and a letter or digit."""
     mixed = (
         any(HAN.match(char) for char in pair) and any(LETTER.match(char) for char in pair) for pair in pairwise(text)
@@ -125,7 +125,7 @@ def _compute_mixed_script_gaps(text: str) -> list[int]:
 def _measure_headline(text: str, widths: CharWidths) -> int:
     return (
         sum(widths[char] for char in text)
-        + sum(_compute_mixed_script_gaps(text))
+        + sum(_compute_chinese_latin_spacing(text))
         - (HALF if text[-1:] in CLOSING and text else 0)
     )
 
@@ -135,14 +135,14 @@ def split_title_lines(title: str) -> tuple[str, ...]:
     return tuple(line.strip() for line in title.split("\n") if line.strip())
 
 
-def break_headline(
+def break_headline_into_lines(
     title: str, room: int, most: int, seams: HeadlineBreakCosts, widths: CharWidths
 ) -> tuple[int, tuple[str, ...]] | None:
     """Break a title into at most `most` lines of `room` thousandths of an em; return None if it cannot fit.
 
     Examples
     --------
-    >>> break_headline("路灯修好了，夜里不再怕", 7000, 2, HeadlineBreakCosts([]), CharWidths())
+    >>> break_headline_into_lines("路灯修好了，夜里不再怕", 7000, 2, HeadlineBreakCosts([]), CharWidths())
     (0, ('路灯修好了，', '夜里不再怕'))
 
     """
@@ -150,7 +150,7 @@ def break_headline(
     if 1 < len(own) <= most and all(_measure_headline(line, widths) <= room for line in own):
         return 0, own
     title = "".join(own)
-    gaps = _compute_mixed_script_gaps(title)
+    gaps = _compute_chinese_latin_spacing(title)
     sums = [0, *accumulate(widths[char] + gap for char, gap in zip(title, gaps, strict=False))]
     if sums[-1] - sum(gaps) - HALF > room * most:
         return None
@@ -203,7 +203,10 @@ def lay_out_headline(
     sizes = SIZES[columns][min(modest, len(SIZES[columns]) - 2) :]
     tries = [(size, most) for most in range(1, LINES[columns] + 1) for size in sizes]
     tries += [(sizes[-1], most) for most in range(LINES[columns] + 1, MOST_LINES + 1)]
-    found = [(size, break_headline(story.title, int(width * EM / size), most, seams, widths)) for size, most in tries]
+    found = [
+        (size, break_headline_into_lines(story.title, int(width * EM / size), most, seams, widths))
+        for size, most in tries
+    ]
     ways = [(size, *way) for size, way in found if way]
     own = split_title_lines(story.title)
     ways = [way for way in ways if way[2] == own] or ways  # smaller print rather than other line ends than the writer's

@@ -9,7 +9,7 @@ from typing import Final, TypeVar
 
 import typst
 
-from mulin.engines.typeset.document import flatten_text, split_paragraphs
+from mulin.engines.typeset.document import join_lines_with_spaces, split_paragraphs
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
 from mulin.engines.typeset.large_print import Heading
@@ -20,7 +20,7 @@ from mulin.engines.typeset.newspaper.copyfit import (
     CharWidths,
     LineBlock,
     break_into_lines,
-    split_after_lines,
+    split_text_at_line_limit,
 )
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
 from mulin.engines.typeset.newspaper.layout import DroppedStory
@@ -52,7 +52,7 @@ def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidth
 T = TypeVar("T")
 
 
-def _replace_unvalidated(thing: T, **changes: object) -> T:
+def _copy_with_unvalidated_changes(thing: T, **changes: object) -> T:
     """Copy an object with other field values, skipping validation: a rare character's placeholder is longer."""
     changed = copy(thing)
     for name, value in changes.items():
@@ -60,23 +60,29 @@ def _replace_unvalidated(thing: T, **changes: object) -> T:
     return changed
 
 
-def sanitize_story(story: Story, ink: TextSanitizer) -> Story:
+def make_story_printable(story: Story, ink: TextSanitizer) -> Story:
     """Return a copy of a story with every undrawable character replaced."""
-    plain = {name: ink.make_printable(flatten_text(getattr(story, name))) for name in ("deck", "byline", "section")}
-    photo = story.photo and _replace_unvalidated(
+    plain = {
+        name: ink.make_printable(join_lines_with_spaces(getattr(story, name))) for name in ("deck", "byline", "section")
+    }
+    photo = story.photo and _copy_with_unvalidated_changes(
         story.photo,
-        **{name: ink.make_printable(flatten_text(getattr(story.photo, name))) for name in ("alt", "caption", "credit")},
+        **{
+            name: ink.make_printable(join_lines_with_spaces(getattr(story.photo, name)))
+            for name in ("alt", "caption", "credit")
+        },
     )
     title = "\n".join(ink.make_printable(part) for part in split_paragraphs([story.title]))
     text = [type(block)(ink.make_printable(block.text)) for block in story.text]
-    table = story.table and _replace_unvalidated(
+    table = story.table and _copy_with_unvalidated_changes(
         story.table,
         columns=[
-            _replace_unvalidated(column, title=ink.make_printable(column.title)) for column in story.table.columns
+            _copy_with_unvalidated_changes(column, title=ink.make_printable(column.title))
+            for column in story.table.columns
         ],
-        rows=[[ink.make_printable(flatten_text(cell)) for cell in row] for row in story.table.rows],
+        rows=[[ink.make_printable(join_lines_with_spaces(cell)) for cell in row] for row in story.table.rows],
     )
-    return _replace_unvalidated(story, **plain, title=title, text=text, photo=photo, table=table)
+    return _copy_with_unvalidated_changes(story, **plain, title=title, text=text, photo=photo, table=table)
 
 
 def list_story_texts(story: Story) -> list[str]:
@@ -87,10 +93,12 @@ def list_story_texts(story: Story) -> list[str]:
     return [story.title, story.deck, story.byline, *photo, *heads, *table, *(block.text for block in story.text)]
 
 
-def sanitize_filler(filler: Filler, ink: TextSanitizer) -> Filler:
+def make_filler_text_printable(filler: Filler, ink: TextSanitizer) -> Filler:
     """Return a copy of a filler text with every undrawable character replaced."""
-    return _replace_unvalidated(
-        filler, title=ink.make_printable(flatten_text(filler.title)), text=ink.make_printable(flatten_text(filler.text))
+    return _copy_with_unvalidated_changes(
+        filler,
+        title=ink.make_printable(join_lines_with_spaces(filler.title)),
+        text=ink.make_printable(join_lines_with_spaces(filler.text)),
     )
 
 
@@ -125,7 +133,7 @@ def split_long_story(
         return DroppedStory(story.key, f"正文有 {total} 行，一版里一篇最多排 {longest} 行，{why}。请删短，或分几期登。")
     made, rest, most = [], runs, int(room * FIRST_PART_SHARE)
     for part in range(more + 1):
-        first, rest = split_after_lines(rest, most if part < more else total)
+        first, rest = split_text_at_line_limit(rest, most if part < more else total)
         if part < more:
             first += (LineBlock("jump", (f"（下转第{page + part + 2}版）",)),)
         follows = f"（上接第{page + part}版）" if part else ""

@@ -7,7 +7,7 @@ from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
-from mulin.engines.typeset.newspaper.grid import A3, enlarge_grid
+from mulin.engines.typeset.newspaper.grid import A3, scale_grid_for_large_print
 from mulin.engines.typeset.newspaper.layout import Layout
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE
 from mulin.engines.typeset.newspaper.story import Filler, Story
@@ -50,7 +50,7 @@ def fit_to_fewest_pages(
     book = book or FontBook.of_machine()
 
     def try_newspaper_layout(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET) -> Layout:
-        grid = enlarge_grid(A3, measure)
+        grid = scale_grid_for_large_print(A3, measure)
         return fit_stories_to_pages(
             items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book
         )

@@ -61,14 +61,14 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
 
 
 @cache
-def list_band_transitions(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
+def list_possible_next_story_groups(count: int) -> tuple[tuple[tuple[int, tuple[int, ...]], ...], ...]:
     """List, for each set of stories already on a page, the groups of stories that can go in the next row.
 
     A set is a bitmask; a band has the first unplaced story and up to two others.
 
     Examples
     --------
-    >>> list_band_transitions(3)[0]
+    >>> list_possible_next_story_groups(3)[0]
     ((1, (0,)), (3, (0, 1)), (5, (0, 2)), (7, (0, 1, 2)))
 
     """
@@ -171,14 +171,14 @@ class PageSolver:
             if placed not in costs:
                 continue
             here = costs[placed]
-            for after, places in list_band_transitions(len(pieces))[placed]:
+            for after, places in list_possible_next_story_groups(len(pieces))[placed]:
                 band = tuple(pieces[place] for place in places)
                 below = self._get_story_row_layout_costs(band)[0]
                 if below.min() < IMPOSSIBLE_COST:
                     reached = self._combine_stacked_story_costs(here, below)
                     costs[after] = np.minimum(costs[after], reached) if after in costs else reached
                     came.setdefault(after, []).append((placed, band))
-            first = list_band_transitions(len(pieces))[placed][0][1][0]
+            first = list_possible_next_story_groups(len(pieces))[placed][0][1][0]
             after, reached = (
                 placed | 1 << first,
                 np.minimum(here + self.get_omission_cost(pieces[first]), IMPOSSIBLE_COST),

@@ -16,7 +16,13 @@ from mulin.engines.typeset.newspaper.cells import CAPTION
 from mulin.engines.typeset.newspaper.copyfit import DEFAULT_WIDTHS, EM, OPENING, CharWidths, LineBlock
 from mulin.engines.typeset.newspaper.frames import MASTHEAD_ROWS
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
-from mulin.engines.typeset.newspaper.headlines import DECK, LEADING, SMALL, HeadlineBreakCosts, break_headline
+from mulin.engines.typeset.newspaper.headlines import (
+    DECK,
+    LEADING,
+    SMALL,
+    HeadlineBreakCosts,
+    break_headline_into_lines,
+)
 from mulin.engines.typeset.newspaper.layout import Box, Frame, Layout
 from mulin.engines.typeset.newspaper.measuring import ANY_LENGTH
 from mulin.engines.typeset.newspaper.story import Filler, Newspaper
@@ -62,7 +68,7 @@ def render_issue_pngs(paper: Newspaper, layout: Layout, *, ppi: int = 90, book: 
     return [drawn] if isinstance(drawn, bytes) else drawn
 
 
-def measure_last_line_positions(
+def measure_text_block_end_positions(
     paper: Newspaper, layout: Layout, *, book: FontBook | None = None
 ) -> list[tuple[float, float]]:
     """Return the planned and the actual position of each text block's last line, in points from the top."""
@@ -141,7 +147,7 @@ def _build_text_element(
     return {"kind": "text", "x": x, "y": y, "w": width, "lines": list(texts), "size": size} | plain | more
 
 
-def _build_rule_element(x: float, y: float, width: float, height: float, colour: str) -> PageElement:
+def _build_ruled_line_element(x: float, y: float, width: float, height: float, colour: str) -> PageElement:
     return {"kind": "rule", "x": x, "y": y, "w": width, "h": height, "colour": colour}
 
 
@@ -172,7 +178,7 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
     )
     side = grid.get_column_left(3) + grid.gutter
     beside = grid.get_span_width(2) - grid.gutter
-    yield _build_rule_element(side - grid.gutter, top + 4, 0.6, 5.4 * row, HAIRLINE_COLOUR)
+    yield _build_ruled_line_element(side - grid.gutter, top + 4, 0.6, 5.4 * row, HAIRLINE_COLOUR)
     room = beside - (QR_SIDE + 8 if paper.link else 0)
     day = f"{format_chinese_date(paper.day)}　{format_chinese_weekday(paper.day)}"
     yield _build_text_element(side, top + 0.35 * row, room, [day], min(13, room / 14), bold=True)
@@ -190,8 +196,8 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
         code = draw_qr_code(paper.link)
         place = {"x": left + width - QR_SIDE, "y": top + 4, "w": QR_SIDE, "h": QR_SIDE}
         yield {"kind": "photo", "svg": code.svg, "alt": "二维码：" + paper.link} | place
-    yield _build_rule_element(left, top + 6.6 * row, width, 3, paper.colour)
-    yield _build_rule_element(left, top + 6.6 * row + 5, width, 0.6, paper.colour)
+    yield _build_ruled_line_element(left, top + 6.6 * row, width, 3, paper.colour)
+    yield _build_ruled_line_element(left, top + 6.6 * row + 5, width, 0.6, paper.colour)
     heads = [[frame for frame in frames if not frame.part] for frames in layout.pages]
     leads = [(number, max(page, key=lambda frame: frame.story.priority)) for number, page in enumerate(heads) if page]
     leads = leads[1:4] if heads[0] else leads[:3]
@@ -204,7 +210,7 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
             title = title if len(title) <= room else title[: room - 1] + "…"
             yield _build_text_element(x, top + 7.6 * row, 30, [f"{number + 1}版"], 10.5, bold=True, colour=paper.colour)
             yield _build_text_element(x + 28, top + 7.6 * row, each - 28, [title], 10.5)
-        yield _build_rule_element(left, top + (MASTHEAD_ROWS - 1.1) * row, width, 0.6, HAIRLINE_COLOUR)
+        yield _build_ruled_line_element(left, top + (MASTHEAD_ROWS - 1.1) * row, width, 0.6, HAIRLINE_COLOUR)
 
 
 def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSanitizer) -> Iterator[PageElement]:
@@ -226,7 +232,7 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSa
     yield _build_text_element(
         left + 2 * width / 3, top + 3, width / 3, [format_chinese_date(paper.day)], 10, align="right", colour=SOFT
     )
-    yield _build_rule_element(left, top + 20, width, 1.5, paper.colour)
+    yield _build_ruled_line_element(left, top + 20, width, 1.5, paper.colour)
 
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
@@ -293,7 +299,7 @@ def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, c
     x, y, width = grid.get_column_left(box.column), grid.get_row_top(box.row) + 2, grid.get_span_width(box.columns)
     air = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
     tones = ["", *((told and told.tones) or [""] * len(table.rows))]
-    yield _build_rule_element(x, y - 2, width, 1.2, colour)
+    yield _build_ruled_line_element(x, y - 2, width, 1.2, colour)
     for order, (cells, height) in enumerate(zip(table.rows, table.heights, strict=True)):
         for number, (lines, (left, wide)) in enumerate(zip(cells, table.edges, strict=True)):
             last = number == len(cells) - 1
@@ -313,7 +319,7 @@ def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, c
                 align=align,
             )
         y += height + air
-        yield _build_rule_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if order else colour)
+        yield _build_ruled_line_element(x, y, width, HAIRLINE, HAIRLINE_COLOUR if order else colour)
 
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link: str) -> Iterator[PageElement]:
@@ -322,13 +328,13 @@ def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link:
     place = {"x": x, "y": y, "w": side, "h": side}
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | place
     room = grid.get_span_width(1) - side - 8
-    words = [part for line in run.lines if line for part in _wrap_register_number(line, room)]
+    words = [part for line in run.lines if line for part in _split_register_number_into_lines(line, room)]
     yield _build_text_element(
         x + side + 8, y + side / 2 - 5.5 * len(words), room, words, SMALL, colour=SOFT, leading=0.5
     )
 
 
-def _wrap_register_number(number: str, room: float) -> list[str]:
+def _split_register_number_into_lines(number: str, room: float) -> list[str]:
     """Split a register number after its year if it does not fit on one line."""
     if sum(DEFAULT_WIDTHS[char] for char in number) * SMALL <= room * EM or number.count("-") < 2:
         return [number]
@@ -342,7 +348,7 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
     for frame in frames:
         box = frame.box
         if box.row > top:
-            yield _build_rule_element(
+            yield _build_ruled_line_element(
                 grid.get_column_left(box.column),
                 grid.get_row_top(box.row) - 0.62 * grid.pitch,
                 grid.get_span_width(box.columns),
@@ -351,7 +357,7 @@ def _draw_story_separators(grid: Grid, frames: Sequence[Frame]) -> Iterator[Page
             )
         if box.column:
             x = grid.get_column_left(box.column) - grid.gutter / 2
-            yield _build_rule_element(
+            yield _build_ruled_line_element(
                 x, grid.get_row_top(box.row) + 2, HAIRLINE, (box.rows - 1) * grid.pitch - 6, HAIRLINE_COLOUR
             )
 
@@ -360,13 +366,13 @@ def _fit_filler_text(grid: Grid, box: Box, text: str) -> tuple[int, tuple[str, .
     """Return the largest font size at which a filler text fits its panel, with its lines; None if none does."""
     for size, most in product((12, 11, 10, 9, 8), range(1, 7)):
         room = int((grid.get_span_width(box.columns) - 20) * EM / size) - EM  # typst sets figures apart from the text
-        way = break_headline(text, room, most, HeadlineBreakCosts(()), CharWidths())
-        if way and 19 + most * size * 1.5 <= _compute_panel_height(grid, box) - 8:
+        way = break_headline_into_lines(text, room, most, HeadlineBreakCosts(()), CharWidths())
+        if way and 19 + most * size * 1.5 <= _compute_filler_panel_height(grid, box) - 8:
             return size, way[1]
     return None
 
 
-def _compute_panel_height(grid: Grid, box: Box) -> float:
+def _compute_filler_panel_height(grid: Grid, box: Box) -> float:
     return (box.rows - 0.6) * grid.pitch - 5
 
 
@@ -379,7 +385,7 @@ def _draw_filler_panel(grid: Grid, box: Box, waiting: list[Filler], colour: str)
     waiting.remove(filler)
     waiting.append(filler)
     x, width = grid.get_column_left(box.column), grid.get_span_width(box.columns)
-    y, height = grid.get_row_top(box.row) + 0.6 * grid.pitch, _compute_panel_height(grid, box)
+    y, height = grid.get_row_top(box.row) + 0.6 * grid.pitch, _compute_filler_panel_height(grid, box)
     yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
     top = y + max(4, (height - 19 - len(broken) * size * 1.5) / 2)
     yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")

@@ -129,9 +129,9 @@ class Story:
         document.validate_text("副题", self.deck, 120, needed=False)
         document.validate_text("作者", self.byline, 60, needed=False)
         document.validate_text("栏目", self.section, 12, needed=False)
-        document.validate_code("编号", self.number, needed=False)
+        document.validate_alphanumeric_code("编号", self.number, needed=False)
         if self.link:
-            document.validate_link(self.link)
+            document.validate_url_for_qr_code(self.link)
         if self.photo and self.table:
             raise BadSheet("照片", "一篇里照片和表只能有一样")
         if not 1 <= self.priority <= 10:
@@ -200,5 +200,5 @@ class Newspaper:
         document.validate_text("版本记录", self.imprint, 200, needed=False)
         document.validate_phone(self.phone)
         if self.link:
-            document.validate_link(self.link)
-        document.validate_pattern("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")
+            document.validate_url_for_qr_code(self.link)
+        document.validate_field_against_regex("颜色", self.colour, COLOUR, "要像 #a3201d 这样写")

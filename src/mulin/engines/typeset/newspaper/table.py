@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from typing import Final, Literal
 
 from mulin.engines.typeset import document
-from mulin.engines.typeset.document import BadSheet, flatten_text
-from mulin.engines.typeset.list_sheet import Column, check_table
+from mulin.engines.typeset.document import BadSheet, join_lines_with_spaces
+from mulin.engines.typeset.list_sheet import Column, validate_table_columns_and_rows
 from mulin.engines.typeset.newspaper.copyfit import CharWidths, break_into_lines
 
 Tone = Literal["good", "late", ""]
@@ -35,7 +35,7 @@ class Table:
     def __post_init__(self) -> None:
         if not 1 <= len(self.rows) <= MAX_TABLE_ROWS:
             raise BadSheet("表", f"要有 1 到 {MAX_TABLE_ROWS} 行")
-        check_table(self.columns, self.rows)
+        validate_table_columns_and_rows(self.columns, self.rows)
         if self.tones and len(self.tones) != len(self.rows):
             raise BadSheet("表", "每一行要有一种颜色")
         for tone in self.tones:
@@ -82,7 +82,7 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
         return None
     rows = tuple(
         tuple(
-            break_into_lines(flatten_text(text), int(wide / TABLE_FONT_SIZE), 0, widths) or ("",)
+            break_into_lines(join_lines_with_spaces(text), int(wide / TABLE_FONT_SIZE), 0, widths) or ("",)
             for text, (_, wide) in zip(cells, edges, strict=True)
         )
         for cells in [[column.title for column in table.columns], *table.rows]

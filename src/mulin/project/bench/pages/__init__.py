@@ -43,8 +43,8 @@ def bench_community_page(options: Options) -> Iterator[Figure]:
 def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
     """Set up Django on the benchmark town's database, building the town first if needed."""
     with provide_database_url(options, os.environ.get("DATABASE_URL", "")) as url:
-        town.set_up_django_for_town(size, url)
-        town.build_town(size)
+        town.set_up_django_for_benchmark_town(size, url)
+        town.build_benchmark_town(size)
         town.switch_to_database_copy(size)
         try:
             yield
@@ -65,7 +65,7 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
         yield from measuring.bench_page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
     yield from elections.bench_ballot_saving()
     yield _bench_monthly_indicators()
-    baseline_views.delete_bare_voices()
+    baseline_views.delete_baseline_benchmark_voices()
     yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.format_load_average()}")
 
 

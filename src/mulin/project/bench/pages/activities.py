@@ -37,24 +37,27 @@ def _announce_activity(
     )
 
 
-def _get_morning_in_days(days: int) -> datetime:
+def _get_9am_days_from_today(days: int) -> datetime:
     return start_of_day(to_local_date(timezone.now()) + timedelta(days=days)) + timedelta(hours=9)
 
 
-def create_activity_year() -> Activity:
+def create_year_of_sample_activities() -> Activity:
     """Create a year of weekly practices and courses plus a festival, once, and return the festival."""
     if there := Activity.objects.filter(title=FESTIVAL).first():
         return there
     homes, made = list(list_communities()), 0
     while Occasion.objects.count() < OCCASIONS:
         made += 1
-        weeks, home = [_get_morning_in_days(1 + made % 7 + 7 * week) for week in range(48)], homes[made % len(homes)]
+        weeks, home = (
+            [_get_9am_days_from_today(1 + made % 7 + 7 * week) for week in range(48)],
+            homes[made % len(homes)],
+        )
         _announce_activity("practice", f"第 {made} 个社团", home, weeks)
         if made % 4 == 0:
             _announce_activity("course", f"第 {made // 4} 门课", home, weeks[made % 40 :][:8])
-    whole = _announce_activity("festival", FESTIVAL, homes[0], [_get_morning_in_days(9)])
+    whole = _announce_activity("festival", FESTIVAL, homes[0], [_get_9am_days_from_today(9)])
     for item in range(30):
-        _announce_activity("stall", f"第 {item + 1} 个摊位", homes[0], [_get_morning_in_days(9)], 2, parent=whole)
+        _announce_activity("stall", f"第 {item + 1} 个摊位", homes[0], [_get_9am_days_from_today(9)], 2, parent=whole)
     return whole
 
 
@@ -63,27 +66,27 @@ def format_next_month() -> str:
     return f"{to_local_date(timezone.now()).replace(day=1) + timedelta(days=32):%Y-%m}"
 
 
-def show_bare_activity(row: Activity, _request: HttpRequest) -> HttpResponse:
+def show_baseline_activity_page(row: Activity, _request: HttpRequest) -> HttpResponse:
     """Return an activity's programme as plain text, as a baseline for the real page."""
     rows = Occasion.objects.filter(build_occasions_filter(row)).select_related("activity")
     return HttpResponse("".join(f"{one.activity.title}{one.starts_at}" for one in rows), content_type="text/plain")
 
 
-def show_bare_calendar(_request: HttpRequest) -> HttpResponse:
+def show_baseline_calendar_page(_request: HttpRequest) -> HttpResponse:
     """Return a month's sessions as plain text, as a baseline for the calendar page."""
-    rows = Occasion.objects.filter(starts_at__range=(_get_morning_in_days(30), _get_morning_in_days(60))).values_list(
-        "activity__title", "starts_at"
-    )
+    rows = Occasion.objects.filter(
+        starts_at__range=(_get_9am_days_from_today(30), _get_9am_days_from_today(60))
+    ).values_list("activity__title", "starts_at")
     return HttpResponse("".join(f"{title}{at}" for title, at in rows), content_type="text/plain")
 
 
-def bench_attendance_roll(rounds: int) -> Iterator[Figure]:
+def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
     """Time saving a new attendance roll of forty people, two of them helpers who earn time bank hours."""
     acting: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
     street = add_place(parent=None, kind="street", code="BG", name="百果街道", **acting)
     home = add_place(parent=street, kind="community", code="GH", name="桂花新村社区", **acting)
     *people, teacher = (add_person(name=f"学员{n}", place=home, **acting) for n in range(ROLL + 1))
-    days, spent, waited = [_get_morning_in_days(100 + day) for day in range(rounds)], [], []
+    days, spent, waited = [_get_9am_days_from_today(100 + day) for day in range(rounds)], [], []
     with transaction.atomic():
         row = _announce_activity("course", "四十个人的课", home, days, 2, leader=teacher)
         how: dict[str, Any] = {"number": row.number, **acting}

@@ -27,13 +27,13 @@ VOTERS, MANY, SAVES = 3000, 5000, 40
 POSTS = (("head", 2, 1), ("deputy", 2, 1), ("member", 8, 5))  # names and seats
 
 
-def _generate_ballot_marks(chance: random.Random) -> str:
+def _generate_random_ballot_votes(chance: random.Random) -> str:
     """Generate one ballot's marks at random, so that as few ballots as possible are alike."""
     lines = (["o"] * seats + chance.choices("x-", k=names - seats) for _post, names, seats in POSTS)
     return "".join("".join(chance.sample(line, len(line))) for line in lines)
 
 
-def create_election_in_count(community: str, voters: int) -> Election:
+def create_election_at_counting_stage(community: str, voters: int) -> Election:
     """Create an election with twelve candidates and one empty counting table, or return the existing one."""
     group, now = Group.objects.get(key=f"{community}:committee"), timezone.now()
     if there := Election.objects.filter(group=group).first():
@@ -55,8 +55,8 @@ def create_election_in_count(community: str, voters: int) -> Election:
             )
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **how)
     ballot_boxes.record_ballots_printed(printed=voters, **how)
-    ballot_boxes.record_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
-    ballot_boxes.record_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
+    ballot_boxes.record_ballot_box_custody(box=1, seal="1", keepers="看守甲、看守乙", **how)
+    ballot_boxes.record_ballot_box_opened(seal="1", issued=voters, spoiled=0, left=0, returned=voters, **how)
     ballot_boxes.begin_ballot_count(mixed=True, **how)
     counting.create_counting_table(
         caller="唱票", first="计票甲", second="计票乙", scrutineer="监票", declared=True, **how
@@ -64,14 +64,14 @@ def create_election_in_count(community: str, voters: int) -> Election:
     return row
 
 
-def add_typed_ballots(row: Election, many: int) -> None:
+def add_random_transcribed_ballots(row: Election, many: int) -> None:
     """Add random typed ballots to the election's counting table until it has `many`."""
     table, chance = row.tables.get(), random.Random(many)  # noqa: S311
-    made = ((n, _generate_ballot_marks(chance)) for n in range(table.sheets.count() + 1, many + 1))
+    made = ((n, _generate_random_ballot_votes(chance)) for n in range(table.sheets.count() + 1, many + 1))
     Sheet.objects.bulk_create(Sheet(table=table, number=n, first=text, second=text, agreed=text) for n, text in made)
 
 
-def list_bare_voters(row: Election, request: HttpRequest) -> HttpResponse:
+def show_baseline_voter_list(row: Election, request: HttpRequest) -> HttpResponse:
     """Return one page of voters as plain text, as a baseline for the real page."""
     page = Paginator(row.voters.select_related("person__place").order_by("-pk"), 25).get_page(request.GET.get("page"))
     return HttpResponse(
@@ -79,7 +79,7 @@ def list_bare_voters(row: Election, request: HttpRequest) -> HttpResponse:
     )
 
 
-def show_bare_counting_table(row: Election, _request: HttpRequest) -> HttpResponse:
+def show_baseline_vote_counting_page(row: Election, _request: HttpRequest) -> HttpResponse:
     """Return the candidates and the number of typed ballots as plain text, as a baseline view."""
     sheets = Sheet.objects.filter(table__election=row).aggregate(Count("pk"))
     return HttpResponse(f"{[one.name for one in row.candidates.all()]}{sheets}", content_type="text/plain")
@@ -98,8 +98,8 @@ def _time_ballot_save(seat: Seat, number: int) -> float:
 def bench_ballot_saving() -> Iterator[Figure]:
     """Time saving a table's first ballot against another's 5,000th, alternating to cancel out machine load."""
     with transaction.atomic():
-        rows = create_election_in_count("SL", MANY), create_election_in_count("XS", MANY)
-        add_typed_ballots(rows[1], MANY - 1)
+        rows = create_election_at_counting_stage("SL", MANY), create_election_at_counting_stage("XS", MANY)
+        add_random_transcribed_ballots(rows[1], MANY - 1)
         typists = Seat.objects.select_related("table__election__thread").filter(role="first")
         empty, full = (typists.get(table__election=row) for row in rows)
         turns = [(_time_ballot_save(empty, 1), _time_ballot_save(full, MANY)) for _ in range(SAVES)]

@@ -104,7 +104,7 @@ def _create_loan_history(station: Station) -> None:
     Loan.objects.bulk_create(rows, 500)
 
 
-def _bench_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
+def _bench_library_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
     acts[0]()
     queries, spent = len(measuring.capture_sql_queries(acts[1])), []
@@ -140,16 +140,18 @@ def bench_library(books: int, residents: int) -> Iterator[Figure]:
 
         return submit_barcode
 
-    yield from _bench_requests(
+    yield from _bench_library_requests(
         "find", [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
     )
-    yield from _bench_requests(
+    yield from _bench_library_requests(
         "find_common", [build_page_request(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
     )
-    yield from _bench_requests(
+    yield from _bench_library_requests(
         "loan", [build_barcode_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
     )
     if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
         raise Missing("有的书没有借出去")
-    yield from _bench_requests("line_page", [build_page_request(desk, line) for line in lines])
-    yield from _bench_requests("return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies])
+    yield from _bench_library_requests("line_page", [build_page_request(desk, line) for line in lines])
+    yield from _bench_library_requests(
+        "return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies]
+    )

@@ -109,7 +109,7 @@ def build_signed_in_browser(login: Login, *, how: str) -> Browser:
     return browser
 
 
-def build_receipt_browser(number: str) -> Browser:
+def build_browser_with_receipt_access(number: str) -> Browser:
     """Return a simulated browser that has already entered the secret code from a resident's report receipt."""
     session = SessionStore()
     session[RECEIPTS_SESSION_KEY] = [number]

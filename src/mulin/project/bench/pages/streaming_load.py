@@ -103,7 +103,7 @@ class ProxyClient:
         return got * 8 / 1e6 / (time.monotonic() - began)
 
 
-def _create_worker_cookies() -> str:
+def _create_staff_session_cookies() -> str:
     """Create a signed-in worker and return the session's Cookie header."""
     now = timezone.now()
     login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
@@ -138,7 +138,7 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
     alone, beside, rates = list[float](), list[float](), list[float]()
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        films, inner, cookies = folder / "films", find_free_port(FIRST_PORT), _create_worker_cookies()
+        films, inner, cookies = folder / "films", find_free_port(FIRST_PORT), _create_staff_session_cookies()
         outer = find_free_port(inner + 1)
         films.mkdir()
         (films / FILM).write_bytes(os.urandom(FILM_BYTES))

@@ -80,7 +80,7 @@ class CloneSource:
         return self.matter.phase != Phase.CLOSED if self.matter else self.voices[0].state == Voice.State.WAITING
 
 
-def list_clone_sources() -> tuple[list[CloneSource], list[CloneSource]]:
+def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSource]]:
     """Return the matters and the unlinked voices that can be cloned, leaving out any that refer to other threads."""
     texts = {str(row.uuid): row.text for row in Sealed.objects.all()}
     told: dict[int, list[Entry]] = {}
@@ -93,13 +93,13 @@ def list_clone_sources() -> tuple[list[CloneSource], list[CloneSource]]:
     matters, others = [], []
     for matter in Matter.objects.select_related("thread").order_by("pk"):
         mine = sorted(links[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
-        matters.append(_build_clone_source(mine, matter, told, texts))
+        matters.append(_collect_thread_data_for_cloning(mine, matter, told, texts))
     loose = [voice for voice in voices.values() if voice.state != Voice.State.LINKED]
-    others = [_build_clone_source([voice], None, told, texts) for voice in loose]
+    others = [_collect_thread_data_for_cloning([voice], None, told, texts) for voice in loose]
     return [one for one in matters if one], [one for one in others if one]
 
 
-def _build_clone_source(
+def _collect_thread_data_for_cloning(
     voices: list[Voice], matter: Matter | None, told: Mapping[int, list[Entry]], texts: Mapping[str, str]
 ) -> CloneSource | None:
     entries = sorted((row for voice in voices for row in told[voice.thread_id]), key=lambda row: row.seq)
@@ -242,7 +242,7 @@ def clone_thread(
     threads = {}
     voices: dict[int, Voice] = {}
     for thread, voice in zip(one.threads, one.voices, strict=True):
-        person, path = _pick_replacement_speaker(voice, town, words)
+        person, path = _pick_random_reporter_for_clone(voice, town, words)
         twin = clone_row(
             thread,
             shift,
@@ -251,7 +251,7 @@ def clone_thread(
             continues_in=words.names.get(thread.continues_in, ""),
         )
         threads[thread.pk] = twin
-        spoken = next(name for name in one.sealed if _is_voice_text(one, thread, name))
+        spoken = next(name for name in one.sealed if _is_original_text_of_voice(one, thread, name))
         voices[voice.pk] = clone_row(
             voice, shift, thread=twin, words=sealed[spoken], place_path=path, slip_mac="", stack=None, **person
         )
@@ -270,11 +270,11 @@ def clone_thread(
         batch.lines.append((threads[entry.thread_id], line))
 
 
-def _is_voice_text(one: CloneSource, thread: Thread, name: str) -> bool:
+def _is_original_text_of_voice(one: CloneSource, thread: Thread, name: str) -> bool:
     return any(row.thread_id == thread.pk and row.verb == "heard" and name in row.payload for row in one.entries)
 
 
-def _pick_replacement_speaker(
+def _pick_random_reporter_for_clone(
     voice: Voice, town: CloneContext, words: PayloadRewriter
 ) -> tuple[dict[str, int | None], str]:
     """Return field values and the place path of a random resident, to be the reporter of a cloned report."""
@@ -317,10 +317,10 @@ def _clone_matter(
         batch.add(clone_row(file, shift, thread=thread))
 
 
-def clone_up_to_size(matters: int, *, others: int, seed: int) -> Iterator[int]:
+def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> Iterator[int]:
     """Clone until the town has `matters` matters, one in twenty open, plus `others` voices; yield progress."""
     town, beside = CloneContext(seed), RelatedRows()
-    told, loose = list_clone_sources()
+    told, loose = list_cloneable_matters_and_voices()
     wanted = max(0, matters - Matter.objects.count())
     live, done = [one for one in told if one.lasts], [one for one in told if not one.lasts]
     plan = [(town.chance.choice(live), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(wanted // 20)]

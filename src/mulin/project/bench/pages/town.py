@@ -33,7 +33,7 @@ class TownSize:
 FULL, QUICK = TownSize(50_000, 20_000), TownSize(1500, 600)
 
 
-def set_up_django_for_town(size: TownSize, url: str = "") -> None:
+def set_up_django_for_benchmark_town(size: TownSize, url: str = "") -> None:
     """Set up Django in the benchmark town's folder, in a process that has not set it up yet."""
     set_up_django_in_folder(size.folder, url)
 
@@ -51,10 +51,10 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
 
     django.setup()
     if url:
-        _refuse_real_data()
+        _refuse_to_seed_real_database()
 
 
-def _refuse_real_data() -> None:
+def _refuse_to_seed_real_database() -> None:
     """Stop before invented people are written into an installation whose DATABASE_URL is in the environment."""
     from mulin.project.demo import build  # noqa: PLC0415
 
@@ -78,7 +78,7 @@ def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
     build.seed_database(
         build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda what, _part: print_progress(what)
     )
-    for done in thread_clones.clone_up_to_size(size.matters, others=size.matters // 6, seed=SEED):
+    for done in thread_clones.clone_matters_to_target_count(size.matters, others=size.matters // 6, seed=SEED):
         print_progress(f"{done} 件")
     update_planner_statistics()
     return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
@@ -92,7 +92,7 @@ def update_planner_statistics() -> None:
         cursor.execute("ANALYZE")
 
 
-def is_town_built(size: TownSize) -> bool:
+def is_benchmark_town_built(size: TownSize) -> bool:
     """Return whether the database already holds a benchmark town of this size."""
     from django.db import connection  # noqa: PLC0415
 
@@ -104,7 +104,7 @@ def is_town_built(size: TownSize) -> bool:
     return build.find_installed_demo() is not None and Matter.objects.count() >= size.matters
 
 
-def build_town(size: TownSize) -> None:
+def build_benchmark_town(size: TownSize) -> None:
     """Build the benchmark town unless the database already holds it.
 
     Raises
@@ -118,7 +118,7 @@ def build_town(size: TownSize) -> None:
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
-    if is_town_built(size):
+    if is_benchmark_town_built(size):
         build.migrate_database()
         return
     today = to_local_date(year.compute_demo_end_time(timezone.now()))

@@ -24,12 +24,12 @@ SEARCH_MS = {"sqlite": 5.0, "postgresql": 10.0}
 SEED = 1
 
 
-def format_size_label(size: int) -> str:
+def format_voice_count_label(size: int) -> str:
     """Format a number of residents' reports (voices) as it appears in the names of benchmark results.
 
     Examples
     --------
-    >>> format_size_label(100_000)
+    >>> format_voice_count_label(100_000)
     '1e5'
     """
     return f"1e{round(math.log10(size))}"
@@ -43,12 +43,12 @@ def run(options: Options) -> Iterator[Figure]:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
         town.set_up_django_in_folder(folder, url)
         try:
-            yield from bench_growing_town(sizes, options)
+            yield from bench_voices_at_growing_sizes(sizes, options)
         finally:
             town.close_database_connections()
 
 
-def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
+def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> Iterator[Figure]:
     """Grow the default database from size to size, measure at each, and yield the growth exponents."""
     from django.utils import timezone  # noqa: PLC0415
 
@@ -71,7 +71,7 @@ def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Fig
             town.print_progress(f"{done} 条")
         town.update_planner_statistics()
         yield Figure(
-            f"build.cpu_s@{format_size_label(size)}",
+            f"build.cpu_s@{format_voice_count_label(size)}",
             round(get_cpu_seconds() - began, 1),
             "s",
             note=f"{Voice.objects.count()} voices",
@@ -79,7 +79,7 @@ def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Fig
         wrong = [f"{one.where}: {one.what}" for one in checks.run_integrity_checks()]
         if wrong:
             raise Missing("；".join(wrong[:5]))
-        for figure in bench_voices_at_size(size, options):
+        for figure in bench_voices_at_current_size(size, options):
             yield figure
             base = figure.name.partition("@")[0]
             if figure.value and base.endswith(("p95_ms", "cpu_s")):
@@ -91,23 +91,23 @@ def bench_growing_town(sizes: tuple[int, ...], options: Options) -> Iterator[Fig
         yield Figure(
             f"growth_exponent.{name}",
             round(slope, 2),
-            note=f"{format_size_label(few)} to {format_size_label(many)}; 1 is linear",
+            note=f"{format_voice_count_label(few)} to {format_voice_count_label(many)}; 1 is linear",
         )
 
 
-def bench_voices_at_size(size: int, options: Options) -> Iterator[Figure]:
+def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure]:
     """Measure search, intake, lists, suggestions and topic grouping at the town's current size."""
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.project.bench.voice import counter_work, search_queries  # noqa: PLC0415
 
-    at, each = format_size_label(size), 10 if options.quick else 40
+    at, each = format_voice_count_label(size), 10 if options.quick else 40
     texts = dict(Voice.objects.values_list("pk", "words__text"))
     asked = search_queries.generate_search_queries(list(texts.values()), each)
     yield from search_queries.bench_search_speed(asked, at, SEARCH_MS[options.database])
     yield from search_queries.bench_search_accuracy(asked[:: 2 if size <= MILLION // 10 else 20], texts, at)
     yield counter_work.bench_voice_intake(at, 60 if options.quick else 300)
     yield counter_work.bench_list_pages(at, 3 if options.quick else 10)
-    yield from counter_work.bench_similar_voices(at, each)
+    yield from counter_work.bench_similar_voice_search(at, each)
     began = time.process_time()
     groups = counter_work.count_voice_topics()
     spent = time.process_time() - began

@@ -14,9 +14,9 @@ from itertools import islice
 from typing import Any
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
 from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
-from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_columns
+from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_db_values
 from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, VoiceKind, VoiceLink
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
@@ -47,7 +47,7 @@ class VoiceSource:
     committee: Group
 
 
-def list_voice_sources() -> list[VoiceSource]:
+def list_doors_for_generated_voices() -> list[VoiceSource]:
     """Return up to 400 flats (doors) and the committee of every community that has flats."""
     found = []
     for place in list_communities():
@@ -62,8 +62,8 @@ class VoiceGenerator:
 
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
-        self.words, self.quarters, self.now = generate_report_texts(seed), list_voice_sources(), now
-        self.version: ResponseClass = get_response_class_on(KLASS, to_local_date(now))
+        self.words, self.quarters, self.now = generate_report_texts(seed), list_doors_for_generated_voices(), now
+        self.version: ResponseClass = get_response_class_on_date(KLASS, to_local_date(now))
         self.series: dict[tuple[str, int], Series] = {}
 
     def add_voices(self, count: int) -> Iterator[int]:
@@ -165,7 +165,7 @@ class VoiceGenerator:
 
     @staticmethod
     def _build_matter(voice: Voice, lines: list[EntryData], quarter: VoiceSource) -> Matter:
-        state = rules.fold_matter_entries(lines)
+        state = rules.compute_matter_state_from_entries(lines)
         if state is None:
             raise RuntimeError(lines)
         fact, thread = lines[-1].payload, voice.thread
@@ -179,5 +179,5 @@ class VoiceGenerator:
             opened_at=voice.recorded_at,
             holder=quarter.committee,
             version=1,
-            **build_matter_columns(state),
+            **build_matter_db_values(state),
         )

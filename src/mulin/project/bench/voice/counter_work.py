@@ -12,7 +12,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
-from mulin.apps.voice.queries.similarity_index import build_full_index, keeper
+from mulin.apps.voice.queries.similarity_index import build_full_similarity_index, keeper
 from mulin.core.access.models import Login
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
@@ -22,7 +22,7 @@ from mulin.engines.text import Message, topics
 from mulin.project.bench import Figure
 from mulin.project.bench.pages.simulated_browsers import Browser, build_signed_in_browser
 from mulin.project.bench.voice.report_texts import generate_report_texts
-from mulin.project.bench.voice.search_queries import ROUNDS, compute_p95, time_best_run
+from mulin.project.bench.voice.search_queries import ROUNDS, compute_p95, time_fastest_run
 
 WORKER = "gh-worker"
 COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record"), Grant("voice.read")))
@@ -50,21 +50,21 @@ def bench_list_pages(at: str, pages: int) -> Figure:
     asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
     asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
     asked += [(worker, f"{desk}?page={page}") for page in range(1, pages + 1)]
-    spent = [time_best_run(lambda one=one: one[0].send_request(one[1])) for one in asked]  # type: ignore[misc]
+    spent = [time_fastest_run(lambda one=one: one[0].send_request(one[1])) for one in asked]  # type: ignore[misc]
     middle = statistics.median(spent)
     note = f"{len(spent)} pages of 20, the whole request, each the best of {ROUNDS}; median {middle:.1f} ms"
     return Figure(f"list.p95_ms@{at}", round(compute_p95(spent), 2), "ms", note=note)
 
 
-def bench_similar_voices(at: str, count: int) -> Iterator[Figure]:
+def bench_similar_voice_search(at: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(row.words.text[:MAX_TYPED_CHARACTERS], row.place_path) for row in said]
     now, began = timezone.now(), time.process_time()
-    keeper.replace_snapshot(build_full_index(to_local_date(now)))
+    keeper.replace_snapshot(build_full_similarity_index(to_local_date(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [
-        time_best_run(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
+        time_fastest_run(lambda text=text, path=path: find_similar_items(text, viewer=COUNTER, path=path, now=now))  # type: ignore[misc]
         for text, path in texts
     ]
     note = f"{len(spent)} questions, each the best of {ROUNDS}; median {statistics.median(spent):.1f} ms"

@@ -61,7 +61,7 @@ def fetch_first_result_page(words: str) -> list[int]:
     return list(rows.values_list("pk", flat=True)[: SHOWN + 1])
 
 
-def time_best_run(act: Callable[[], object]) -> float:
+def time_fastest_run(act: Callable[[], object]) -> float:
     """Return the milliseconds of the fastest of several runs, which leaves out other load on the machine."""
     walls = []
     for _ in range(ROUNDS):
@@ -80,7 +80,7 @@ def bench_search_speed(asked: Sequence[SearchQuery], at: str, target: float) -> 
     """Time the first page of search results, overall and for each class of query."""
     spent: dict[str, list[float]] = {}
     for one in asked:
-        spent.setdefault(one.sort, []).append(time_best_run(lambda one=one: fetch_first_result_page(one.words)))  # type: ignore[misc]
+        spent.setdefault(one.sort, []).append(time_fastest_run(lambda one=one: fetch_first_result_page(one.words)))  # type: ignore[misc]
     every = [value for values in spent.values() for value in values]
     note = f"{len(every)} questions, each the best of {ROUNDS}; median {statistics.median(every):.2f} ms"
     yield Figure(f"search.p95_ms@{at}", round(compute_p95(every), 3), "ms", ROUNDS, target=target, note=note)

@@ -16,7 +16,7 @@ from mulin.project.upkeep.alarms import NIGHTLY_INTERVAL
 UNKNOWN = "—"
 
 
-def build_connection_cell(street: Street, now: datetime) -> Cell:
+def build_connection_status_cell(street: Street, now: datetime) -> Cell:
     """Build a table cell that says whether a sub-district is responding, silent or removed."""
     if street.removed_at:
         return Cell(_("已移除"), style="soft")

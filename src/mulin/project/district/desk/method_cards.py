@@ -28,14 +28,14 @@ from mulin.project.district.street import offers
 TITLE = pgettext_lazy("menu", "各街道工作法")
 
 
-def _build_card_context(file: str, **more: Any) -> dict[str, Any]:
-    sent, *ancestors = working_method_file.parse_method_file(file.encode())
+def _build_working_method_card_context(file: str, **more: Any) -> dict[str, Any]:
+    sent, *ancestors = working_method_file.parse_working_method_file(file.encode())
     texts = [(label, getattr(sent.card, name)) for name, (label, _most) in PARTS.items() if name != "title"]
     return {"sent": sent, "ancestors": ancestors, "texts": [pair for pair in texts if pair[1]], **more}
 
 
 @declare_page_access(verb=VIEW_PERMISSION)
-def list_district_method_cards(request: Request) -> HttpResponse:
+def list_district_working_method_cards(request: Request) -> HttpResponse:
     """List the cards describing working practices (method cards) that the sub-districts have published."""
     require_district_access(request.viewer)
     rows = gate.filter_visible(MethodCard.objects.filter(street__removed_at=None), request.viewer, "list")
@@ -53,13 +53,13 @@ def list_district_method_cards(request: Request) -> HttpResponse:
 
 
 @declare_page_access(verb=VIEW_PERMISSION, post=True)
-def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
+def show_district_working_method_card(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card describing a working practice, with the action that forwards it to other sub-districts."""
     by = request.viewer
     card = gate.get_visible_or_404(MethodCard.objects.filter(street__removed_at=None), by, "read", uuid=uuid)
     send = Action(
         _("推荐给其他街道"),
-        lambda form: actions.forward_method_card(
+        lambda form: actions.forward_working_method_card(
             card=card, streets=list(form.cleaned_data["streets"]), by=by, now=timezone.now()
         ),
         partial(forms.ForwardCardForm, streets=list_active_streets(by).exclude(pk=card.street_id)),
@@ -71,20 +71,20 @@ def show_district_method_card(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(TITLE, reverse("district:cards")),
         template="district/card.html",
-        context=lambda: _build_card_context(card.file, deliveries=deliveries),
+        context=lambda: _build_working_method_card_context(card.file, deliveries=deliveries),
     )
     return serve_record(request, record, {"send": send}, next_step="send")
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION, post=True)
-def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
+def show_offered_working_method_card(request: Request, uuid: UUID) -> HttpResponse:
     """Show a working-method card that the district offered to this sub-district, to accept or decline."""
     by = request.viewer
     offer = gate.get_visible_or_404(Offer.objects.all(), by, "read", uuid=uuid)
 
     def accept_and_redirect(form: forms.AcceptOfferForm) -> str:
         said = form.cleaned_data
-        method = offers.accept_card_offer(
+        method = offers.accept_working_method_card_offer(
             offer=offer, based_on=said["revision"], place=said["place"], by=by, now=timezone.now()
         )
         return reverse("press:method", args=[method.thread.number])
@@ -104,7 +104,7 @@ def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "decline": Action(
             _("暂不采用"),
-            lambda _form: offers.decline_card_offer(offer=offer, by=by),
+            lambda _form: offers.decline_working_method_card_offer(offer=offer, by=by),
             offered=offer.state == OfferState.WAITING,
             note=_("区里会看到“未采用”。"),
         ),
@@ -114,6 +114,6 @@ def show_method_card_offer(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(_("工作法"), reverse("press:methods_desk")),
         template="district/card.html",
-        context=lambda: _build_card_context(offer.file, offer=offer),
+        context=lambda: _build_working_method_card_context(offer.file, offer=offer),
     )
     return serve_record(request, record, offered, next_step="accept")

@@ -16,7 +16,7 @@ from django.utils.translation import pgettext, pgettext_lazy
 from mulin.apps.reports.desk.overview import PAGE_SPAN, SPANS
 from mulin.apps.reports.overview_panels import TREND, format_rate
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
-from mulin.apps.voice.queries.rates import get_minimum_sample_on
+from mulin.apps.voice.queries.rates import get_minimum_sample_size
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
@@ -34,7 +34,7 @@ from mulin.project.district.totals import (
     DistrictIndicator,
     DistrictTotals,
     StreetFigures,
-    combine_distance_indicators,
+    combine_resident_closeness_indicators,
     sum_street_figures,
 )
 
@@ -56,7 +56,7 @@ EXPORT_HEADINGS = {
 }
 
 
-def _build_figure_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
+def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
     if counts is None:
         return [Cell(UNKNOWN, style="soft")] * 5
     return [
@@ -118,7 +118,7 @@ def _build_indicator_tables(
 
 def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
     streets = [row.street for row in totals.rows]
-    month, figures = combine_distance_indicators(streets)
+    month, figures = combine_resident_closeness_indicators(streets)
     days, parts = f"{period.first_day}–{period.last_day}", {"good": "分子", "n": "分母", "median": "中位数"}
     columns = [
         (one, part)
@@ -191,7 +191,7 @@ def show_district_overview(request: Request) -> HttpResponse:
     require_district_access(request.viewer)
     now, streets = timezone.now(), list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.ending_this_month(now, span), get_minimum_sample_on(to_local_date(now))
+    period, least = Period.ending_this_month(now, span), get_minimum_sample_size(to_local_date(now))
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
     if file := build_spreadsheet_response(
         request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
@@ -199,12 +199,12 @@ def show_district_overview(request: Request) -> HttpResponse:
         return file
     heads = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
     # If no sub-district has sent figures, the total is shown as unknown, not as zero.
-    total = _build_figure_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
-    month, figures = combine_distance_indicators(streets)
+    total = _build_case_statistics_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
+    month, figures = combine_resident_closeness_indicators(streets)
     alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
     year = Period.ending_this_month(now, TREND_MONTHS)
     categories = [
-        (name or UNKNOWN, _build_figure_cells(counts, least))
+        (name or UNKNOWN, _build_case_statistics_cells(counts, least))
         for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))
     ]
     context = {
@@ -225,7 +225,7 @@ def show_district_overview(request: Request) -> HttpResponse:
                 row,
                 _render_monthly_sparkline(row, year),
                 [
-                    *_build_figure_cells(row.counts, row.least),
+                    *_build_case_statistics_cells(row.counts, row.least),
                     Cell(row.street.last_status.get("version", UNKNOWN)),
                     *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
                 ],

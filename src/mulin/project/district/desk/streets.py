@@ -19,7 +19,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
 from mulin.project.district import actions, forms
-from mulin.project.district.desk.cells import build_connection_cell, build_nightly_job_cell
+from mulin.project.district.desk.cells import build_connection_status_cell, build_nightly_job_cell
 from mulin.project.district.models import Alarm, Street, WitnessedCode
 from mulin.project.district.policies import (
     ADMIN_PERMISSION,
@@ -63,7 +63,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
     if has_sitewide_permission(by, ADMIN_PERMISSION):
         offered["add"] = Action(
             _("接入街道"),
-            lambda form: actions.add_street(by=by, now=now, **form.cleaned_data).url,
+            lambda form: actions.connect_street_server(by=by, now=now, **form.cleaned_data).url,
             forms.StreetForm,
             note=_("区里只读到件数、每日校验码、备份情况和公开的工作法，读不到居民的姓名和诉求内容。"),
             icon="plus",
@@ -74,7 +74,7 @@ def list_connected_streets(request: Request) -> HttpResponse:
         rows=sorted(rows, key=lambda street: street.removed_at is not None),
         columns=[
             Column(gettext_lazy("街道"), lambda street: Cell(street.title, street.url, street.address)),
-            Column(gettext_lazy("状态"), lambda street: build_connection_cell(street, now), wraps=True),
+            Column(gettext_lazy("状态"), lambda street: build_connection_status_cell(street, now), wraps=True),
             Column(gettext_lazy("最近应答"), "answered_at"),
             Column(gettext_lazy("版本"), lambda street: street.last_status.get("version", "")),
             Column(gettext_lazy("最近备份"), lambda street: build_nightly_job_cell(street, "backup")),
@@ -96,7 +96,7 @@ def _build_street_context(street: Street) -> dict[str, Any]:
     shown = sorted({*list(days)[:RECENT_DAYS], *differing[-DIFFERING_DAYS:]}, reverse=True)
     return {
         "street": street,
-        "state": build_connection_cell(street, timezone.now()),
+        "state": build_connection_status_cell(street, timezone.now()),
         "nights": [
             (_("最近备份"), build_nightly_job_cell(street, "backup")),
             (_("最近核对"), build_nightly_job_cell(street, "verification")),
@@ -116,7 +116,7 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     offered = {
         "move": Action(
             _("更改地址"),
-            lambda form: actions.change_street_address(now=now, **how, **form.cleaned_data),
+            lambda form: actions.change_street_server_url(now=now, **how, **form.cleaned_data),
             forms.AddressForm,
             offered=listed,
             note=_("现有的密钥会发到新地址，以确认那里是同一个街道。"),
@@ -130,14 +130,14 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
         ),
         "position": Action(
             _("调整顺序"),
-            lambda form: actions.reorder_street(**how, **form.cleaned_data),
+            lambda form: actions.change_street_display_position(**how, **form.cleaned_data),
             forms.PositionForm,
             offered=listed,
             note=_("街道按固定顺序排列，不排名次。"),
         ),
         "remove": Action(
             _("移除街道"),
-            lambda _form: actions.remove_street(now=now, **how),
+            lambda _form: actions.disconnect_street_server(now=now, **how),
             offered=listed,
             note=_("不再读取，也不再计入合计。留存的校验码和告警不删除；重新接入后继续比对。"),
         ),
@@ -154,7 +154,7 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
 
 
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
-def show_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
+def show_register_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
     """Show an alarm that a sub-district's register history was altered, with the form to acknowledge it."""
     by = request.viewer
     alarm = gate.get_visible_or_404(Alarm.objects.select_related("street"), by, "read", uuid=uuid)

@@ -100,7 +100,7 @@ def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult
 def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return case counts by month and category, as numerators and denominators, however small."""
     period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
-    return ApiResult(counting.count_case_figures(period, now))
+    return ApiResult(counting.compute_monthly_case_statistics(period, now))
 
 
 @district_endpoint(
@@ -112,12 +112,14 @@ def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
         Parameter("month", "The answer is of the last kept month that is not after this one.", api_schemas.MONTH),
     ),
 )
-def serve_distance_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def serve_resident_closeness_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
-    return ApiResult(counting.collect_distance_indicators(_parse_month_parameter(given, "month", now).first, now))
+    return ApiResult(
+        counting.collect_resident_closeness_indicators(_parse_month_parameter(given, "month", now).first, now)
+    )
 
 
-def _serialize_offer(offer: Offer) -> dict[str, Any]:
+def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
     return {"card": str(offer.card), "revision": offer.revision, "state": offer.state}
 
 
@@ -127,13 +129,13 @@ def _serialize_offer(offer: Offer) -> dict[str, Any]:
     summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
     schema=api_schemas.METHODS,
 )
-def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's public working-method cards and the state of each one the district offered."""
-    own = working_methods.list_published_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
+    own = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
     return ApiResult(
         {
-            "files": [working_methods.export_method_file(one, to_local_date(now)).decode() for one in own],
-            "offers": [_serialize_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
+            "files": [working_methods.export_working_method_file(one, to_local_date(now)).decode() for one in own],
+            "offers": [_serialize_working_method_card_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
         }
     )
 
@@ -145,11 +147,13 @@ def serve_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  #
     schema=api_schemas.OFFER,
     body=api_schemas.SENT_CARD,
 )
-def receive_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
+def receive_offered_working_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Receive a working-method card offered by the district; the same revision again changes nothing."""
     try:
         file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
-        return ApiResult(_serialize_offer(offers.store_card_offer(file=file, now=now)))
+        return ApiResult(
+            _serialize_working_method_card_offer(offers.store_working_method_card_offer(file=file, now=now))
+        )
     except InvalidAnswerError as error:
         raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error
     except Refusal as refusal:

@@ -10,7 +10,7 @@ from typing import Any
 from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, When
 
 from mulin.apps.reports.queries.figures import ON_TIME, build_overview_figure_queries
-from mulin.apps.reports.queries.month import match_voices_in_month
+from mulin.apps.reports.queries.month import build_voices_in_month_filter
 from mulin.apps.reports.queries.overview import Period
 from mulin.apps.voice.models import Matter, Round, Voice
 from mulin.apps.voice.queries import categories, rates
@@ -84,13 +84,13 @@ def _count_open_matters(now: datetime) -> list[dict[str, Any]]:
     return sorted(map(dict, rows), key=lambda row: str(row["category"]))
 
 
-def count_case_figures(period: Period, now: datetime) -> dict[str, Any]:
+def compute_monthly_case_statistics(period: Period, now: datetime) -> dict[str, Any]:
     """Count cases by month and category from the current records, along with the cases open now."""
-    heard = {f"in_{month.number}": Count("pk", filter=match_voices_in_month(month)) for month in period.months}
+    heard = {f"in_{month.number}": Count("pk", filter=build_voices_in_month_filter(month)) for month in period.months}
     requests = Voice.objects.aggregate(**heard, waiting=Count("pk", filter=Q(state=Voice.State.WAITING)))
     return {
         "months": [month.text for month in period.months],
-        "least": rates.get_minimum_sample_on(to_local_date(now)),
+        "least": rates.get_minimum_sample_size(to_local_date(now)),
         "categories": [
             {"code": one.code, "name": one.name, "name_en": one.name_en}
             for one in categories.get_all_categories().values()
@@ -115,9 +115,9 @@ def _build_value_histogram(one: indicator_definitions.IndicatorDefinition, span:
     return [{"amount": amount, "n": n} for amount, n in sorted(amounts.items())]
 
 
-def collect_distance_indicators(wanted: date, now: datetime) -> dict[str, Any]:
+def collect_resident_closeness_indicators(wanted: date, now: datetime) -> dict[str, Any]:
     """Return the stored indicators of closeness to residents for the latest month up to the one requested."""
-    month = compute.find_latest_stored_month(min(shift_month(wanted, 1), to_local_date(now)))
+    month = compute.find_latest_indicator_month(min(shift_month(wanted, 1), to_local_date(now)))
     if month is None:
         return {"month": None, "figures": []}
     counted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.heading in DISTANCES]

@@ -22,15 +22,15 @@ from mulin.project.district.policies import PUBLISH_PERMISSION
 MAX_WAITING_OFFERS = 50
 
 
-def _find_local_method_card(card: object, revision: int) -> Method | None:
+def _find_local_working_method_card(card: object, revision: int) -> Method | None:
     """Return the local working-method card if it originated here or this revision is already imported."""
     found = Method.objects.select_related("thread").filter(uuid=str(card)).first()
     return found if found and (not found.home or found.revision >= revision) else None
 
 
-def store_card_offer(*, file: str, now: datetime) -> Offer:
+def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
     """Store an offered working-method card; a newer revision replaces the offer, even a decided one."""
-    sent = working_method_file.parse_method_file(file.encode())[0]
+    sent = working_method_file.parse_working_method_file(file.encode())[0]
     with transaction.atomic():
         lock_district()
         offer = Offer.objects.filter(card=sent.uuid).first() or Offer(card=sent.uuid, revision=0)
@@ -40,26 +40,30 @@ def store_card_offer(*, file: str, now: datetime) -> Offer:
         require(waiting.count() < MAX_WAITING_OFFERS, _("等街道决定的工作法太多了，请以后再推荐。"))
         offer.place_path, offer.received_at = get_top_place().path, now
         offer.revision, offer.title, offer.file = sent.revision, sent.card.title, file
-        offer.state = OfferState.TAKEN if _find_local_method_card(sent.uuid, sent.revision) else OfferState.WAITING
+        offer.state = (
+            OfferState.TAKEN if _find_local_working_method_card(sent.uuid, sent.revision) else OfferState.WAITING
+        )
         offer.save()
     return offer
 
 
-def accept_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
+def accept_working_method_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
     """Import an offered working-method card with its origin; `based_on` is the revision that the user saw."""
     with transaction.atomic():
         offer = lock_row_or_404(Offer, pk=offer.pk)
         gate.require_permission(by, PUBLISH_PERMISSION, offer)
         if offer.revision != based_on:
             raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
-        method = _find_local_method_card(offer.card, offer.revision)
-        method = method or working_methods.import_method_file(data=offer.file.encode(), place=place, by=by, now=now)
+        method = _find_local_working_method_card(offer.card, offer.revision)
+        method = method or working_methods.import_working_method_file(
+            data=offer.file.encode(), place=place, by=by, now=now
+        )
         offer.state = OfferState.TAKEN
         offer.save(update_fields=["state"])
     return method
 
 
-def decline_card_offer(*, offer: Offer, by: Viewer) -> None:
+def decline_working_method_card_offer(*, offer: Offer, by: Viewer) -> None:
     """Remove an offered working-method card from the task list; it can still be imported later."""
     gate.require_permission(by, PUBLISH_PERMISSION, offer)
     Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)

@@ -221,7 +221,7 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     now = timezone.now()
     post = _read_posted_form(request)
     key = _require_api_key(post, testing=testing)
-    if not rate_limits.consume_attempt(
+    if not rate_limits.consume_rate_limit_attempt(
         f"open311:{key.uuid}", limit=POSTS_PER_MINUTE, window=timedelta(minutes=1), now=now
     ):
         raise Wrong(429, _("这个程序一分钟里递得太多了，请过一分钟再递；已经收下的都在。"))
@@ -251,19 +251,21 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     return build_open311_response(form, "service_requests", [row], status=201 if new else 200)
 
 
-def _build_format_routes(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
+def _build_xml_and_json_url_patterns(name: str, route: str, view: Method, **given: object) -> list[URLPattern]:
     """Return the URL patterns of a collection: bare, `.xml` and `.json`."""
     plain = [path(route, view, given, name=name)]
     return plain + [path(f"{route}.{form}", view, {"form": form, **given}, name=f"{name}_{form}") for form in TYPES]
 
 
-urlpatterns = _build_format_routes("open311", "open311/discovery", show_open311_discovery)
+urlpatterns = _build_xml_and_json_url_patterns("open311", "open311/discovery", show_open311_discovery)
 for _way, _prefix in (("open311/v2", "open311"), ("open311/test/v2", "open311_test")):
     _testing = {"testing": _prefix == "open311_test"}
     urlpatterns += [
-        *_build_format_routes(f"{_prefix}_services", f"{_way}/services", list_open311_services, **_testing),
+        *_build_xml_and_json_url_patterns(f"{_prefix}_services", f"{_way}/services", list_open311_services, **_testing),
         path(f"{_way}/services/<str:code>", show_open311_service, _testing, name=f"{_prefix}_service"),
-        *_build_format_routes(f"{_prefix}_requests", f"{_way}/requests", list_or_create_open311_requests, **_testing),
+        *_build_xml_and_json_url_patterns(
+            f"{_prefix}_requests", f"{_way}/requests", list_or_create_open311_requests, **_testing
+        ),
         path(f"{_way}/requests/<str:number>", show_open311_request, _testing, name=f"{_prefix}_request"),
         path(f"{_way}/tokens/<str:number>", resolve_open311_token, _testing, name=f"{_prefix}_token"),
     ]

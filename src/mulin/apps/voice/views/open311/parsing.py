@@ -134,7 +134,7 @@ def parse_page_range(get: QueryDict) -> tuple[int, int]:
     return (page - 1) * size, page * size
 
 
-def _parse_posted_point(post: QueryDict, wrong: list[str]) -> Point | None:
+def _parse_posted_coordinates(post: QueryDict, wrong: list[str]) -> Point | None:
     lat, lon = clean_parameter(post.get("lat", "")), clean_parameter(post.get("long", ""))
     if not lat and not lon:
         return None
@@ -157,7 +157,7 @@ def _parse_posted_attributes(post: QueryDict) -> Mapping[str, Sequence[str]]:
     return given
 
 
-def _join_posted_name(post: QueryDict) -> str:
+def _join_first_and_last_name(post: QueryDict) -> str:
     """Join the posted names, family name first unless they are written in Latin letters."""
     first, last = clean_parameter(post.get("first_name", "")), clean_parameter(post.get("last_name", ""))
     return f"{first} {last}".strip() if f"{first}{last}".isascii() else f"{last}{first}"
@@ -173,7 +173,7 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
     """
     service = get_requested_service(clean_parameter(post.get("service_code", "")))
     wrong: list[str] = []
-    point = _parse_posted_point(post, wrong)
+    point = _parse_posted_coordinates(post, wrong)
     address, address_id = clean_parameter(post.get("address_string", "")), clean_parameter(post.get("address_id", ""))
     if point is None and not address and not address_id and not wrong:
         wrong.append(_("要说在哪里：lat 和 long，或者 address_string，或者 address_id。"))
@@ -188,7 +188,7 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
         place=place,
         point=point,
         address=address or address_id,
-        name=_join_posted_name(post),
+        name=_join_first_and_last_name(post),
         phone=clean_parameter(post.get("phone", "")),
         email=clean_parameter(post.get("email", "")),
         media_url=clean_parameter(post.get("media_url", "")),
