@@ -13,9 +13,10 @@ from django.contrib import messages
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import categories, deadlines, linking, matter_merging, matters, reminders, unit_actions
+from mulin.apps.voice.actions import deadlines, matters, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relayed_answers
+from mulin.apps.voice.desk.matter_editing import build_editing_actions
 from mulin.apps.voice.desk.relayed_answers import read_who_answered_and_when
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
@@ -27,7 +28,6 @@ from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
 from mulin.core.i18n.language import format_deadline
-from mulin.core.records.numbering import parse_register_number
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
@@ -52,14 +52,14 @@ class MatterActions:
 
     def build_permitted_actions(self) -> Actions:
         """Return the actions that the viewer is permitted, in menu order."""
-        groups = (
+        groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
             (reminders.STEER, self._build_supervision_actions),
             ("reply", self._build_reply_actions),
             ("matter.open", self._build_matter_dispatch_actions),
             ("answer", self._build_acceptance_actions),
             ("owe", self._build_delivery_actions),
             ("answer", self._build_defer_or_decline_actions),
-            ("matter.open", self._build_editing_actions),
+            ("matter.open", partial(build_editing_actions, self.matter, self.kwargs)),
         )
         actions: Actions = {}
         for permission, build_group in groups:
@@ -95,11 +95,11 @@ class MatterActions:
         )
         return with_saved_replies(self.request, wrapped) if name in ACTIONS_WITH_SAVED_REPLIES else wrapped
 
-    def _make_callback_passing_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
+    def _run_with_all_fields(self, action: Callable[..., object]) -> Callable[[Any], object]:
         """Return a callback that calls an action with all of a form's fields as keywords."""
         return lambda form: action(**self.kwargs, **form.cleaned_data)
 
-    def _make_callback_passing_named_fields(
+    def _run_with_named_fields(
         self, action: Callable[..., object], *names: str, relayed: bool = False
     ) -> Callable[[Any], object]:
         """Return a callback that calls an action with the named fields; `relayed` adds who in the unit answered."""
@@ -115,13 +115,13 @@ class MatterActions:
         live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
         follow_up, supervise = (
             partial(Action, group=_("跟进")),
-            self._make_callback_passing_all_fields(reminders.supervise_matter),
+            self._run_with_all_fields(reminders.supervise_matter),
         )
         note = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow_up(
                 _("催办"),
-                self._make_callback_passing_all_fields(reminders.remind_responsible_unit),
+                self._run_with_all_fields(reminders.remind_responsible_unit),
                 UrgeForm,
                 offered=live and self.matter.paused_until is None,
                 icon="megaphone",
@@ -133,7 +133,7 @@ class MatterActions:
             "look": follow_up(_("继续督办"), supervise, SuperviseForm, offered=live and watched, icon="eye", note=note),
             "unwatch": follow_up(
                 _("结束督办"),
-                self._make_callback_passing_all_fields(reminders.end_matter_supervision),
+                self._run_with_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
                 offered=watched,
                 icon="eye-off",
@@ -143,7 +143,7 @@ class MatterActions:
     def _build_reply_actions(self) -> Actions:
         reply = Action(
             _("答复反映人"),
-            self._make_callback_passing_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
+            self._run_with_named_fields(unit_actions.reply_to_evaluation, "text", "key"),
             build_single_textarea_form(_("答复内容（公开）")),
             offered=self.matter.phase != Phase.MERGED,
             note=_("答复公开，反映人打开回执就能看到，不能撤回。"),
@@ -164,7 +164,7 @@ class MatterActions:
         return {
             "ask": follow_up(
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
-                self._make_callback_passing_all_fields(matters.assign_matter_to_unit),
+                self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
                 offered=matter.phase in {Phase.OPEN, Phase.ASKED} or steers,
                 note=_("派单以后，单位会在自己的页面上看到，反映人会收到通知。办理时限不变。"),
@@ -183,7 +183,7 @@ class MatterActions:
             ),
             "pause": follow_up(
                 _("挂起（暂停计时）"),
-                self._make_callback_passing_all_fields(deadlines.pause_matter_clock),
+                self._run_with_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
                 offered=matter.phase in ANSWERING and matter.paused_until is None and not self.is_holder,
                 note=_("理由和日期公开，到期自动恢复计时。"),
@@ -192,7 +192,7 @@ class MatterActions:
             ),
             "resume": follow_up(
                 _("恢复计时"),
-                self._make_callback_passing_all_fields(deadlines.resume_matter_clock),
+                self._run_with_all_fields(deadlines.resume_matter_clock),
                 offered=matter.paused_until is not None,
                 note=_("办理时限只顺延已经挂起的天数。"),
                 icon="clock",
@@ -221,7 +221,7 @@ class MatterActions:
         return {
             "accept": unit_action(
                 _("签收"),
-                self._make_callback_passing_named_fields(unit_actions.accept_matter, relayed=True),
+                self._run_with_named_fields(unit_actions.accept_matter, relayed=True),
                 offered=matter.phase == Phase.ASKED,
                 note=_("签收后公开记在这家单位名下，反映人会收到通知，办理时限不变。十分钟内可以撤回。"),
                 icon="check",
@@ -237,9 +237,7 @@ class MatterActions:
             ),
             "call": Action(
                 _("请社区联系反映人"),
-                self._make_callback_passing_named_fields(
-                    unit_actions.request_call_to_reporting_resident, "text", "key"
-                ),
+                self._run_with_named_fields(unit_actions.request_call_to_reporting_resident, "text", "key"),
                 build_single_textarea_form(_("要问反映人什么（不公开）"), _("窗口的社工看得到。")),
                 offered=matter.phase in LIVE,
                 note=_("单位看不到反映人是谁。社区联系以后，会把结果写回来。"),
@@ -278,7 +276,7 @@ class MatterActions:
             ),
             "propose": unit_action(
                 _("申请延期"),
-                self._make_callback_passing_all_fields(unit_actions.propose_commitment_date),
+                self._run_with_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_deadline_extension_form, matter),
                 offered=matter.phase == Phase.PROMISED,
                 note=_("两个日期都公开。社区同意以前，过了原来的日期仍算逾期。"),
@@ -291,9 +289,7 @@ class MatterActions:
         return {
             "plan": unit_action(
                 _("列入计划"),
-                self._make_callback_passing_named_fields(
-                    unit_actions.set_next_milestone, "text", "due", "key", relayed=True
-                ),
+                self._run_with_named_fields(unit_actions.set_next_milestone, "text", "due", "key", relayed=True),
                 partial(matter_forms.build_next_milestone_form, matter),
                 offered=matter.phase in ANSWERING - {Phase.PROMISED},
                 note=_("一时办不了的，写明下一步和日期。内容公开，事项仍算在办。"),
@@ -301,7 +297,7 @@ class MatterActions:
             ),
             "handover": unit_action(
                 _("转派"),
-                self._make_callback_passing_all_fields(unit_actions.propose_matter_handover),
+                self._run_with_all_fields(unit_actions.propose_matter_handover),
                 partial(matter_forms.build_handover_form, matter),
                 offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
                 note=_("对方签收以前，仍由原单位负责，办理时限不变。"),
@@ -321,7 +317,7 @@ class MatterActions:
             ),
             "explain": unit_action(
                 _("无法办理"),
-                self._make_callback_passing_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
+                self._run_with_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
                 matter_handling.ExplainForm,
                 offered=matter.phase in ANSWERING,
                 note=_("原因和依据公开，随后回访反映人；反映人不接受的，提级重办。"),
@@ -345,68 +341,3 @@ class MatterActions:
             icon="check",
             group=self.unit_group,
         )
-
-    def _build_editing_actions(self) -> Actions:
-        matter, edit_action = self.matter, partial(Action, group=_("整理"))
-        merged, by, now = matter.phase == Phase.MERGED, self.viewer, self.kwargs["now"]
-
-        def merge_into_other(form: Any) -> None:
-            matter_merging.merge_matters(
-                **self.kwargs,
-                into=parse_register_number(form.cleaned_data["number"]),
-                reason=form.cleaned_data["reason"],
-            )
-
-        def unlink_voice(form: Any) -> None:
-            voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
-            linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
-
-        return {
-            "edit": edit_action(
-                _("编辑标题和说明"),
-                self._make_callback_passing_all_fields(matters.edit_matter_text),
-                partial(matter_forms.build_matter_edit_form, matter),
-                offered=not merged,
-                note=_("这些内容公开，不要写姓名、门牌和电话。"),
-                button=_("保存"),
-                icon="file-text",
-            ),
-            "category": edit_action(
-                _("修改类别"),
-                self._make_callback_passing_all_fields(categories.recategorise_matter),
-                partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
-                offered=not merged,
-                icon="layers",
-            ),
-            "merge": edit_action(
-                _("合并"),
-                merge_into_other,
-                partial(matter_forms.build_matter_merge_form, matter),
-                offered=matter.phase in LIVE,
-                note=_("这一件并入另一件一起办，以后还能取消合并。"),
-                icon="merge",
-            ),
-            "unmerge": edit_action(
-                _("取消合并"),
-                self._make_callback_passing_all_fields(matter_merging.unmerge_matter),
-                matter_handling.PublicReasonForm,
-                offered=merged,
-                icon="split",
-            ),
-            "split": edit_action(
-                _("拆分"),
-                self._make_callback_passing_all_fields(matter_merging.split_matter),
-                partial(matter_forms.build_matter_split_form, matter),
-                offered=matter.voice_count > 1 and not merged,
-                note=_("勾选的诉求另立一个事项，有自己的编号。"),
-                icon="split",
-            ),
-            "unlink": edit_action(
-                _("移出一条诉求"),
-                unlink_voice,
-                partial(matter_forms.build_voice_unlink_form, matter),
-                offered=matter.voice_count > 1,
-                note=_("移出的诉求回到诉求受理。"),
-                icon="minus",
-            ),
-        }

@@ -1,0 +1,87 @@
+"""The actions on a matter's page that edit its text and category, or change which reports belong to it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import categories, linking, matter_merging, matters
+from mulin.apps.voice.desk import matter_forms
+from mulin.apps.voice.forms import matter_handling
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.records.numbering import parse_register_number
+from mulin.core.workbench import Action
+
+
+def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, Action]:
+    """Return the actions that edit, merge or split a matter; `kwargs` has its `number`, `by` and `now`."""
+    edit_action = partial(Action, group=_("整理"))
+    merged, by, now = matter.phase == Phase.MERGED, kwargs["by"], kwargs["now"]
+
+    def run_with_all_fields(action: Callable[..., object]) -> Callable[[Any], object]:
+        return lambda form: action(**kwargs, **form.cleaned_data)
+
+    def merge_into_other(form: Any) -> None:
+        matter_merging.merge_matters(
+            **kwargs,
+            into=parse_register_number(form.cleaned_data["number"]),
+            reason=form.cleaned_data["reason"],
+        )
+
+    def unlink_voice(form: Any) -> None:
+        voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
+        linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
+
+    return {
+        "edit": edit_action(
+            _("编辑标题和说明"),
+            run_with_all_fields(matters.edit_matter_text),
+            partial(matter_forms.build_matter_edit_form, matter),
+            offered=not merged,
+            note=_("这些内容公开，不要写姓名、门牌和电话。"),
+            button=_("保存"),
+            icon="file-text",
+        ),
+        "category": edit_action(
+            _("修改类别"),
+            run_with_all_fields(categories.recategorise_matter),
+            partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
+            offered=not merged,
+            icon="layers",
+        ),
+        "merge": edit_action(
+            _("合并"),
+            merge_into_other,
+            partial(matter_forms.build_matter_merge_form, matter),
+            offered=matter.phase in LIVE,
+            note=_("这一件并入另一件一起办，以后还能取消合并。"),
+            icon="merge",
+        ),
+        "unmerge": edit_action(
+            _("取消合并"),
+            run_with_all_fields(matter_merging.unmerge_matter),
+            matter_handling.PublicReasonForm,
+            offered=merged,
+            icon="split",
+        ),
+        "split": edit_action(
+            _("拆分"),
+            run_with_all_fields(matter_merging.split_matter),
+            partial(matter_forms.build_matter_split_form, matter),
+            offered=matter.voice_count > 1 and not merged,
+            note=_("勾选的诉求另立一个事项，有自己的编号。"),
+            icon="split",
+        ),
+        "unlink": edit_action(
+            _("移出一条诉求"),
+            unlink_voice,
+            partial(matter_forms.build_voice_unlink_form, matter),
+            offered=matter.voice_count > 1,
+            note=_("移出的诉求回到诉求受理。"),
+            icon="minus",
+        ),
+    }
