@@ -56,8 +56,8 @@ runpy.run_module("mulin", run_name="__main__", alter_sys=True)
 """
 BACKUP = "mulin.project.backup"
 RESTORE = [
-    (f"{BACKUP}.restoring", "_insert_sealed_rows", "before"),
-    (f"{BACKUP}.restoring", "_insert_sealed_rows", "after"),
+    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "before"),
+    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "after"),
     (f"{BACKUP}.restoring", "_restore_files", "after"),
     (f"{BACKUP}.restoring", "_check_attachment_hashes", "before"),
     (f"{BACKUP}.restore_marker", "drop_restore_marker", "before"),

@@ -82,14 +82,14 @@ def furnish(url, *_):
 """
 MOVE = """
 from mulin.project import cli
-plain = command._run_against_target
+plain = command._run_command_on_target_database
 def run(url, words, failed):
     if words == command.MIGRATE:
         furnish(url)
         if SIGNAL:
             os.kill(os.getpid(), SIGNAL)
     plain(url, words, failed)
-command._run_against_target = run
+command._run_command_on_target_database = run
 sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
 """
 HINDERED = """
@@ -108,7 +108,7 @@ def attempt(*target):
         command.move_database(*target, progress=lambda *_: None)
     except command.NotMoved as no:
         print(no)
-command._run_against_target = furnish
+command._run_command_on_target_database = furnish
 with patch.object(copying, "copy_all_tables", copy):
     attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
 change(0)

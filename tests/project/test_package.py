@@ -104,7 +104,7 @@ def test_the_wheel_asks_for_no_peer_of_the_benches(wheel: Path) -> None:
 
 
 def test_the_loop_of_siting_runs_without_a_compiler(mulin: Path, tmp_path: Path) -> None:
-    script = "from mulin.engines.siting.kernel import load_c_kernel; assert load_c_kernel() is not None"
+    script = "from mulin.engines.siting.kernel import load_siting_c_library; assert load_siting_c_library() is not None"
     run("env", "PATH=", f"MULIN_CACHE={tmp_path}", mulin.with_name("python"), "-c", script, cwd=tmp_path)
     assert list(tmp_path.iterdir()) == []
 

@@ -30,7 +30,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import actions, queries
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.table import build_group_export_rows
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
@@ -255,6 +255,4 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
         note=_("从今天起不能再向它派单。在办的事项不会自动转走，请先转派。"),
         success=_("已撤销，不能再向它派单。"),
     )
-    return serve_action(
-        request, build_organisation_page_header(row), add_affected_appointments_check(request, action, row)
-    )
+    return serve_action(request, build_organisation_page_header(row), add_dependency_check(request, action, row))

@@ -21,7 +21,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -158,4 +158,4 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
             lambda form: actions.end_office_term(office=row, on=form.cleaned_data["on"], by=viewer, now=now),
             partial(EndOfficeForm, initial={"on": to_local_date(now)}),
         )
-    return serve_action(request, subject, add_affected_appointments_check(request, action, row))
+    return serve_action(request, subject, add_dependency_check(request, action, row))

@@ -65,7 +65,8 @@ settings.DATABASES["default"]["NAME"] = connection.settings_dict["NAME"] = sys.a
 from mulin.core.access import rate_limits
 now = datetime(2026, 11, 24, tzinfo=UTC)
 sys.stdout.write("ready\\n"); sys.stdout.flush(); sys.stdin.readline()
-hits = [rate_limits.consume_attempt("password:x", limit=50, window=timedelta(minutes=15), now=now) for _ in range(40)]
+window = timedelta(minutes=15)
+hits = [rate_limits.consume_rate_limit_attempt("password:x", limit=50, window=window, now=now) for _ in range(40)]
 print(sum(hits))
 """
 

@@ -165,7 +165,7 @@ def test_a_household_has_its_heads_values_and_its_members_marks(world: World, ro
     rows = facts.group_households([roll["son"], roll["xu"], roll["wu"]], viewer=world.clerk, day=DAY)
     assert [[one.name for one in row.members] for row in rows] == [["周德明", "吴月娥", "周建华"], ["许文彬"]]
     keys = ["name", "household_size", "mark.disabled", "mark"]
-    values = facts.load_household_attribute_values(rows, keys, viewer=world.clerk, day=DAY, now=NOON)
+    values = facts.load_household_values(rows, keys, viewer=world.clerk, day=DAY, now=NOON)
     assert [list(map(one.get, keys)) for one in values.values()] == [
         ["周德明", 3, True, "低保、残疾"],
         ["许文彬", None, None, "独居"],

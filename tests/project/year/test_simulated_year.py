@@ -25,7 +25,7 @@ RARE = (
     "matters.decide_extension_request",
     "moves.undo_departure",
     "objections.answer_help_objection",
-    "issue_publishing.print_issue",
+    "issue_publishing.publish_newspaper_issue",
     "resolutions.revoke_resolution",
     "article_review.confirm_published_article",
 )

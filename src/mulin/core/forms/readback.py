@@ -55,6 +55,6 @@ class ReadbackField(forms.Field):
             raise forms.ValidationError(said, code=CODE, params={"text": text.strip(), "reading": reading})
 
 
-def has_only_confirmation_errors(form: forms.BaseForm) -> bool:
+def only_awaits_confirmation(form: forms.BaseForm) -> bool:
     """Return whether a form's only errors are parsed values that await confirmation."""
     return bool(form.errors) and all(error.code == CODE for found in form.errors.as_data().values() for error in found)

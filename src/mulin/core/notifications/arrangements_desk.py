@@ -60,7 +60,7 @@ def warn_of_broken_arrangements(request: Request, rows: Iterable[Model]) -> None
         messages.warning(request, _("受影响的安排（%(count)s）已列入待办：%(named)s") % facts)
 
 
-def add_affected_appointments_check(request: Request, action: Action, *rows: Model) -> Action:
+def add_dependency_check(request: Request, action: Action, *rows: Model) -> Action:
     """Wrap an action so that its page lists the appointments that depend on its rows, rechecked afterwards."""
 
     def run_and_recheck_appointments(form: Any) -> object:

@@ -108,7 +108,8 @@ def _name_part_of_day(at: datetime) -> str:
 def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = False) -> str:
     """Format a time slot in Chinese, as one would say it on the telephone.
 
-    >>> format_time_slot_as_spoken(Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE)))
+    >>> slot = Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE))
+    >>> format_time_slot_as_spoken(slot)
     '10月9日（星期五）上午9点到下午2点半'
     """
     starts = slot.starts.astimezone(ZONE)

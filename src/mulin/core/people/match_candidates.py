@@ -17,7 +17,8 @@ class CandidateIndex:
     """An index of registered people by the values that a row of an imported list may give.
 
     A care home, or a building in a list without doors, has hundreds of people at one door. A row can match
-    a person of another name only if that person is not on the list and shares one of its `_list_person_similarity_keys`.
+    a person of another name only if that person is not on the list and shares one of its keys; see
+    `_list_person_similarity_keys`.
     """
 
     def __init__(self, listed: ImportedListIndex) -> None:

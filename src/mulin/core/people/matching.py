@@ -234,7 +234,7 @@ def _judge_differently_named_candidate(
 ) -> MatchDoubt | None:
     """Return why an imported row may mean a person of another name (typo, new name, same number), or None.
 
-    `match_candidates._list_similarity_keys` must let through everybody who is asked about here.
+    `match_candidates._list_person_similarity_keys` must let through everybody who is asked about here.
     """
     if facts.year < 0 or one.left or get_community_path(one.path) != get_community_path(said.path):
         return None

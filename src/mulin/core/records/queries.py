@@ -51,7 +51,7 @@ def get_latest_register_hash() -> str:
 
 
 def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
-    """Annotate rows with the register's latest hash as `head`, which saves a query before `pin_latest_register_hash`."""
+    """Annotate rows with the register's latest hash as `head`, saving a query before `pin_latest_register_hash`."""
     found: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
     return found
 

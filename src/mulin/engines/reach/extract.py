@@ -64,8 +64,10 @@ def detect_map_file_format(file: IO[bytes]) -> str:
     Examples
     --------
     >>> from io import BytesIO
-    >>> detect_map_file_format(BytesIO(gzip.compress(b'<osm version="0.6">'))), detect_map_file_format(BytesIO(b"<html>"))
-    ('osm', 'page')
+    >>> detect_map_file_format(BytesIO(gzip.compress(b'<osm version="0.6">')))
+    'osm'
+    >>> detect_map_file_format(BytesIO(b"<html>"))
+    'page'
 
     """
     try:

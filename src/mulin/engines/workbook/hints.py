@@ -94,8 +94,12 @@ def parse_choices_from_column_hint(hint: str) -> tuple[tuple[str, ...], dict[str
 
     Examples
     --------
-    >>> parse_choices_from_column_hint("是/否"), parse_choices_from_column_hint("1.男 2.女"), parse_choices_from_column_hint("元/月")
-    ((('是', '否'), {}), (('男', '女'), {'男': '1', '女': '2'}), ((), {}))
+    >>> parse_choices_from_column_hint("是/否")
+    (('是', '否'), {})
+    >>> parse_choices_from_column_hint("1.男 2.女")
+    (('男', '女'), {'男': '1', '女': '2'})
+    >>> parse_choices_from_column_hint("元/月")
+    ((), {})
 
     """
     if codes := parse_numbered_choice_list(hint):

@@ -87,7 +87,8 @@ def find_fillable_text_spans(text: str) -> list[TextSlot]:
 
     Examples
     --------
-    >>> [(one.label, one.kind) for one in find_fillable_text_spans("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")]
+    >>> spans = find_fillable_text_spans("____社区  姓  名：    性别：□男 □女  日期：  年  月  日")
+    >>> [(one.label, one.kind) for one in spans]
     [('社区', 'text'), ('姓  名', 'text'), ('性别', 'boxes'), ('日期', 'date')]
 
     """

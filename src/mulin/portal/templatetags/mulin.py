@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core.forms.fields import PlannedDateMixin
-from mulin.core.forms.readback import has_only_confirmation_errors
+from mulin.core.forms.readback import only_awaits_confirmation
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n import language, stored_titles
 from mulin.core.i18n.language import is_english_active
@@ -238,7 +238,7 @@ def mistakes(form: BaseForm) -> int:
     return len(form.errors)
 
 
-register.filter(has_only_confirmation_errors)
+register.filter(only_awaits_confirmation)
 
 
 @register.filter

@@ -73,7 +73,8 @@ def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetentio
     Examples
     --------
     >>> day = lambda n, hour=1: datetime(2026, 3, n, hour, tzinfo=UTC)
-    >>> kept = select_backup_sets_to_keep([day(n) for n in range(1, 31)], BackupRetention(daily=2, weekly=3), day(30, 2))
+    >>> month = [day(n) for n in range(1, 31)]
+    >>> kept = select_backup_sets_to_keep(month, BackupRetention(daily=2, weekly=3), day(30, 2))
     >>> sorted(moment.day for moment in kept)
     [22, 29, 30]
     """

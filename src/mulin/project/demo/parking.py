@@ -354,8 +354,12 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
 
 
 def _record_attendee_rating_of_duty(
-    meeting: MeetingSeeder, seat: UUID, duty: Duty, solved: bool, now: datetime
-) -> None:  # noqa: FBT001
+    meeting: MeetingSeeder,
+    seat: UUID,
+    duty: Duty,
+    solved: bool,  # noqa: FBT001
+    now: datetime,
+) -> None:
     deliberation.record_duty_appraisal(
         number=meeting.number,
         item=1,

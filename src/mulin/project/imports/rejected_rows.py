@@ -128,8 +128,8 @@ def build_rejected_rows_file(
 ) -> RejectedRowsFile:
     """Build a file of an import's rejected rows, each with all its reasons.
 
-    `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`. Rows that
-    share a merged cell in one of the columns `quantities` are returned together.
+    `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`.
+    Rows that share a merged cell in one of the columns `quantities` are returned together.
     """
     why: dict[int, list[str]] = defaultdict(list)
     for one in problems:

@@ -26,7 +26,7 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_groups_managed_by
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import list_communities
 from mulin.core.records import money
 from mulin.core.records.days import ZONE, to_local_date
@@ -295,7 +295,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     row, desk = file.row, ActivityDesk(request, file)
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
     actions = _build_activity_actions(desk, unrolled)
-    actions["places"] = add_affected_appointments_check(request, actions["places"], row)
+    actions["places"] = add_dependency_check(request, actions["places"], row)
     turn, next_step = _suggest_next_activity_step(desk, actions, unrolled)
 
     def build_context() -> dict[str, Any]:

@@ -27,7 +27,7 @@ from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
@@ -279,8 +279,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         | _build_filing_actions(row, viewer, rules)
     )
     offered |= {
-        name: add_affected_appointments_check(request, offered[name], row.group)
-        for name in {"lead", "close"} & offered.keys()
+        name: add_dependency_check(request, offered[name], row.group) for name in {"lead", "close"} & offered.keys()
     }
     terms = queries.get_filing_requirements(associations.FILED, today, rules)
     turn, next_step = _suggest_next_association_step(

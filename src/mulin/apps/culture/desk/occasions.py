@@ -19,7 +19,7 @@ from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, choose_base_template, serve_record
@@ -88,8 +88,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     if file.row.traits.whole:
         note = _("只动这一场，当天的项目不跟着动。要一起改期或取消，请在活动页选“整天改期或取消”。")
         actions |= {
-            name: add_affected_appointments_check(request, replace(actions[name], note=note), row)
-            for name in ("move", "cancel")
+            name: add_dependency_check(request, replace(actions[name], note=note), row) for name in ("move", "cancel")
         }
     turns = {
         "roll": actions["roll"].offered and not row.rolled_at and _("照纸上的点名册录入到场情况。"),

@@ -9,8 +9,8 @@ from django.utils.translation import gettext_lazy as _
 class Motion(models.Model):
     """A motion on an agenda item; `amends` is set on an amendment to another motion's text.
 
-    The headcount and the verdict are those at the time of the vote. `rules.vote_counts.find_reason_vote_is_invalid` says
-    whether facts learnt later, such as a departure recorded on another device, invalidate them.
+    The headcount and the verdict are those at the time of the vote. `rules.vote_counts.find_reason_vote_is_invalid`
+    says whether facts learnt later, such as a departure recorded on another device, invalidate them.
     """
 
     class State(models.TextChoices):

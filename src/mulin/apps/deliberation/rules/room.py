@@ -1,7 +1,7 @@
 """The state machine of a meeting room, over the entries that deliberation adds to the meeting's thread.
 
-Only `apply_meeting_room_entry` knows which entry may follow which. Actions call it before writing, and `mulin verify` calls
-it again for every stored entry; both must agree. Each entry carries its submission's uuid (a repeat is
+Only `apply_meeting_room_entry` knows which entry may follow which. Actions call it before writing, and `mulin verify`
+calls it again for every stored entry; both must agree. Each entry carries its submission's uuid (a repeat is
 refused) and the time of the action, which may precede the time of writing if a recorder was offline.
 """
 

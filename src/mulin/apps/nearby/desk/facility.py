@@ -26,7 +26,7 @@ from mulin.apps.nearby.forms.desk import ErrandForm, FacilityForm, FacilityPhoto
 from mulin.apps.nearby.rules.points import format_map_points
 from mulin.core import gate
 from mulin.core.notifications.arrangements_desk import (
-    add_affected_appointments_check,
+    add_dependency_check,
     build_dependent_appointment_rows,
     warn_of_broken_arrangements,
 )
@@ -110,9 +110,7 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
             icon="rotate-ccw",
         ),
     }
-    return actions | {
-        name: add_affected_appointments_check(request, actions[name], row) for name in ("close", "reopen")
-    }
+    return actions | {name: add_dependency_check(request, actions[name], row) for name in ("close", "reopen")}
 
 
 def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:

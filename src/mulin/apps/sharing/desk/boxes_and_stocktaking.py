@@ -23,7 +23,7 @@ from mulin.apps.sharing.queries import scanning, stations
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -218,7 +218,7 @@ def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
             if running
             else ()
         )
-        return serve_action(request, subject, add_affected_appointments_check(request, finish, *set(unseen)), "finish")
+        return serve_action(request, subject, add_dependency_check(request, finish, *set(unseen)), "finish")
     form = BulkScanForm(*((request.POST, request.FILES) if request.method == "POST" else ()))
     if form.is_valid():
         with refusal_as_form_error(form):

@@ -30,7 +30,7 @@ from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenField
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places import bookings
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
@@ -229,7 +229,7 @@ def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
             icon="wrench",
         ),
     }
-    actions["copy"] = add_affected_appointments_check(request, actions["copy"], item)
+    actions["copy"] = add_dependency_check(request, actions["copy"], item)
     links = [
         build_station_pdf_link(_("打印标签"), station, "labels", like=copies[0].barcode),
         Link(_("预览公开页面"), reverse("sharing:item", args=[uuid]), "eye"),

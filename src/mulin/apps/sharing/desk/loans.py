@@ -24,7 +24,7 @@ from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
 from mulin.core.i18n.language import format_short_date
-from mulin.core.notifications.arrangements_desk import add_affected_appointments_check
+from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
@@ -264,9 +264,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     actions = _build_request_actions(request, loan, now, weekly=len(series) > 1) | _build_loan_actions(
         request, loan, now
     )
-    actions |= {
-        name: add_affected_appointments_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")
-    }
+    actions |= {name: add_dependency_check(request, actions[name], loan.item) for name in ("renew", "lose", "look")}
     posted_key = request.POST.get("do", "")
     if posted_key in {"hand", "decline", "look"} and not actions[posted_key].offered:  # submitted twice
         return redirect(request.path)

@@ -146,7 +146,7 @@ def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: boo
     homes, sources = _group_by_household(opened, people), _list_form_data_sources(opened)
     own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
     keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
-    raw = facts.load_household_attribute_values(
+    raw = facts.load_household_values(
         homes, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
     items = []

@@ -114,7 +114,7 @@ def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime)
 
 
 def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime) -> None:
-    """Freeze a time-bank account during an inquiry, or thaw it; `close_card` closes it."""
+    """Freeze a time-bank account during an inquiry, or thaw it; `close_time_bank_card` closes it."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if kind == "thaw":
         require_still_resident(row.person)

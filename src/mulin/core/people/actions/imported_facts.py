@@ -43,8 +43,11 @@ def save_imported_id_numbers_and_marks(
 
 
 def delete_imported_id_numbers_and_marks(
-    *, rows: Sequence[IdentityNumber] | Sequence[Mark], by: Viewer, now: datetime
-) -> None:  # noqa: ARG001
+    *,
+    rows: Sequence[IdentityNumber] | Sequence[Mark],
+    by: Viewer,
+    now: datetime,  # noqa: ARG001
+) -> None:
     """Delete the identity numbers, or the resident tags (marks), that an import created."""
     _require_sensitive_data_permission((row.person_id for row in rows), by)
     if rows:

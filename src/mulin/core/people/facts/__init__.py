@@ -22,7 +22,7 @@ from mulin.core.people.facts.catalogue import (
 from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_flag_criterion, build_range_criterion
 from mulin.core.people.facts.households import HouseholdRow, group_households
 from mulin.core.people.facts.selection import Condition, Selection, SelectionCount, SelectionResult
-from mulin.core.people.facts.values import load_fact_values, load_household_attribute_values
+from mulin.core.people.facts.values import load_fact_values, load_household_values
 
 __all__ = [
     "NO",
@@ -48,7 +48,7 @@ __all__ = [
     "group_households",
     "list_facts",
     "load_fact_values",
-    "load_household_attribute_values",
+    "load_household_values",
     "normalize_column_heading",
     "register",
     "register_builtin_facts",

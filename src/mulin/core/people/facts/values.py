@@ -54,7 +54,7 @@ def load_fact_values(
     return values
 
 
-def load_household_attribute_values(
+def load_household_values(
     households: Sequence[HouseholdRow],
     keys: Iterable[str],
     *,

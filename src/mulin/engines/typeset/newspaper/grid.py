@@ -51,7 +51,8 @@ def scale_grid_for_large_print(grid: Grid, measure: int) -> Grid:
 
     Examples
     --------
-    >>> [(round(scale_grid_for_large_print(A3, measure).times * 10, 1), scale_grid_for_large_print(A3, measure).rows) for measure in (14, 12, 10)]
+    >>> grids = [scale_grid_for_large_print(A3, measure) for measure in (14, 12, 10)]
+    >>> [(round(grid.times * 10, 1), grid.rows) for grid in grids]
     [(10.0, 72), (11.5, 62), (13.6, 53)]
 
     """
