@@ -182,7 +182,7 @@ class Street:
         matter_merging.unmerge_matter(number=number, by=self.world.worker, now=self.now, reason="两件")
 
     def do_ask(self) -> None:
-        unit = self.dice.choice(list(Group.objects.all()))
+        unit = self.dice.choice(list(Group.objects.order_by("pk")))
         matters.assign_matter_to_unit(number=self.number(), unit=unit, by=self.who(), now=self.now)
 
     def do_accept(self) -> None:
