@@ -35,6 +35,8 @@ from mulin.core.access.backend import LoginBackend
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
+from mulin.core.notifications.bare_names import encode_name_only_recipient_number
+from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.models import Delegation, Person
 from mulin.core.places.models import Place
@@ -112,6 +114,9 @@ def _beside(row: Any, viewer: Viewer) -> bool:
             return viewer.can("voice.read", row.answer.place_path)
         case "meetings.Attendance":  # who comes by an office is named to everybody
             return row.office is not None
+        case "meetings.Listed":  # whoever has to pass a message on to a bare name reads that name
+            messages = Notification.objects.filter(number=encode_name_only_recipient_number(row.uuid))
+            return gate.filter_visible(messages, viewer, "read").exists()
     return False
 
 
