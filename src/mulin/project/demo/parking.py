@@ -341,10 +341,10 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
     with meeting.batch_writes(now):
         for index, seat in enumerate(seats):
             lit = index % 3 == 0  # a third of them have light enough
-            _record_attendee_rating_of_duty(meeting, seat, duties[2], lit, now)
+            _record_attendee_rating_of_duty(meeting, seat, duties[2], now, solved=lit)
         for duty in duties[:2]:
             for seat in seats[:3]:
-                _record_attendee_rating_of_duty(meeting, seat, duty, True, now)
+                _record_attendee_rating_of_duty(meeting, seat, duty, now, solved=True)
     yield (now := now + timedelta(minutes=6))
     meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
     meeting.close_meeting(now)
@@ -354,11 +354,7 @@ def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> It
 
 
 def _record_attendee_rating_of_duty(
-    meeting: MeetingSeeder,
-    seat: UUID,
-    duty: Duty,
-    solved: bool,  # noqa: FBT001
-    now: datetime,
+    meeting: MeetingSeeder, seat: UUID, duty: Duty, now: datetime, *, solved: bool
 ) -> None:
     deliberation.record_duty_appraisal(
         number=meeting.number,
