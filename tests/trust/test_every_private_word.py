@@ -91,7 +91,7 @@ def _paired(person: Any, viewer: Viewer) -> bool:
     )
 
 
-def _beside(row: Any, viewer: Viewer) -> bool:
+def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each model
     """What may be read of a row for another reason than its own policy."""
     match row._meta.label:
         case "people.Person":  # who hears her knows who speaks; who helps her, or arranges it, knows both
