@@ -28,7 +28,10 @@ from tests.promises.surface import released
 from tests.trust.servers import server
 
 ARCHIVES = Path(__file__).with_name("installations")
-FIRST, RELEASE, FORMAT_2 = "8ddc5fb", "075de2e", "6feeeaf0"
+FIRST = "8ddc5fb"
+RELEASE = "075de2e"
+FORMAT_2 = "6feeeaf0"
+FORMAT_3 = "613e4a60"
 KEPT = (
     "SELECT seq, hash FROM records_entry",
     "SELECT id, text FROM records_sealed",
@@ -125,15 +128,17 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
         restores_with_keys_of_today(upgraded, FIRST, Home(tmp_path / "restored", url))
 
 
-def test_a_database_of_format_2_upgrades_and_verifies(tmp_path: Path) -> None:
-    with recorded(FORMAT_2, tmp_path) as home:
+@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
+def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
+    with recorded(commit, tmp_path) as home:
         upgrade(home)
         assert [table for table in OF_LATER_APPS if not counts(home)[table]] == []
 
 
-def test_a_backup_of_format_2_restores_and_verifies(tmp_path: Path) -> None:
+@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3])
+def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
-    answers, as_recorded = "SELECT id FROM voice_surveyanswer", unpack(FORMAT_2, tmp_path)
+    answers, as_recorded = "SELECT id FROM voice_surveyanswer", unpack(commit, tmp_path)
     with new_home(tmp_path / "restored") as home:
         backups = tmp_path / ("backups-postgresql" if home.url else "backups-sqlite")
         assert "!" not in home.succeeds("restore", str(backups))
@@ -152,7 +157,7 @@ def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2])
+@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3])
 def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
     """Rows of a model that a restore looks for under another name would not be erased again."""
     unpack(commit, tmp_path)
