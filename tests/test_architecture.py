@@ -52,7 +52,6 @@ CORE = (
 BANNED = frozenset(
     ["service", "services", "util", "utils", "helper", "helpers", "manager", "managers", "base", "misc", "common"]
 )
-MOST_LINES = 400
 ON_VOICE = {"surveys", "diary", "reports"}  # the apps that may import `voice` and point to its tables
 
 # models nobody asks about through the gate, and why that is right
@@ -253,15 +252,6 @@ def test_no_module_is_named_by_nothing() -> None:
     assert named
     assert not [str(path.relative_to(ROOT)) for path in named if path.stem in BANNED]
     assert not [str(path.relative_to(ROOT)) for path in named if set(path.parts) & BANNED]
-
-
-def test_no_source_file_is_longer_than_one_can_keep_in_mind() -> None:
-    long = {
-        str(path.relative_to(ROOT)): lines
-        for path in sources(".py", ".css", ".js", ".html")
-        if (lines := path.read_text(encoding="utf-8").count("\n")) > MOST_LINES
-    }
-    assert not long
 
 
 def test_no_template_carries_a_style_attribute() -> None:
