@@ -14,6 +14,7 @@ from mulin.apps.voice.actions import (
     commitments,
     deadlines,
     evaluations,
+    finishing,
     imported,
     intake,
     linking,
@@ -199,6 +200,7 @@ def test_opening_and_joining(s: Scene) -> None:
         unit_actions.propose_commitment_date: HOLDER,
         unit_actions.report_matter_progress: HOLDER,
         unit_actions.deliver_commitment: HOLDER,
+        finishing.finish_matter: HOLDER,
         unit_actions.reply_to_evaluation: HOLDER,
         unit_actions.explain_why_matter_unsolvable: HOLDER,
         unit_actions.decline_matter: HOLDER,
@@ -260,6 +262,7 @@ def test_answering(s: Scene) -> None:
     do(unit_actions.propose_commitment_date, **first, due=day + timedelta(days=2), text="灯没到")
     do(unit_actions.deliver_commitment, **first, text="换了", photos=[photos.Photo(photo())])
 
+    do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
     do(unit_actions.decline_matter, number=(returned := open_matter(s)), reason="不是我们的灯")
     do(matters.assign_matter_to_unit, number=returned, unit=s.world.property, allowed="matter.steer", by=s.clerk)

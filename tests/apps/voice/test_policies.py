@@ -143,7 +143,7 @@ def test_staff_who_live_here_still_see_their_own_voices(town):
         any                             EVERYBODY
     may: answer
         any                             STAFF unit
-    may: owe
+    may: owe finish
         the other unit promised a part  STAFF unit other_unit
         any other                       STAFF unit
     may: take

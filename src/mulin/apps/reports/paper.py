@@ -61,7 +61,11 @@ def _describe_attempt_to_solve_matter(attempt: Attempt) -> str:
         done = _("%(day)s办完") % {"day": format_short_date(to_local_date(promise.delivered_at))}
     else:
         done = _("后来没有办") if promise.dropped_at else _("还没有办完")
-    return _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。") % {
+    if promise.promised_at:
+        sentence = _("%(unit)s：%(what)s（%(days)s），%(done)s；%(result)s。")
+    else:
+        sentence = _("%(unit)s：%(done)s；%(result)s。")
+    return sentence % {
         "unit": attempt.unit,
         "what": promise.what,
         "days": promise.days,

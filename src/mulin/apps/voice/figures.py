@@ -45,7 +45,7 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
 
 
 def register_figures() -> None:
-    heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.objects.all()
+    heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.with_unpromised.all()
     reopened = QuotableFigure(
         "reopened",
         _("没有解决、重新来过的次数"),
@@ -61,7 +61,7 @@ def register_figures() -> None:
         ),
         QuotableFigure(
             "delivered",
-            _("办完的承诺"),
+            _("单位办结的次数"),
             _build_row_counter(delivered, "delivered_at", "matter__place_path"),
             against=reopened,
         ),

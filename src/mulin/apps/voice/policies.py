@@ -13,6 +13,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Commitment, Matter, Petition, Sheet, Voice
 from mulin.apps.voice.queries.call_list import match_call_list_voices
+from mulin.apps.voice.rules.state import Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -100,6 +101,13 @@ def _may_reply_on_matter(viewer: Viewer, row: Matter) -> bool:
     return row.commitments.filter(owner__uuid__in=viewer.groups).exists() or answered.exists()
 
 
+def _may_finish_matter(viewer: Viewer, row: Matter) -> bool:
+    """Return whether the viewer owes work on a matter, or did it before and nobody else is asked since it reopened."""
+    if _may_deliver_matter_commitment(viewer, row):
+        return True
+    return row.round > 1 and row.phase == Phase.OPEN and _may_reply_on_matter(viewer, row)
+
+
 def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer is local staff or in an involved unit, and so may open a matter's working page."""
     return (
@@ -112,6 +120,7 @@ def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
 _MATTER_PERMISSIONS: dict[str, Callable[[Viewer, Matter], bool]] = {
     "answer": _may_answer_matter,
     "owe": _may_deliver_matter_commitment,
+    "finish": _may_finish_matter,
     "take": _may_answer_handover,
     "reply": _may_reply_on_matter,
     "work": _may_work_on_matter,

@@ -55,7 +55,7 @@ def build_overview_link(viewer: Viewer) -> Link:
 
 def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Filter]:
     held = Round.objects.filter(unit=OuterRef("pk"))
-    owned = Commitment.objects.filter(owner=OuterRef("pk"))
+    owned = Commitment.with_unpromised.filter(owner=OuterRef("pk"))
     # The same on every tab, so that a chosen unit stays a valid choice.
     units = Group.objects.filter(Q(Exists(held)) | Q(Exists(owned))).order_by("name")
     return [

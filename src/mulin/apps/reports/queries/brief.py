@@ -8,7 +8,7 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db.models import Count, F, Max, Min, Q, QuerySet
-from django.db.models.functions import TruncDate, TruncMonth
+from django.db.models.functions import Coalesce, TruncDate, TruncMonth
 
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.rules.brief import COUNTS, ComparedFigure, compare_figures_with_published
@@ -32,7 +32,7 @@ RESULTS = {
     "running": Q(result=RoundResult.RUNNING),
 }
 PROMISES = {
-    "promised": Q(),
+    "promised": Q(promised_at__isnull=False),
     "delivered": Q(delivered_at__isnull=False),
     "late": Q(delivered_at__isnull=False, delivered_on__gt=F("due_on")),
     "dropped": Q(dropped_at__isnull=False),
@@ -65,7 +65,7 @@ def list_cited_register_entries(brief: Brief) -> list[list[str | int]]:
 
 
 def _list_brief_commitments(brief: Brief) -> QuerySet[Commitment]:
-    return Commitment.objects.filter(matter__briefs=brief).annotate(delivered_on=TruncDate("delivered_at"))
+    return Commitment.with_unpromised.filter(matter__briefs=brief).annotate(delivered_on=TruncDate("delivered_at"))
 
 
 def _list_brief_handling_rounds(brief: Brief) -> QuerySet[Round]:
@@ -137,7 +137,9 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     )
     first: datetime | None = spoken.pop("first")
     promises = list(
-        _list_brief_commitments(brief).select_related("owner", "matter__thread").order_by("promised_at", "pk")
+        _list_brief_commitments(brief)
+        .select_related("owner", "matter__thread")
+        .order_by(Coalesce("promised_at", "delivered_at"), "pk")
     )
     rounds = list(
         _list_brief_handling_rounds(brief).select_related("matter__thread", "unit").order_by("started_at", "pk")
@@ -146,7 +148,7 @@ def compute_brief_evidence(brief: Brief, *, now: datetime) -> BriefEvidence:
     figures = {
         "matters": len(matters),
         **spoken,
-        "promised": len(promises),
+        "promised": sum(row.promised_at is not None for row in promises),
         "delivered": sum(row.delivered_at is not None for row in promises),
         "late": sum(row.delivered_at is not None and to_local_date(row.delivered_at) > row.due_on for row in promises),
         "dropped": sum(row.dropped_at is not None for row in promises),
@@ -212,9 +214,10 @@ def _build_timeline_events(brief: Brief, promises: list[Commitment], rounds: lis
     first = links.select_related("voice", "matter__thread").order_by("voice__heard_at", "matter__opened_at", "pk")[:1]
     events = [TimelineEvent(to_local_date(link.voice.heard_at), "heard", link.matter) for link in first]
     for row in promises:
-        events.append(TimelineEvent(to_local_date(row.promised_at), "promised", row.matter, row.what))
+        if row.promised_at:
+            events.append(TimelineEvent(to_local_date(row.promised_at), "promised", row.matter, row.what))
         if row.delivered_at:
-            events.append(TimelineEvent(to_local_date(row.delivered_at), "delivered", row.matter, row.what))
+            events.append(TimelineEvent(to_local_date(row.delivered_at), "delivered", row.matter, row.subject))
     events += [
         TimelineEvent(to_local_date(row.ended_at), "judged", row.matter, row.result) for row in rounds if row.ended_at
     ]
@@ -252,7 +255,9 @@ def list_records_behind_brief_figure(
         return spoken[:1] if what == "first" else spoken
     if what in PROMISES:
         promises = _list_brief_commitments(brief).filter(PROMISES[what])
-        return promises.select_related("matter__thread", "owner").order_by("promised_at", "pk")
+        return promises.select_related("matter__thread", "owner").order_by(
+            Coalesce("promised_at", "delivered_at"), "pk"
+        )
     if what in COUNTS:
         return (
             _list_brief_handling_rounds(brief)

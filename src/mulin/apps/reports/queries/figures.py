@@ -34,7 +34,9 @@ def _build_matter_count_query(rows: QuerySet[Matter]) -> FigureQuery:
 
 
 def _build_commitment_count_query(condition: Q, day: str) -> FigureQuery:
-    return FigureQuery(Commitment.objects.filter(condition), day, "matter__place_path", "matter__category", "owner")
+    return FigureQuery(
+        Commitment.with_unpromised.filter(condition), day, "matter__place_path", "matter__category", "owner"
+    )
 
 
 def _build_handling_round_count_query(*results: str) -> FigureQuery:

@@ -102,7 +102,7 @@ FIGURE_TYPES = {
         "promised_at",
     ),
     "delivered": FigureType(
-        lambda m, _now: Commitment.objects.filter(_build_within_month_filter("delivered_at", m)),
+        lambda m, _now: Commitment.with_unpromised.filter(_build_within_month_filter("delivered_at", m)),
         "matter__place_path",
         "",
         "delivered_at",

@@ -9,7 +9,7 @@ from typing import Any
 
 from django.utils.translation import ngettext
 
-from mulin.apps.voice.models import Voice
+from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
@@ -58,3 +58,19 @@ def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> N
         .order_by("pk")
     ):
         attachments.delete_attachment(row, by=by, now=now)
+
+
+def store_public_photos(matter: Matter, photos: Sequence[Photo], *, role: str, now: datetime) -> list[str]:
+    """Attach photos to a matter as public files and return their SHA-256 hashes."""
+    stored = [
+        attachments.create_attachment(
+            matter.thread,
+            photo.data,
+            role=role,
+            audience=Attachment.PUBLIC,
+            caption=photo.caption.strip()[:200],
+            now=now,
+        )
+        for photo in photos
+    ]
+    return [row.sha256 for row in stored]

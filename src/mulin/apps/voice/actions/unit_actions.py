@@ -17,24 +17,22 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
 from mulin.apps.voice.actions.deadlines import clean_due_date
-from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.actions.finishing import finish_matter
+from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.commitments import NEAREST
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.core import gate
-from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import retracting
 from mulin.core.notifications.deadlines import compute_response_deadline
-from mulin.core.records import attachments, undo_window
-from mulin.core.records.models import Attachment
+from mulin.core.records import undo_window
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal, require
 
@@ -60,22 +58,6 @@ def _lock_matter_for_unit(
             locked.relayed = relayed.build_payload(now) if relayed else {}
         yield locked
         locked.store_result(number)
-
-
-def _store_public_photos(locked: MatterTransaction, photos: Sequence[Photo], role: str) -> list[str]:
-    """Attach photos to the matter as public files and return their SHA-256 hashes."""
-    stored = [
-        attachments.create_attachment(
-            locked.matter.thread,
-            photo.data,
-            role=role,
-            audience=Attachment.PUBLIC,
-            caption=photo.caption.strip()[:200],
-            now=locked.writer.now,
-        )
-        for photo in photos
-    ]
-    return [row.sha256 for row in stored]
 
 
 def _require_non_blank_text(text: str, error_message: str) -> str:
@@ -178,9 +160,8 @@ def report_matter_progress(
     clean_text = _require_non_blank_text(text, _("请写一句进展。"))
     with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
         if not locked.is_replay:
-            locked.apply_entry(
-                "progress", {"text": clean_text, "photos": _store_public_photos(locked, photos, "before")}
-            )
+            photo_hashes = store_public_photos(locked.matter, photos, role="before", now=now)
+            locked.apply_entry("progress", {"text": clean_text, "photos": photo_hashes})
             locked.save_and_notify()
         return locked.matter
 
@@ -205,36 +186,16 @@ def deliver_commitment(
     BadFile
         A photo is invalid.
     """
-    clean_text = _require_non_blank_text(text, _("请写明办成了什么样。"))
-    if not (photos or without_photo):
-        raise Refusal(_("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
-    with _lock_matter_for_unit(number, by, now, key, "owe") as locked:
-        if locked.is_replay:
-            return locked.matter
-        commitment_row = (
-            Commitment.objects.select_related("owner").filter(uuid=commitment, matter=locked.matter).first()
-        )
-        if commitment_row is not None and str(commitment_row.owner.uuid) not in by.groups:
-            if not gate.has_permission(by, "answer", locked.matter):
-                raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": commitment_row.owner.title})
-            locked.writer.on_behalf_of = f"unit:{commitment_row.owner.uuid}"
-        window_ends = compute_response_deadline(EVALUATION_WINDOW, now, rung=True)
-        photo_hashes = _store_public_photos(locked, photos, "after")
-        locked.apply_entry(
-            "delivered",
-            {
-                "id": str(commitment),
-                "text": clean_text,
-                "photos": photo_hashes,
-                "window_ends": window_ends.isoformat(),
-                **NEAREST,
-            },
-        )
-        Commitment.objects.filter(uuid=commitment).update(delivered_at=now)
-        publish_event(CommitmentDelivered(number, str(commitment), now))
-        if not locked.state.open_promises:
-            publish_event(MatterDelivered(number, now))
-        return locked.save_and_notify()
+    return finish_matter(
+        number=number,
+        commitments=[commitment],
+        text=text,
+        photos=photos,
+        by=by,
+        now=now,
+        key=key,
+        without_photo=without_photo,
+    )
 
 
 def explain_why_matter_unsolvable(*, number: str, text: str, ground: str, by: Viewer, now: datetime) -> Matter:

@@ -100,11 +100,22 @@ class VoiceLink(models.Model):
         ]
 
 
+class PromisedManager(models.Manager["Commitment"]):
+    """The commitments that were really made, without work that was finished unpromised."""
+
+    def get_queryset(self) -> models.QuerySet[Commitment]:
+        return super().get_queryset().filter(promised_at__isnull=False)
+
+
 class Commitment(models.Model):
     """A unit's promise to do something by a date, with its delivery time; lateness is computed, never stored.
 
     `due_on` is the date in force, `first_on` the original date if it has changed, and `wanted_on` a later
     date that the owner has requested.
+
+    Work that a unit finished without promising it has a row too, so that every 办结 is counted from one table.
+    It has no `promised_at` and no `what`, and is due by the matter's deadline. `objects` leaves such rows out;
+    `with_unpromised` and the related managers include them.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -115,12 +126,20 @@ class Commitment(models.Model):
     due_on = models.DateField()
     first_on = models.DateField(null=True)
     wanted_on = models.DateField(null=True)
-    promised_at = models.DateTimeField()
+    promised_at = models.DateTimeField(null=True)
     delivered_at = models.DateTimeField(null=True)
     dropped_at = models.DateTimeField(null=True)
 
+    with_unpromised = models.Manager["Commitment"]()
+    objects = PromisedManager()
+
     class Meta:
         indexes = [models.Index(fields=["owner", "delivered_at", "due_on"])]
+
+    @property
+    def subject(self) -> str:
+        """Return what was promised or, for unpromised work, the matter's title."""
+        return self.what or self.matter.title
 
     @property
     def asks(self) -> bool:

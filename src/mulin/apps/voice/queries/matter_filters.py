@@ -68,7 +68,7 @@ def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
         return Q(Exists(entries.filter(actor=viewer.ref, verb__in=("opened", "asked"))))
     if flag == "was_late":
         answered = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
-        delivered = Commitment.objects.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
+        delivered = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
         told = entries.filter(verb__in=("late_told", "missed"))
         return build_state_condition("late", now) | Q(Exists(answered)) | Q(Exists(delivered)) | Q(Exists(told))
     return match_matter_state(flag, now)
@@ -82,10 +82,10 @@ def match_matter_intake_channel(source: str) -> Q:
 
 
 def match_matters_completed_between(first: date | None, last: date | None) -> Q:
-    """Return the condition that the last commitment of some round was delivered between two dates (办结)."""
-    same_round = Commitment.objects.filter(matter=OuterRef("matter"), round=OuterRef("round"))
+    """Return the condition that the last work of some round was delivered between two dates (办结)."""
+    same_round = Commitment.with_unpromised.filter(matter=OuterRef("matter"), round=OuterRef("round"))
     later = same_round.filter(Q(delivered_at=None, dropped_at=None) | Q(delivered_at__gt=OuterRef("delivered_at")))
-    rows = Commitment.objects.filter(~Exists(later), matter=OuterRef("pk"), delivered_at__isnull=False)
+    rows = Commitment.with_unpromised.filter(~Exists(later), matter=OuterRef("pk"), delivered_at__isnull=False)
     if first:
         rows = rows.filter(delivered_at__date__gte=first)
     if last:

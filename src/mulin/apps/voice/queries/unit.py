@@ -11,6 +11,7 @@ from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.records.days import to_local_date
 
@@ -69,7 +70,7 @@ def list_offered_and_escalated_matters(
     *, units: tuple[int, ...], uuids: frozenset[str]
 ) -> tuple[list[Matter], list[Matter]]:
     """Return, in one query, the matters offered to these units and those escalated after they committed."""
-    promised = Commitment.objects.filter(owner__in=units).values("matter")
+    promised = Commitment.with_unpromised.filter(owner__in=units).values("matter")
     offered = Matter.objects.filter(handover__in=uuids).exclude(handover="").order_by("pk")[:ROWS]
     climbed = Matter.objects.filter(pk__in=promised, round__gt=1, phase__in=[*LIVE]).exclude(holder__in=units)
     both = Matter.objects.filter(Q(pk__in=offered) | Q(pk__in=climbed.order_by("-pk")[:10]))
@@ -81,3 +82,12 @@ def list_unit_call_requests(*, units: tuple[int, ...]) -> QuerySet[CallRequest, 
     """Return the units' ten latest call requests with their outcomes."""
     rows = CallRequest.objects.filter(unit__in=units).order_by("-asked_at")
     return rows.values("matter__title", "text", "done_at", "outcome")[:10]
+
+
+def find_finishing_unit(matter: Matter, viewer: Viewer) -> Group:
+    """Return the unit whose work the viewer reports as done: her own if it has a part, or else the responsible one."""
+    if str(matter.holder.uuid) in viewer.groups or viewer.can("matter.open", matter.place_path):
+        return matter.holder
+
+    has_part = Q(pk__in=matter.commitments.values("owner")) | Q(pk__in=matter.rounds.values("unit"))
+    return Group.objects.filter(has_part, uuid__in=viewer.groups).order_by("pk").first() or matter.holder

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
     ANSWERING,
+    LIVE,
     CommitmentState,
     MatterState,
     Phase,
@@ -122,10 +123,37 @@ def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState
     return replace(state, due=_compute_commitment_deadline(state, entry))
 
 
+def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
+    """Add work that a unit finished without promising it; from now on the unit cannot evaluate the matter."""
+    require(state.phase in LIVE, _("这件事已经不在办理中，不用再办结。"))
+    owner = entry.payload["unpromised"]["owner"]
+    has_part = any(promise.owner == owner for promise in state.promises)
+    require(not (has_part and state.open_promises), _("本单位办的部分已经办结，在等别的单位。"))
+
+    due = parse_entry_date(entry.payload["unpromised"]["due"])
+    work = CommitmentState(entry.payload["id"], owner, "", due, delivered=True, promised=False)
+    return replace(state, promises=(*state.promises, work), owners=state.owners | {owner}, milestone="")
+
+
+def _mark_commitments_delivered(state: MatterState, entry: EntryData) -> MatterState:
+    require(state.phase is Phase.PROMISED, _("这项承诺已经办结，或者没有这项承诺。"))
+    delivered_ids = {entry.payload["id"], *entry.payload.get("also", ())}
+    open_ids = {promise.id for promise in state.open_promises}
+    require(delivered_ids <= open_ids, _("这项承诺已经办结，或者没有这项承诺。"))
+
+    promises = (
+        replace(promise, delivered=True) if promise.id in delivered_ids else promise for promise in state.promises
+    )
+    return replace(state, promises=tuple(promises))
+
+
 def apply_commitment_delivered(state: MatterState, entry: EntryData) -> MatterState:
-    """Mark a commitment as delivered; after the last one the evaluation window opens."""
-    require(state.phase is Phase.PROMISED, _("还没有承诺过，请先承诺时限。"))
-    after = _replace_commitment(state, replace(_get_open_commitment(state, entry), delivered=True))
+    """Mark commitments or unpromised work as delivered; once nothing is owed, the evaluation window opens."""
+    if "unpromised" in entry.payload:
+        after = _add_unpromised_work(state, entry)
+    else:
+        after = _mark_commitments_delivered(state, entry)
+
     if after.open_promises:
         return replace(after, due=_compute_commitment_deadline(after, entry))
     return replace(

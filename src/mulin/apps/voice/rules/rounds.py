@@ -8,9 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import replace
+from datetime import datetime
 from enum import StrEnum
 
-from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState
+from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState, parse_entry_datetime
 from mulin.core.records.writing import EntryData
 
 ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
@@ -45,6 +46,11 @@ def _end_round_on_reopening(last: RoundState, before: MatterState, entry: EntryD
     return replace(_end_matter_round(last, before, entry, RoundResult.NOT_SOLVED), ended_at=last.ended_at or entry.at)
 
 
+def _get_answer_time(entry: EntryData) -> datetime:
+    """Return when a unit answered; work that a worker entered later counts from when it was done."""
+    return parse_entry_datetime(entry.payload["done_at"]) if "done_at" in entry.payload else entry.at
+
+
 def update_matter_rounds_for_entry(
     before: MatterState | None, after: MatterState, entry: EntryData
 ) -> tuple[RoundState, ...]:
@@ -67,7 +73,7 @@ def update_matter_rounds_for_entry(
     elif last.ended_at is None:
         last = replace(last, unit=after.holder)
         if last.answered_at is None:
-            answered_at = entry.at if entry.verb in ANSWER_EVENT_TYPES else None
+            answered_at = _get_answer_time(entry) if entry.verb in ANSWER_EVENT_TYPES else None
             due = before.due if answered_at else after.due
             last = replace(last, answered_at=answered_at, answer_due=due, started_at=after.clock_start)
     return (*earlier, last)

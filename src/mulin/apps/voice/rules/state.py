@@ -79,7 +79,8 @@ class CommitmentState:
     """The state of one commitment: its owner, content and dates.
 
     `due` is the date in force, `first` the original date if it has changed, `wanted` a later date that the
-    unit has requested, and `unpaused` the date without the current pause.
+    unit has requested, and `unpaused` the date without the current pause. Work that was finished without
+    a commitment is listed as delivered and not `promised`.
     """
 
     id: str
@@ -90,6 +91,7 @@ class CommitmentState:
     first: date | None = None
     wanted: date | None = None
     unpaused: date | None = None
+    promised: bool = True
 
     def with_due_date(self, day: date, *, unpaused: date | None = None) -> CommitmentState:
         """Return a copy of the commitment with another due date, remembering the original one."""

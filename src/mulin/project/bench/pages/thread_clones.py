@@ -207,7 +207,7 @@ class RelatedRows:
         self.rows: dict[type[Model], dict[int, list[Any]]] = {}
         found: list[VoiceLink | Commitment | Evaluation | CallRequest] = [
             *VoiceLink.objects.order_by("pk"),
-            *Commitment.objects.order_by("pk"),
+            *Commitment.with_unpromised.order_by("pk"),
             *Evaluation.objects.select_related("comment").order_by("pk"),
             *CallRequest.objects.order_by("pk"),
         ]

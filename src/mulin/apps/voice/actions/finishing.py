@@ -1,0 +1,141 @@
+"""A unit's report that its work on a matter is done (办结), from any open state and in one entry.
+
+Steps that the unit skipped are not recorded: work that it never promised is delivered without an acceptance
+or a commitment.
+"""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.photos import Photo, store_public_photos
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
+from mulin.apps.voice.queries.unit import find_finishing_unit
+from mulin.apps.voice.rules.commitments import NEAREST
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
+from mulin.apps.voice.rules.state import CommitmentState
+from mulin.core import gate
+from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.notifications.deadlines import compute_response_deadline
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal, require
+
+
+def finish_matter(
+    *,
+    number: str,
+    text: str,
+    photos: Sequence[Photo],
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+    without_photo: bool = False,
+    commitments: Collection[uuid.UUID] = (),
+    relayed: RelayedAnswer | None = None,
+) -> Matter:
+    """Report a unit's work as done; once nobody owes anything more, the speakers are asked to evaluate.
+
+    `commitments` names the ones that are done. Without any, all open ones of the unit are meant, or the work
+    itself if it promised nothing. `relayed` says who told the worker who enters it, and when it was done.
+
+    Raises
+    ------
+    BadFile
+        A photo is invalid.
+    """
+    require(text.strip(), _("请写明办成了什么样。"))
+    require(photos or without_photo, _("请附上照片或单据。没有可拍的，勾上“不附照片”。"))
+
+    with matter_transaction(number, "finish", by=by, now=now, key=key) as locked:
+        locked.store_result(number)
+        if locked.is_replay:
+            return locked.matter
+
+        unit = find_finishing_unit(locked.matter, by)
+        promises = _choose_commitments(locked, unit, commitments, by)
+        owners = [promise.owner for promise in promises] or [str(unit.uuid)]
+        if by.groups.isdisjoint(owners):
+            locked.writer.on_behalf_of = f"unit:{owners[0]}"
+        else:
+            relayed = None  # a unit cannot date its own report back
+
+        payload = _identify_commitments(promises) if promises else _identify_unpromised_work(locked, unit)
+        done_at = now
+        if relayed:
+            done_at = _clean_completion_time(locked, relayed)
+            payload |= {**relayed.build_payload(now), "done_at": done_at.isoformat()}
+
+        payload["text"] = text.strip()
+        payload["photos"] = store_public_photos(locked.matter, photos, role="after", now=now)
+        payload["window_ends"] = compute_response_deadline(EVALUATION_WINDOW, now, rung=True).isoformat()
+        locked.apply_entry("delivered", {**payload, **NEAREST})
+
+        if not promises:
+            _create_unpromised_work(locked, unit, done_at)
+        Commitment.objects.filter(uuid__in=[promise.id for promise in promises]).update(delivered_at=done_at)
+
+        for promise in promises:
+            publish_event(CommitmentDelivered(number, promise.id, now))
+        if not locked.state.open_promises:
+            publish_event(MatterDelivered(number, now))
+        return locked.save_and_notify()
+
+
+def _choose_commitments(
+    locked: MatterTransaction, unit: Group, named: Collection[uuid.UUID], by: Viewer
+) -> list[CommitmentState]:
+    """Return the open commitments that a report is about; only those who answer for the matter name another's."""
+    open_promises = locked.state.open_promises
+    if not named:
+        return [promise for promise in open_promises if promise.owner == str(unit.uuid)]
+
+    named_ids = {str(commitment) for commitment in named}
+    chosen = [promise for promise in open_promises if promise.id in named_ids]
+    require(len(chosen) == len(named_ids), _("这项承诺已经办结，或者没有这项承诺。"))
+
+    other_owners = {promise.owner for promise in chosen} - by.groups
+    if other_owners and not gate.has_permission(by, "answer", locked.matter):
+        owner = Group.objects.get(uuid=min(other_owners))
+        raise Refusal(_("这一项是%(unit)s承诺的，由他们来办结。") % {"unit": owner.title})
+    return chosen
+
+
+def _identify_commitments(promises: Sequence[CommitmentState]) -> dict[str, Any]:
+    first, *others = (promise.id for promise in promises)
+    return {"id": first, "also": others} if others else {"id": first}
+
+
+def _identify_unpromised_work(locked: MatterTransaction, unit: Group) -> dict[str, Any]:
+    """Name work that was never promised; it is on time or late by the matter's deadline."""
+    due = to_deadline_day(locked.state.due) if locked.state.due else to_local_date(locked.writer.now)
+    work = {"owner": str(unit.uuid), "owner_name": unit.name, "due": due.isoformat()}
+    return {"id": str(uuid.uuid4()), "unpromised": work}
+
+
+def _clean_completion_time(locked: MatterTransaction, relayed: RelayedAnswer) -> datetime:
+    """Return when relayed work counts as done: as the worker says, within the current round."""
+    began = locked.state.clock_start
+    require(to_local_date(relayed.at) >= to_local_date(began), _("办好的日期早于这件事反映或重办的日期，请核对。"))
+    return min(max(relayed.at, began), locked.writer.now)
+
+
+def _create_unpromised_work(locked: MatterTransaction, unit: Group, done_at: datetime) -> None:
+    work = locked.state.promises[-1]
+    Commitment.with_unpromised.create(
+        uuid=work.id,
+        matter=locked.matter,
+        round=locked.state.round,
+        owner=unit,
+        due_on=work.due,
+        delivered_at=done_at,
+    )

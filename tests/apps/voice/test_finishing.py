@@ -1,0 +1,146 @@
+"""A unit finishes from any open state, and the steps that it skipped are not invented."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from uuid import uuid4
+
+import pytest
+
+from mulin.apps.reports.queries.figures import build_overview_figure_queries
+from mulin.apps.reports.queries.month import count_month_figures
+from mulin.apps.voice.actions import commitments, deadlines, finishing, unit_actions
+from mulin.apps.voice.actions.transition import matter_transaction
+from mulin.apps.voice.models import Commitment, Matter, Round
+from mulin.apps.voice.queries.matter_filters import match_matters_completed_between
+from mulin.apps.voice.rules.month import Month
+from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal
+from tests.apps.voice import matter_states
+from tests.apps.voice.test_matter_workflow import clean
+from tests.apps.voice.test_relayed_answers import asked
+from tests.world import World, later
+
+
+def finish(world: World, number: str, **changes) -> Matter:
+    arguments = {"text": "已更换灯泡", "photos": [], "without_photo": True, "by": world.unit, "now": later(hours=5)}
+    return finishing.finish_matter(number=number, **arguments | changes)
+
+
+def promise(world: World, number: str, what: str, days: int = 3) -> None:
+    due = to_local_date(later(days=days))
+    unit_actions.make_commitment(number=number, what=what, due=due, by=world.unit, now=later(hours=2))
+
+
+def list_verbs(number: str) -> list[str]:
+    return list(Entry.objects.filter(thread__number=number).order_by("seq").values_list("verb", flat=True))
+
+
+def test_skipped_steps_are_not_invented_but_the_work_counts(world: World) -> None:
+    number = asked(world)
+
+    matter = finish(world, number)
+
+    assert matter.phase == "done"
+    assert list_verbs(number) == ["heard", "slip_issued", "opened", "asked", "delivered"]
+    assert not Commitment.objects.exists()
+    day = to_local_date(later(hours=5))
+    [month] = count_month_figures([Month(day.year * 100 + day.month)], ["promised", "delivered"], later(hours=6))
+    assert (month.get_count("promised"), month.get_count("delivered")) == (0, 1)
+    figures = build_overview_figure_queries(day)
+    assert [figures[name].rows.count() for name in ("delivered", "due", "on-time", "missed")] == [1, 1, 1, 0]
+    assert Matter.objects.filter(match_matters_completed_between(day, day)).count() == 1
+    clean()
+
+
+def test_the_unit_that_finished_unasked_is_barred_from_judging() -> None:
+    work = {"owner": "物业", "owner_name": "物业", "due": "2026-03-09"}
+
+    state = matter_states.step(
+        matter_states.opened(), "delivered", id="1", unpromised=work, window_ends=matter_states.march("11T00:00")
+    )
+
+    assert state.owners == {"物业"}
+
+
+@pytest.mark.parametrize("state", ["paused", "planned", "handover", "extension"])
+def test_the_unit_finishes_whatever_is_pending(world: World, state: str) -> None:
+    number = asked(world)
+    as_unit = {"number": number, "by": world.unit, "now": later(hours=2)}
+    day = to_local_date(later(days=5))
+    if state == "paused":
+        deadlines.pause_matter_clock(**as_unit | {"by": world.worker}, reason="material", until=day, text="")
+    elif state == "planned":
+        unit_actions.set_next_milestone(**as_unit, text="买灯", due=day)
+    elif state == "handover":
+        unit_actions.accept_matter(**as_unit)
+        unit_actions.propose_matter_handover(**as_unit, unit=world.water, text="是水管")
+    else:
+        promise(world, number, "换灯")
+        unit_actions.propose_commitment_date(**as_unit, due=day, text="灯没到")
+
+    matter = finish(world, number)
+
+    assert (matter.phase, matter.paused_until, matter.proposal) == ("done", None, None)
+    assert (matter.handover, matter.milestone) == ("", "")
+    clean()
+
+
+def test_several_promises_are_finished_in_one_entry(world: World) -> None:
+    number = asked(world)
+    promise(world, number, "换灯")
+    promise(world, number, "修扶手")
+
+    assert finish(world, number).phase == "done"
+    assert list_verbs(number).count("delivered") == 1
+    assert Commitment.with_unpromised.filter(delivered_at=later(hours=5)).count() == 2
+    clean()
+
+
+def test_a_unit_does_not_finish_what_another_owes(world: World) -> None:
+    number = asked(world)
+    with matter_transaction(number, None, by=world.worker, now=later(hours=2)) as locked:
+        due = to_local_date(later(days=3))
+        commitments.create_commitment(locked, name=str(uuid4()), owner=world.water, what="修水管", due=due)
+        locked.save_and_notify()
+
+    assert finish(world, number).phase == "promised"
+    with pytest.raises(Refusal, match="在等别的单位"):
+        finish(world, number)
+    clean()
+
+
+def test_pressing_twice_finishes_once(world: World) -> None:
+    number = asked(world)
+    finish(world, number, key="k")
+    finish(world, number, key="k")
+
+    with pytest.raises(Refusal, match="不用再办结"):
+        finish(world, number)
+    assert list_verbs(number).count("delivered") == 1
+
+
+def test_work_entered_late_counts_from_the_day_it_was_done(world: World) -> None:
+    number = asked(world)
+    deadline = Matter.objects.get().due_at
+    done_at = deadline - timedelta(hours=8)
+
+    finish(world, number, by=world.worker, now=deadline + timedelta(hours=9), relayed=RelayedAnswer("duty", done_at))
+
+    assert Entry.objects.get(verb="delivered").on_behalf_of == f"unit:{world.property.uuid}"
+    assert Commitment.with_unpromised.get().delivered_at == done_at
+    assert Round.objects.get().answered_at == done_at
+    clean()
+
+
+def test_work_cannot_be_dated_before_the_report(world: World) -> None:
+    with pytest.raises(Refusal, match="早于"):
+        finish(world, asked(world), by=world.worker, relayed=RelayedAnswer("duty", later(days=-3)))
+
+
+def test_a_unit_cannot_date_its_own_report_back(world: World) -> None:
+    finish(world, asked(world), relayed=RelayedAnswer("duty", later(hours=2)))
+
+    assert Commitment.with_unpromised.get().delivered_at == later(hours=5)
