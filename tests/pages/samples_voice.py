@@ -278,6 +278,7 @@ page("voice:new_category", sign_in=as_office, desk=True)
 page("voice:category", lambda: {"code": "parking"}, sign_in=as_office, desk=True)
 page("voice:said", waiting, prepare=partial(with_slip, "waiting"))
 page("voice:thread", waiting)  # a voice that is no matter yet has another template
+page("voice:emergency_phones", sign_in=as_office, desk=True)
 page("voice:rules", sign_in=as_office, desk=True)
 page("voice:rule", lambda: {"code": "ordinary"}, sign_in=as_office, desk=True)
 page("records:calendar", query="?year=2026", sign_in=as_office, desk=True)

@@ -121,6 +121,7 @@ OPEN = {
     "press.Photo.alt": "read to everybody who cannot see the photo",
     "press.Photo.credit": "who took a photo is named beside it",
     "press.Photo.names": "who agreed to be shown is named beside the photo",
+    "voice.Voice.danger": "a code, emptied with the words",
     "voice.Voice.category": "a code",
     "voice.Petition.aside": "references",
     "people.Proof.services": "codes",

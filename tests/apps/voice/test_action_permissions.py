@@ -9,10 +9,12 @@ from uuid import uuid4
 
 from mulin.apps.voice import personal_data
 from mulin.apps.voice.actions import (
+    attention,
     bulk,
     categories,
     commitments,
     deadlines,
+    emergency_phones,
     evaluations,
     finishing,
     imported,
@@ -27,6 +29,7 @@ from mulin.apps.voice.actions import (
     photos,
     receipts,
     reminders,
+    reopening,
     routes,
     rules,
     speaker_actions,
@@ -46,6 +49,7 @@ from mulin.core.groups.actions import appoint_to_office
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
@@ -147,6 +151,33 @@ def test_a_voice(s: Scene) -> None:
     do(voiding.replace_mistyped_voice, number=wrong, record=lambda: record(s))
     (sheet,) = do(paper_forms.create_coded_paper_forms, form=Sheet.Form.values[0], place=s.world.gh, copies=1)
     do(paper_forms.process_paper_form_once, code=sheet.code, act=lambda _sheet: wrong)
+
+
+@who_may(
+    {
+        attention.raise_voice_urgency: OPENER,
+        attention.lower_voice_urgency: OPENER,
+        attention.record_danger_attended: OPENER,
+        attention.record_later_words_handled: OPENER,
+        attention.record_recordings_heard: OPENER,
+        attention.record_recording_played: OPENER,
+        reopening.disagree_with_answer: OWN,
+        emergency_phones.set_emergency_phones: "places.edit",
+    }
+)
+def test_urgency_and_later_words(s: Scene) -> None:
+    do = partial(s.do, by=s.worker)
+    number = hear(s)
+    do(attention.raise_voice_urgency, number=number)
+    do(attention.record_danger_attended, number=number)
+    do(attention.lower_voice_urgency, number=number)
+    do(attention.record_later_words_handled, number=number)
+    do(attention.record_recordings_heard, number=number)
+    do(attention.record_recording_played, number=number, recording=Attachment())
+
+    intake.answer_voice_directly(number=number, text="请找物业", by=s.worker, now=s.now)
+    do(reopening.disagree_with_answer, number=number)
+    do(emergency_phones.set_emergency_phones, place=s.world.gh, phones={"gas": "96777"}, by=s.clerk)
 
 
 @who_may(

@@ -105,6 +105,7 @@ NOBODY = {
     "voice.PetitionRule": "public rules",
     "privacy.Controller": "the office and its public contact",
     "privacy.Sheet": "figures and findings about ways of working; it names staff in their office, no resident",
+    "voice.EmergencyPhones": "telephones of posts, without names; no resident",
     "voice.RateRule": "public rules",
     "voice.ResponseClass": "public rules",
     "voice.Round": "counts of a matter",

@@ -14,6 +14,7 @@ class VoiceConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, retention, search, checks, tasks and event handlers."""
         from mulin.apps.voice import (  # noqa: PLC0415
+            attention_tasks,
             checks,
             deadline_tasks,
             defaults,
@@ -33,6 +34,7 @@ class VoiceConfig(AppConfig):
             ticket_rows,
         )
         from mulin.apps.voice.actions import (  # noqa: PLC0415
+            alarms,
             classifier_training,
             consent,
             meetings,
@@ -72,6 +74,8 @@ class VoiceConfig(AppConfig):
         checks.register_checks()
         news.register_news()
         tasks.register_tasks()
+        attention_tasks.register_attention_tasks()
+        alarms.register_alarm_job()
         deadline_tasks.register_deadline_tasks()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()

@@ -23,7 +23,9 @@ OPEN, STEER = "matter.open", "matter.steer"
 
 
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
-    return voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
+    """Return the waiting reports, except those that stand first on the list as a danger or an unheard recording."""
+    rows = voices.list_unhandled_voices(viewer).filter(viewer.build_scope_filter(OPEN))
+    return rows.filter(danger_since=None, unheard_since=None)
 
 
 def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:

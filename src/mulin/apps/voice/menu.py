@@ -1,6 +1,6 @@
 """The entries of `voice` in the staff menu."""
 
-from django.utils.translation import pgettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
@@ -22,7 +22,7 @@ register(
         10,
         verbs=("voice.read",),
         near=("/desk/say/", "/desk/voice/", "/desk/stack/", "/desk/paper/", "/desk/hers/"),
-        tasks=("voice.waiting",),
+        tasks=("voice.waiting", "voice.danger", "voice.unheard", "voice.later_words"),
     ),
     MenuEntry(
         "voice:desk",
@@ -81,6 +81,7 @@ register(
         verbs=("matter.steer",),
         tasks=("voice.petition",),
     ),
+    MenuEntry("voice:emergency_phones", gettext_lazy("应急电话"), MenuGroup.SETTINGS, 15, verbs=("places.edit",)),
     MenuEntry(
         "voice:rules",
         pgettext_lazy("menu", "规则设置"),

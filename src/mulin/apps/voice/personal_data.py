@@ -262,6 +262,8 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
                 writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
         voice.speaker, voice.speaker_name, voice.speaker_phone, voice.spoken_by = None, "", "", None
         voice.words_public, voice.slip_mac = False, ""
+        voice.danger = ""  # its kind tells what the words said
+        voice.danger_since = voice.escalates_at = None
         for untie in _unties.values():
             untie(voice)
         WeChatLink.erase_for_voice(voice)

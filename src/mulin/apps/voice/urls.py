@@ -3,8 +3,10 @@
 from django.urls import path
 
 from mulin.apps.voice.desk import (
+    attention,
     call_list,
     categories,
+    emergency_phones,
     evaluations,
     intake,
     matter_export,
@@ -24,8 +26,8 @@ from mulin.apps.voice.desk import (
     voice_record,
 )
 from mulin.apps.voice.desk import petitions as petition_desk
+from mulin.apps.voice.views import disagreement, me_too, petitions, photos, rates, receipts, recordings, threads
 from mulin.apps.voice.views import intake as intake_views
-from mulin.apps.voice.views import me_too, petitions, photos, rates, receipts, recordings, threads
 from mulin.apps.voice.views.open311 import endpoints
 from mulin.apps.voice.wechat import endpoint as wechat_endpoint
 from mulin.apps.voice.wechat import views as wechat
@@ -57,6 +59,7 @@ urlpatterns = [
     path("slip/<str:number>/judge/", receipts.submit_own_evaluation, name="judge"),
     path("slip/<str:number>/mine/", me_too.claim_voice_after_card_sign_in, name="recognise"),
     path("slip/<str:number>/more/", receipts.submit_own_supplement, name="more"),
+    path("slip/<str:number>/disagree/", disagreement.submit_own_disagreement, name="disagree"),
     path("slip/<str:number>/again/", receipts.report_problem_recurred, name="again"),
     path("slip/<str:number>/confirm/", receipts.confirm_action_on_own_voice, {"what": "confirm"}, name="confirm"),
     path("slip/<str:number>/show/", receipts.confirm_action_on_own_voice, {"what": "show"}, name="show"),
@@ -79,6 +82,8 @@ urlpatterns = [
     path("desk/hers/<str:number>/form.pdf", on_behalf.download_paper_form_for_speaker, name="her_sheet"),
     path("desk/sentences/", saved_phrases.manage_saved_replies, name="sentences"),
     path("desk/tickets/", tickets.list_hotline_tickets, name="tickets"),
+    path("desk/attend/<str:number>/", attention.submit_attention_step, name="attend"),
+    path("desk/emergency-phones/", emergency_phones.edit_emergency_phones, name="emergency_phones"),
     path("desk/voices/", voice_list.list_waiting_voices, name="pile"),
     path("desk/voice/<str:number>/", voice_record.show_voice, name="voice_desk"),
     path("desk/voice/<str:number>/<slug:what>/", voice_record.show_voice, name="voice_do"),

@@ -310,6 +310,7 @@ class VoicesImport:
             category=one.category,
             with_slip=False,
             source_key=one.key,
+            has_ended=bool(one.closed),
         ).voice
         if one.closed:
             close_imported_voice(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)

@@ -17,6 +17,7 @@ from mulin.apps.surveys.desk.record import build_survey_link, get_staff_survey_o
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.core.forms.fields import TokenForm
 from mulin.core.places.queries import list_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -55,6 +56,7 @@ def _submit_comment_as_voice(request: Request, row: SurveyWords, form: forms.For
         pk=row.pk, place=place, speaker=speaker, by=request.viewer, now=timezone.now(), key=form.cleaned_data["key"]
     )
     messages.success(request, _("已登记为诉求，编号 %(number)s。") % {"number": slip.voice.thread.number})
+    warn_of_new_danger(request, slip.voice.thread.number)
 
 
 def _get_comment_or_404(request: Request, rows: QuerySet[SurveyWords]) -> SurveyWords:

@@ -19,6 +19,7 @@ from mulin.apps.surveys.desk.record import get_staff_survey_or_404
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.paper import parse_questionnaire_qr
 from mulin.apps.surveys.queries import surveys as survey_queries
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -92,6 +93,8 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
                 if voice:
                     said = _("已保存。留言已登记为诉求，编号 %(number)s；点编号可打印回执。") % {"number": voice}
                 messages.success(request, said, extra_tags=f"draft-survey-stack-{number}")
+                if voice:
+                    warn_of_new_danger(request, voice)
                 return redirect(request.path)
             if isinstance(tried.refusal, answers.Answered):
                 form.add_replace_checkbox()

@@ -11,7 +11,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import notifying, recordings, speaker_marks
+from mulin.apps.voice.actions import attention, notifying, recordings, speaker_marks
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
 from mulin.apps.voice.actions.photos import Photo, store_resident_photos
@@ -163,6 +163,10 @@ def record_evaluation(
             by=by.ref,
             at=now,
         )
+        if solved and via_worker and not checked_recording:  # a worker has heard these words, and nothing is open
+            attention.note_danger_in_words(voice_row, comment_text, now)
+        elif comment_text or photos:
+            attention.note_later_words(voice_row, comment_text, recording=checked_recording is not None, now=now)
         cancel_notifications_about(number=voice, about=matter_number, now=now)  # they ask for this evaluation
         if late_payload:
             notifying.cancel_late_evaluation_invitation(locked.matter, locked.state, voice, now)
@@ -265,6 +269,7 @@ def reopen_closed_matter(
     photos: Sequence[Photo] = (),
     recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
+    urgent: bool = False,
     key: str = "",
 ) -> Matter:
     """Reopen a closed matter one level higher because a speaker says it is not, or no longer, solved.
@@ -296,6 +301,9 @@ def reopen_closed_matter(
         }
         payload = {"voice": voice, "text": text_ref, **attachments}
         Correction.objects.create(voice=voice_row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
+        attention.note_later_words(
+            voice_row, clean_text, recording=checked_recording is not None, urgent=urgent, now=now
+        )
         search_index.refresh_search_index(search.VOICE, [voice_row.pk])
         locked.writer.add_entry(
             locked.matter.thread, "said_again", payload, on_behalf_of=get_represented_speaker(by, voice_row)

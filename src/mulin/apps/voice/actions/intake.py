@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import notifying, receipts, recordings, speakers
+from mulin.apps.voice.actions import attention, notifying, receipts, recordings, speakers
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
 from mulin.apps.voice.actions.locking import (
@@ -135,6 +135,8 @@ def record_voice(
     confidential: bool = False,
     category: str = "",
     source_key: str = "",
+    urgent: bool = False,
+    has_ended: bool = False,
     key: str = "",
 ) -> Receipt:
     """Record a new voice under a new register number and, with `with_slip`, issue its receipt secret.
@@ -142,6 +144,7 @@ def record_voice(
     The response time runs from `now`, not from `heard_at`; an earlier `ticket_due_at` of a hotline shortens it.
     Repeating a `key` records nothing and returns the same receipt. `words` may be empty if there is a `recording`,
     or a `name_file` function that makes a placeholder text from the number for a file that will arrive later.
+    Words of danger make the voice urgent, and so does `urgent`; not so for an imported ticket that `has_ended`.
 
     Raises
     ------
@@ -234,6 +237,10 @@ def record_voice(
         search_index.index_search_text(
             search.VOICE, voice.pk, search_text, marks=search.build_community_search_tags(place.path)
         )
+        if not has_ended:
+            has_recording = checked_recording is not None or voice.only_aloud
+            words_and_place = f"{text}。{location_fields['where']}"
+            attention.note_first_words(voice, words_and_place, recording=has_recording, urgent=urgent, now=now)
         receipt = receipts.issue_receipt(writer, voice, key=key) if with_slip else Receipt(voice, "")
         idempotency.store_form_token_result(key, thread.number)
         publish_event(VoiceHeard(thread.number, place.path, channel, now))
@@ -250,11 +257,13 @@ def add_voice_supplement(
     photos: Sequence[Photo] = (),
     recording: bytes | ValidatedRecording | None = None,
     for_unit: bool = False,
+    urgent: bool = False,
     key: str = "",
 ) -> Correction | None:
     """Add a supplement to one's own voice, keeping the original; return None if the form token was already used.
 
-    `for_unit` means the speaker was told beforehand that the unit reads the supplement.
+    `for_unit` means the speaker was told beforehand that the unit reads the supplement. It becomes a worker's task
+    in any state of the voice; words of danger, or `urgent`, make that an urgent one.
 
     Raises
     ------
@@ -280,6 +289,7 @@ def add_voice_supplement(
         writer.add_entry(voice.thread, "corrected", payload, on_behalf_of=get_represented_speaker(by, voice))
         idempotency.store_form_token_result(key, number)
         correction = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
+        attention.note_later_words(voice, text, recording=checked_recording is not None, urgent=urgent, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
         recordings.store_audio_recording(voice.thread, checked_recording, role=ADDITION_RECORDING, now=now)
         return correction
@@ -310,19 +320,22 @@ def close_waiting_voice(
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
     voice.state, voice.due_at = state, None
     voice.save(update_fields=["state", "due_at"])
+    attention.end_tasks_on_triage(voice)
     entry = writer.add_entry(voice.thread, event_type, payload)
     writer.update_thread(voice.thread, state=state, due=None)
     notifying.notify_voice_speaker(voice, entry, writer)
     return voice
 
 
-def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
+def answer_voice_directly(*, number: str, text: str, by: Viewer, now: datetime, in_bulk: bool = False) -> Voice:
     """Answer a resident's report at once, opening no matter; the resident reads the answer with the receipt."""
     if not text.strip():
         raise Refusal(_("请写下怎么答复的，反映人凭回执能看到。"))
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
+        if in_bulk:
+            attention.require_nothing_to_attend(voice)
         _sealed, text_ref = store_sealed_text(text.strip())
         return close_waiting_voice(writer, voice, Voice.State.ANSWERED, "answered", {"text": text_ref})
 
@@ -351,8 +364,8 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         if voice.thread.kind == "voice":
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
         if forget:
-            voice.speaker_name = voice.speaker_phone = voice.ticket = ""
-            voice.save(update_fields=["speaker_name", "speaker_phone", "ticket"])
+            voice.speaker_name = voice.speaker_phone = voice.ticket = voice.danger = ""
+            voice.save(update_fields=["speaker_name", "speaker_phone", "ticket", "danger"])
             erase_voice_location(voice)
             sealed = [voice.words, *(row.words for row in voice.corrections.select_related("words"))]
             sealed += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import notifying
+from mulin.apps.voice.actions import attention, notifying
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
@@ -117,6 +117,7 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
         voice.save(update_fields=TRANSFER_FIELDS)
         writer.update_thread(voice.thread, place_path=community.path)
         line = writer.add_entry(voice.thread, "passed_on", fact)
+        attention.repeat_alarm_at_new_place(voice, now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])
         notifying.notify_voice_speaker(voice, line, writer)
     return voice

@@ -10,13 +10,14 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
-from mulin.apps.voice.actions import speaker_marks
+from mulin.apps.voice.actions import attention, speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publishing_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.gate import Viewer
@@ -58,6 +59,8 @@ def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, n
     VoiceLink.objects.bulk_create(
         VoiceLink(voice=voice, matter=matter, at=now, by=by.ref, reason=reason) for voice in voices
     )
+    if by.grants and matter.klass == DANGER_CLASS:
+        attention.end_danger_tasks([voice for voice in voices if voice.state == Voice.State.WAITING])
     for voice in voices:
         voice.state, voice.due_at = Voice.State.LINKED, None
     Voice.objects.filter(pk__in=[voice.pk for voice in voices]).update(state=Voice.State.LINKED, due_at=None)
@@ -128,6 +131,8 @@ def create_matter(
         due_at=due,
     )
     search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(matter)])
+    if first.state == Voice.State.WAITING:
+        attention.end_tasks_on_triage(first)
     create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
     locked = lock_matter(writer, first.thread.number)
     # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.

@@ -19,6 +19,7 @@ from mulin.apps.voice.actions import intake, receipts
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.voiding import replace_mistyped_voice
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.speaker_lookup import Unclear, identify_speaker
 from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.models import Channel, Voice
@@ -130,6 +131,7 @@ def save_intake_form(
             words_public=data.get("words_public") == "yes",
             with_slip=False,
             stack=stack,
+            urgent=data.get("urgent", False),
             key=data["key"],
         )
 
@@ -184,6 +186,7 @@ def _serve_intake_form(request: Request, stack: uuid.UUID | None) -> HttpRespons
                 done = f"draft-line-{wrong or stack}" if wrong or stack else "draft-line"
                 said = _("已登记，编号 %(number)s。") % {"number": voice.thread.number}
                 messages.success(request, said, extra_tags=done)
+                warn_of_new_danger(request, voice.thread.number)
                 return redirect(request.path)
         form.focus_first_error()
     asked = last if last and not wrong and last.state == Voice.State.WAITING and not last.words.shredded_at else None

@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import paper_forms, speaker_actions, speakers
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page
 from mulin.apps.voice.forms import SpeakerActionForm
 from mulin.apps.voice.models import Sheet, Voice
@@ -45,6 +46,7 @@ def act_on_behalf_of_speaker(request: Request, number: str) -> HttpResponse:
         )
         said = _("已按本人的意思保存：%(what)s") % {"what": speaker_actions.SpeakerAction(data["what"]).label}
         messages.success(request, said, extra_tags=f"draft-hers-{number}")
+        warn_of_new_danger(request, number)
         return request.path
 
     shown = build_speaker_page(voice, now=now)

@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import evaluations, paper_forms, speaker_actions
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake, save_intake_form
 from mulin.apps.voice.desk.speaker_lookup import Unclear
 from mulin.apps.voice.forms import (
@@ -194,6 +195,7 @@ def enter_paper_form(request: Request, code: str) -> HttpResponse:
             messages.success(
                 request, _("录好了：%(number)s") % {"number": number}, extra_tags=f"draft-sheet-{row.code}"
             )
+            warn_of_new_danger(request, number)
             return redirect("voice:sheets")
     context = {"sheet": row, "form": form}
     return render(request, "voice/sheet.html", context, status=get_form_status_code(request))

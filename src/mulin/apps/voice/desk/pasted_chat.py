@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import intake, photos
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.models import Channel, Voice
@@ -168,8 +169,9 @@ def paste_group_chat(request: Request) -> HttpResponse:
     def preview_or_record(form: ChatForm) -> HttpResponse | None:
         data = form.cleaned_data
         if form.is_previewed:
-            numbers = _("、").join(_record_ticked_messages(form, by, now))
-            messages.success(request, _("已登记，编号 %(number)s。") % {"number": numbers})
+            numbers = list(_record_ticked_messages(form, by, now))
+            messages.success(request, _("已登记，编号 %(number)s。") % {"number": _("、").join(numbers)})
+            warn_of_new_danger(request, *numbers)
             return None
         preview = build_form(pasted=data["text"], initial={"community": data["community"].path})
         return render_action(request, subject, replace(action, button=_("登记勾选的消息")), "", preview)

@@ -16,6 +16,7 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.list_filters import build_category_filter, build_search_filter, build_state_filter
 from mulin.apps.voice.desk.matter_columns import annotate_matter_list, build_matter_list_columns
 from mulin.apps.voice.desk.matter_export import build_matter_export
@@ -142,6 +143,7 @@ def submit_unit_voice(request: Request) -> HttpResponse:
         )
         message = _("已登记，编号 %(number)s。") % {"number": receipt.voice.thread.number}
         messages.success(request, message, extra_tags="draft-unit-say")
+        warn_of_new_danger(request, receipt.voice.thread.number)
         return request.path
 
     subject = ActionSubject(

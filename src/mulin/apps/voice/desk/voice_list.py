@@ -56,7 +56,10 @@ OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path",
 
 def _build_voice_text_cell(voice: Any) -> Cell:
     number, same = voice.thread.number, getattr(voice, "same", 1)
-    tags = [(_("相同的 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
+    tags = [(_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent")] if voice.danger else []
+    tags += [(_("录音未听"), "urgent")] if voice.unheard_since else []
+    tags += [(_("有补充"), "gold")] if voice.added_since else []
+    tags += [(_("相同的 %(n)s 条") % {"n": same}, "gold")] if same > 1 else []
     tags += [(_("热线工单"), "lake")] if voice.ticket else []
     tags += [(_("保密"), "plum")] if voice.confidential else []
     text = Truncator(voice.shown_words).chars(80) or _("原话已删除")
@@ -89,7 +92,9 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
             rows,
             _("批量答复"),
             build_single_textarea_form(_("答复内容（不公开）")),
-            lambda one, data, now: intake.answer_voice_directly(number=one, text=data["text"], by=by, now=now),
+            lambda one, data, now: intake.answer_voice_directly(
+                number=one, text=data["text"], by=by, now=now, in_bulk=True
+            ),
             note=_("每位反映人凭回执看到同一段答复，这几条就此了结，不能撤回。"),
         )
         return with_saved_replies(request, action)
@@ -164,7 +169,7 @@ def list_waiting_voices(request: Request) -> HttpResponse:
     grids = GridListing(request, "voice.read", "ground_path")
     listing = Listing(
         title=_("诉求受理"),
-        subtitle=_("受理时限最近的在最上面"),
+        subtitle=_("紧急的和录音未听的在最上面，其余按受理时限排"),
         rows=waiting if name else voices.collapse_identical_voices(waiting),
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),

@@ -60,6 +60,7 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
         "matter": matter,
         "records": is_valid and gate.has_permission(viewer, "voice.record", voice),
         "rings": is_valid and bool(voice.telephone) and gate.has_permission(viewer, "voice.judge", voice),
+        "may_attend": voice.state not in Voice.GONE and gate.has_permission(viewer, "matter.open", voice),
         "sent": describe_open311_data(voice),
         "added": supplements,
         "timeline": history.sort_newest_first(items),

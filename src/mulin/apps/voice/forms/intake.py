@@ -36,6 +36,9 @@ STAFF_RECORDED_CHANNELS = (
 )
 
 
+URGENT_LABEL = _("很紧急，有人可能有危险")
+
+
 def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dict[str, Any]:
     """Add a form error if the problem is in the speaker's home but no door number is given."""
     if "door" in form.fields and data.get("at_home") and not data.get("door", "").strip():
@@ -55,6 +58,7 @@ class ResidentVoiceForm(TokenForm):
         widget=TextareaBesideRecording(attrs={"rows": 6}),
         help_text=_("怎么说都行。原话只有社区工作人员看，您同意才会公开。"),
     )
+    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
     where = LocationField()
     at_home = forms.BooleanField(label=_("就在我家里：要上门的人可以看到我的门牌"), required=False)
     door = DoorField(
@@ -118,6 +122,7 @@ class SupplementForm(WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
     text = WordsField(label=_("写在这里"), widget=TextareaBesideRecording(attrs={"rows": 3}))
+    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
     recording = RecordingField()
     photos = build_resident_photos_field()
 
@@ -164,6 +169,7 @@ class IntakeForm(TokenForm):
     words = WordsField(label=_("诉求内容"), widget=forms.TextInput)
     where = LocationField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
     at_home = forms.BooleanField(label=_("就在本人家里，同意告诉上门的人"), required=False)
+    urgent = forms.BooleanField(label=_("紧急"), required=False)
     phone = PhoneField()
     person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     for_person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)

@@ -1,6 +1,7 @@
 """Models of `voice`."""
 
 from mulin.apps.voice.models.categories import Category, Decision, Learnt
+from mulin.apps.voice.models.emergency import EmergencyPhones
 from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
 from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
@@ -14,6 +15,7 @@ __all__ = [
     "Commitment",
     "Correction",
     "Decision",
+    "EmergencyPhones",
     "Evaluation",
     "Learnt",
     "Matter",

@@ -9,6 +9,7 @@ from django.db import models
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.rules.danger_words import Danger
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import mask_caller_identity, redact_caller_details
 
@@ -104,6 +105,13 @@ class Voice(models.Model):
     confidential = models.BooleanField(default=False, db_default=False)
     category = models.CharField(max_length=40, blank=True, default="")  # ours for the one a hotline gave it
     source_key = models.CharField(max_length=120, blank=True, db_index=True)
+    danger = models.CharField(max_length=12, blank=True, default="", db_default="")  # a `Danger`; empty: not urgent
+    danger_since = models.DateTimeField(null=True, blank=True, db_index=True)  # until a worker has acted on it
+    alarm_sent_at = models.DateTimeField(null=True, blank=True)  # when a gateway last took a message about it
+    escalates_at = models.DateTimeField(null=True, blank=True, db_index=True)  # when the secretary is to be told
+    escalated_at = models.DateTimeField(null=True, blank=True)
+    unheard_since = models.DateTimeField(null=True, blank=True, db_index=True)  # a recording that no worker has heard
+    added_since = models.DateTimeField(null=True, blank=True, db_index=True)  # later words that nobody has dealt with
 
     class Meta:
         indexes = [
@@ -156,6 +164,27 @@ class Voice(models.Model):
         return self.thread.attachments.filter(role="said_aloud").values_list("uuid", flat=True).first()
 
     @property
+    def danger_label(self) -> str:
+        """Return the kind of the report's danger in a word or two, for staff; empty if it is not urgent."""
+        return str(DANGER_LABELS.get(self.danger, ""))
+
+    @property
+    def needs_attention(self) -> bool:
+        """Return whether a danger, a recording or later words wait for a worker."""
+        is_marked = bool(self.danger_since or self.unheard_since or self.added_since)
+        return is_marked and self.state not in self.GONE and self.words.shredded_at is None
+
+    @property
+    def can_return_to_waiting(self) -> bool:
+        """Return whether the report was answered or referred; a formal complaint has a review of its own."""
+        is_closed = self.state in {self.State.ANSWERED, self.State.REFERRED}
+        return is_closed and self.words.shredded_at is None and not hasattr(self, "petition")
+
+    def count_later_words(self) -> int:
+        """Count the speaker's supplements and the comments with their evaluations."""
+        return self.corrections.count() + self.evaluations.exclude(comment=None).count()
+
+    @property
     def hotline_limit(self) -> datetime | None:
         """Return the hotline's deadline until the reply has been sent, then None."""
         return None if self.replied_at else self.ticket_due_at
@@ -184,6 +213,19 @@ STAFF_CHANNELS: dict[str, str | Promise] = {
     **dict(Channel.choices),
     Channel.SURVEY: _("问卷留言"),
     Channel.OPEN311: _("外部系统"),
+}
+DANGER_LABELS: dict[str, str | Promise] = {
+    Danger.GAS: _("燃气"),
+    Danger.FIRE: _("火情"),
+    Danger.ELECTRIC: _("用电危险"),
+    Danger.ATTACK: _("人身伤害"),
+    Danger.SELF_HARM: _("轻生或坠楼"),
+    Danger.WATER: _("落水或水淹"),
+    Danger.TRAPPED: _("有人被困"),
+    Danger.COLLAPSED: _("倒地或急病"),
+    Danger.MISSING: _("走失或失联"),
+    Danger.FALLING: _("坍塌或坠物"),
+    Danger.STATED: _("情况待核实"),
 }
 STAFF_STATES: dict[str, object] = {
     Voice.State.WAITING: _("待受理"),

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.rules import utilities
 from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.db import shared_cache
 from mulin.core.groups.models import Group, GroupKind
@@ -26,6 +27,7 @@ KEY, SECONDS = "mulin.routes", 60
 AssignmentReason = Mapping[str, str]  # "by" says what decided; the rest are its values
 
 TABLE, FALLBACK, MEETING = "table", "fallback", "meeting"
+SUPPLIER = "supplier"
 
 
 def build_routed_assignment_reason(*, place: str, category: str, unit: str, source: str) -> AssignmentReason:
@@ -49,6 +51,8 @@ def describe_assignment_reason(why: AssignmentReason | str) -> str:
         return why
     if why["by"] == MEETING:
         return _("照会议 %(number)s 的决定") % {"number": why["number"]}
+    if why["by"] == SUPPLIER:
+        return _("水、电、气各有单位，这件事交%(unit)s") % {"unit": UNIT_NAMES.translate_name(why["unit"])}
     what = categories.get_category_name(why["category"]) if why["category"] else _("所有的事")
     if why["by"] == FALLBACK:
         return _("分工表里没有写谁管“%(what)s”，由%(office)s兜底") % {
@@ -123,10 +127,29 @@ def _build_unit_suggestion_reason(route: CachedRoute | None, category: str, offi
     )
 
 
+def _find_better_supplier(routed: Group, words: str, units: Sequence[Group], office: Group) -> Group | None:
+    """Return who should get a report on water, power or gas instead of the routed unit, or None if that fits.
+
+    One route serves all three, so it may name another utility's supplier. Only a gas company may work on gas.
+    """
+    needed = utilities.find_utility_in_words(words)
+    supplied = utilities.find_utility_of_supplier(routed.name)
+    if not needed or needed == supplied:
+        return None
+
+    supplier = next((unit for unit in units if utilities.find_utility_of_supplier(unit.name) == needed), None)
+    if supplied:
+        return supplier or office
+    return supplier if needed == utilities.GAS else None
+
+
 def suggest_responsible_units(
-    path: str, categories: Iterable[str], *, units: Sequence[Group], day: date
+    path: str, categories: Iterable[str], *, units: Sequence[Group], day: date, words: str = ""
 ) -> dict[str, UnitSuggestion]:
-    """Return the suggested unit at a place for each category; the office where no route applies."""
+    """Return the suggested unit at a place for each category; the office where no route applies.
+
+    With a report's `words`, gas or power is not suggested for the waterworks.
+    """
     near = {str(unit.uuid): unit for unit in units}
     office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or get_subdistrict_office()
     ways = [way for way in list_assignment_routes_in_force(day) if way.unit in near]
@@ -136,6 +159,9 @@ def suggest_responsible_units(
         found[code] = UnitSuggestion(
             near[route.unit] if route else office, _build_unit_suggestion_reason(route, code, office)
         )
+    routed = found.get(utilities.CATEGORY)
+    if routed and (supplier := _find_better_supplier(routed.unit, words, units, office)):
+        found[utilities.CATEGORY] = UnitSuggestion(supplier, {"by": SUPPLIER, "unit": supplier.name})
     return found
 
 

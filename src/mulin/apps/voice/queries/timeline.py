@@ -129,6 +129,15 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "consent_withdrawn": lambda fact: (_("反映人不再公开原话"), ""),
     "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
     "answered": lambda fact: (_("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""),
+    "back_to_waiting": lambda fact: (
+        _("反映人不同意这样处理，社区重新办理") if "disagreed" in fact else _("社区重新办理"),
+        "",
+    ),
+    "urgency_raised": lambda _fact: (_("标为紧急"), ""),
+    "urgency_lowered": lambda _fact: (_("改为不紧急"), ""),
+    "danger_attended": lambda _fact: (_("社区已接手紧急情况"), ""),
+    "addition_handled": lambda _fact: (_("社区处理了补充的内容"), ""),
+    "recording_heard": lambda _fact: (_("社区听了录音"), ""),
     "passed_on": lambda fact: (
         _("转给%(place)s接着办，编号和时限不变") % {"place": PLACE_NAMES.translate_name(fact["to_name"])},
         fact["text"],
@@ -284,9 +293,10 @@ AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these
 }
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
+PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number is the story of the matter that it began
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
-    *("redacted", "linked_to", "unlinked_from", "opened", "petition_received"),
+    *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
 }
 SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to herself: 您 goes before it
     "heard": lambda: _("说了这件事，记下来了"),

@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_respons
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
 from mulin.apps.voice.queries.speaker_input import Supplement, list_voice_supplements
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
+from mulin.apps.voice.queries.urgency import URGENCY_RANK, get_urgency_rank
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -42,11 +43,11 @@ PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else w
 
 
 def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
-    """Return the waiting voices that the viewer may read, earliest deadline first."""
+    """Return the waiting voices that the viewer may read: urgent ones, unheard recordings, then by deadline."""
     rows = Voice.objects.filter(state=Voice.State.WAITING).filter(viewer.build_scope_filter("voice.read"))
     rows = rows.filter(place_path__below=within) if within else rows
     shown = ("due_at", "channel", "words__text", "place__kind", "place__name", "place__name_en", "thread__number")
-    return rows.select_related("thread", "words", "place").only(*shown).order_by("due_at", "pk")
+    return rows.select_related("thread", "words", "place").only(*shown).order_by(URGENCY_RANK, "due_at", "pk")
 
 
 def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
@@ -55,7 +56,7 @@ def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
     Filters added later still apply before the collapsing.
     """
     heap = [F("words__text"), select_community_path()]
-    rank = Window(RowNumber(), partition_by=heap, order_by=["due_at", "pk"])
+    rank = Window(RowNumber(), partition_by=heap, order_by=[URGENCY_RANK.asc(), "due_at", "pk"])
     return rows.annotate(same=Window(Count("pk"), partition_by=heap), rank=rank).filter(rank=1)
 
 
@@ -76,9 +77,13 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
 def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
     """Return the number of the next waiting voice that the viewer may handle, or "" at the end of the list."""
     behind = Q(due_at__gt=voice.due_at) | Q(due_at=voice.due_at, pk__gt=voice.pk) if voice.due_at else Q()
+    if voice.due_at:
+        rank = get_urgency_rank(voice)
+        behind = Q(urgency__gt=rank) | (Q(urgency=rank) & behind)
     rows = (
         list_unhandled_voices(viewer)
         .filter(viewer.build_scope_filter("matter.open"))
+        .alias(urgency=URGENCY_RANK)
         .filter(behind)
         .exclude(pk=voice.pk)
     )

@@ -101,6 +101,7 @@ def _record_resident_voice(
         recording=data["recording"],
         words_public=data["words_public"],
         source_key=build_pre_meeting_voice_key(to_meeting[0].thread.number, to_meeting[1]) if to_meeting else "",
+        urgent=data["urgent"],
         key=data["key"],
     )
 

@@ -233,7 +233,7 @@ def _handle_supplement_form(
         data = form.cleaned_data
         with refusal_as_form_error(form, "text", files="photos"):
             files = {"photos": read_uploaded_photos(data), "recording": data["recording"]}
-            action(data["text"], **files, for_unit=True, by=viewer, now=now, key=data["key"])
+            action(data["text"], **files, for_unit=True, urgent=data["urgent"], by=viewer, now=now, key=data["key"])
             messages.success(request, success_message)
             return redirect("voice:slip", number=number)
     return _render_receipt_page(request, voice, status=get_form_status_code(request), **{context_key: form})

@@ -8,6 +8,7 @@ from django.http import Http404, HttpResponse
 from django.utils import timezone
 from django.utils.translation import gettext_noop
 
+from mulin.apps.voice.actions import attention
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import gate, storage
@@ -28,6 +29,11 @@ def _log_playback(viewer: Viewer, voice: Voice, now: datetime) -> None:
         write_access_log_rows(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)
 
 
+def _note_worker_listened(viewer: Viewer, voice: Voice, recording: Attachment, now: datetime) -> None:
+    if voice.unheard_since and voice.state not in Voice.GONE and gate.has_permission(viewer, "matter.open", voice):
+        attention.record_recording_played(number=voice.thread.number, recording=recording, by=viewer, now=now)
+
+
 @declare_page_access(everybody=True)
 def play_recording(request: Request, uuid: str) -> HttpResponse:
     """Serve a recording, or the byte range that a player asks for; anybody without access gets a 404."""
@@ -41,4 +47,5 @@ def play_recording(request: Request, uuid: str) -> HttpResponse:
         raise Http404
     if request.method == "GET":
         _log_playback(request.viewer, voice, timezone.now())
+        _note_worker_listened(request.viewer, voice, row, timezone.now())
     return audio.serve_audio_recording(request, data, row.content_type)

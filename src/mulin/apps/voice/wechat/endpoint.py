@@ -15,6 +15,8 @@ from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.emergency_phones import build_danger_advice
+from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.apps.voice.wechat.receiving import IncomingMessage, MessageOutcome, receive_wechat_message
 from mulin.core.notifications.backends import OPENID
@@ -46,10 +48,15 @@ def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None
     return None
 
 
+def _describe_danger(kind: str, path: str) -> str:
+    return build_danger_advice(kind, path).sentence + _("这里不是报警和急救平台，请不要等社区回复。")
+
+
 def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome: MessageOutcome, subject: str) -> str:
     if outcome is MessageOutcome.COMMUNITY:
         return _("好的，您接下来说的事交给%(place)s。请说吧。") % {"place": Place.objects.get(path=subject).title}
-    place = find_community_of_path(Voice.objects.get(thread__number=subject).place_path)
+    voice = Voice.objects.get(thread__number=subject)
+    place = find_community_of_path(voice.place_path)
     names = {"number": subject, "place": place and place.title}
     if outcome is MessageOutcome.ADDED:
         lines = [_("补在 %(number)s 里了，交给%(place)s。要说另一件事，请用“另外”开头。") % names]
@@ -62,6 +69,10 @@ def _build_wechat_reply_text(request: Request, message: IncomingMessage, outcome
         lines.append(_("还不知道是哪个社区的事，请再发一条，写上社区的名字。"))
     if message.media_type == "image":
         lines.append(_("照片不公开，办事的单位看得到。"))
+    if voice.danger_since:
+        lines.insert(0, _describe_danger(voice.danger, voice.place_path))
+    elif message.media_type == "voice":
+        lines.append(_("语音要等社工来听。有危险请直接打 110、119 或 120。"))
     address = reverse("voice:wechat_in", query={"next": reverse("voice:slip", args=[subject])})
     return "\n".join([*lines, _("看进展、评一评：%(url)s") % {"url": request.build_absolute_uri(address)}])
 
@@ -81,7 +92,9 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
     try:
         return _build_wechat_reply_text(request, message, *receive_wechat_message(message, now))
     except Refusal as refusal:
-        return _("这一条没有记下。%(why)s") % {"why": refusal}
+        refused = _("这一条没有记下。%(why)s") % {"why": refusal}
+        danger = detect_danger(message.text)
+        return f"{_describe_danger(danger, '')}\n{refused}" if danger else refused
 
 
 @declare_page_access(everybody=True, post=True, program=True)

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import open311_intake
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries import service_requests as queries
+from mulin.apps.voice.queries.emergency_phones import find_current_danger_advice
 from mulin.apps.voice.queries.location import LocationMatch
 from mulin.apps.voice.queries.service_requests import ServiceRequestFilters
 from mulin.apps.voice.rules.open311_services import Open311Service
@@ -245,6 +246,8 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
                 "记下了，编号 %(number)s。社区一天之内会看。"
                 "凭编号和密码 %(secret)s，可以在 %(door)s 看办到哪里、评一评、补充或者收回。"
             ) % {"number": number, "secret": slip.secret, "door": door}
+            if advice := find_current_danger_advice(slip.voice, now):
+                notice = advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。") + notice
     except Refusal as refusal:
         raise Wrong(400, str(refusal)) from refusal
     row = {"service_request_id": number, "service_notice": notice, "account_id": None}

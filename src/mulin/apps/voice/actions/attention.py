@@ -1,0 +1,187 @@
+"""Marking what a report needs from a worker, and a worker's steps that end it.
+
+Three marks stand beside a report's state, each with a task: an open danger, an unheard recording, and later words.
+Only a person removes one. The register records the worker's steps, never the kind of danger.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime, timedelta
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice import attention_tasks
+from mulin.apps.voice.actions.alarms import queue_danger_alarm
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.emergency_phones import DUTY
+from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
+from mulin.apps.voice.rules.danger import detect_danger
+from mulin.apps.voice.rules.danger_words import Danger
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.records.models import Attachment
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+
+MAX_AGE_FOR_ALARM = timedelta(days=3)  # an older report stands first too, but a typed-in backlog wakes nobody
+NO_OPEN_DANGER = {"danger_since": None, "escalates_at": None, "escalated_at": None, "alarm_sent_at": None}
+
+
+def _update_voice(voice: Voice, **columns: object) -> None:
+    for name, value in columns.items():
+        setattr(voice, name, value)
+    voice.save(update_fields=[*columns])
+
+
+def _open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) -> None:
+    # Whoever claimed an earlier danger of this report has not taken this one.
+    attention_tasks.list_task_claims(voice, attention_tasks.DANGER, attention_tasks.UNTAKEN_DANGER).delete()
+    columns = NO_OPEN_DANGER | {"danger_since": now, "escalates_at": now + TIME_TO_TAKE if with_alarm else None}
+    _update_voice(voice, danger=kind, **columns)
+    if with_alarm:
+        queue_danger_alarm(voice, DUTY, now)
+
+
+def _raise_if_dangerous(voice: Voice, text: str, now: datetime, *, urgent: bool, with_alarm: bool = True) -> None:
+    kind = detect_danger(text) or (Danger.STATED if urgent else None)
+    if kind is None:
+        return
+    if kind is Danger.STATED and voice.danger:
+        kind = Danger(voice.danger)  # "help!" adds nothing to the advice that she already has
+    if voice.danger_since is None or kind != voice.danger:
+        _open_danger(voice, kind, now, with_alarm=with_alarm)
+
+
+def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, now: datetime) -> None:
+    """Mark a new report as urgent or unheard, as its words require; `urgent` means that its speaker said so."""
+    is_recent = urgent or now - voice.heard_at <= MAX_AGE_FOR_ALARM
+    _raise_if_dangerous(voice, text, now, urgent=urgent, with_alarm=is_recent)
+    if recording:
+        _update_voice(voice, unheard_since=now)
+
+
+def note_later_words(voice: Voice, text: str, *, recording: bool, now: datetime, urgent: bool = False) -> None:
+    """Make a task of what a speaker added to a locked report, and raise the report if that shows a danger."""
+    _raise_if_dangerous(voice, text, now, urgent=urgent)
+    unheard_since = voice.unheard_since or (now if recording else None)
+    _update_voice(voice, added_since=voice.added_since or now, unheard_since=unheard_since)
+
+
+def note_danger_in_words(voice: Voice, text: str, now: datetime) -> None:
+    """Raise a locked report if words that need no other answer show a danger."""
+    _raise_if_dangerous(voice, text, now, urgent=False)
+
+
+def repeat_alarm_at_new_place(voice: Voice, now: datetime) -> None:
+    """Tell the duty worker of the community to which an urgent report was passed."""
+    if voice.danger:
+        _open_danger(voice, voice.danger, now, with_alarm=True)
+
+
+def end_tasks_on_triage(voice: Voice) -> None:
+    """End the tasks that accepting, answering or referring this one report settles; a recording stays unheard."""
+    if voice.danger_since or voice.added_since:
+        _update_voice(voice, added_since=None, **NO_OPEN_DANGER)
+
+
+def end_danger_tasks(voices: Sequence[Voice]) -> None:
+    """End the danger tasks of reports that a worker put into a matter with the deadline for dangers."""
+    for voice in voices:
+        if voice.danger_since:
+            _update_voice(voice, **NO_OPEN_DANGER)
+
+
+def require_nothing_to_attend(voice: Voice) -> None:
+    """Refuse a step taken for many reports at once on one that somebody must look at by itself."""
+    if voice.unheard_since:
+        raise Refusal(_("这一条有录音还没有人听，请先打开听一听。"))
+    if voice.danger_since:
+        raise Refusal(_("这一条是紧急诉求，请打开单独处理。"))
+    if voice.added_since:
+        raise Refusal(_("这一条有反映人的补充，请打开单独处理。"))
+
+
+def require_nothing_added_since(voice: Voice, seen: int | None) -> None:
+    """Refuse a step from a page that showed `seen` additions if the speaker has added more since."""
+    if seen is not None and voice.count_later_words() > seen:
+        raise Refusal(_("反映人刚刚又补充了内容，请看过以后再办。"))
+
+
+def _lock_voice_for_worker(number: str, by: Viewer) -> Voice:
+    voice = lock_voice(number)
+    gate.require_permission(by, "matter.open", voice)
+    require_active_voice(voice)
+    return voice
+
+
+def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
+    """Mark a report as urgent, also one that was lowered by mistake; an urgent one stays as it is."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        if not voice.danger:
+            texts = [voice.words.text, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
+            kind = next(filter(None, map(detect_danger, reversed(texts))), Danger.STATED)
+            _open_danger(voice, kind, now, with_alarm=True)
+            writer.add_entry(voice.thread, "urgency_raised", {})
+    return voice
+
+
+def lower_voice_urgency(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
+    """Mark a report as not urgent; only new words or a worker raise it again."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        require_nothing_added_since(voice, seen)
+        if voice.danger:
+            _update_voice(voice, danger="", **NO_OPEN_DANGER)
+            writer.add_entry(voice.thread, "urgency_lowered", {})
+    return voice
+
+
+def record_danger_attended(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
+    """Record that a worker has acted on a report's danger; the report stays urgent, and its task ends."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        require_nothing_added_since(voice, seen)
+        if voice.danger_since:
+            _update_voice(voice, added_since=None, **NO_OPEN_DANGER)
+            writer.add_entry(voice.thread, "danger_attended", {})
+    return voice
+
+
+def record_later_words_handled(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
+    """Record that a worker has dealt with what a speaker added."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        require_nothing_added_since(voice, seen)
+        if voice.added_since:
+            _update_voice(voice, added_since=None)
+            writer.add_entry(voice.thread, "addition_handled", {})
+    return voice
+
+
+def record_recording_played(*, number: str, recording: Attachment, by: Viewer, now: datetime) -> None:
+    """Count the oldest unheard recording of a report as heard when a worker plays it; a later one stays unheard."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        if voice.unheard_since is None:
+            return
+
+        unheard = voice.thread.attachments.filter(role__in=RECORDING_ROLES, at__gte=voice.unheard_since)
+        if unheard.order_by("pk").first() == recording:
+            following = unheard.filter(at__gt=recording.at).order_by("pk").first()
+            _update_voice(voice, unheard_since=following.at if following else None)
+            writer.add_entry(voice.thread, "recording_heard", {})
+
+
+def record_recordings_heard(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
+    """Record that a worker has heard a report's recordings, or has learnt from the speaker what they say."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = _lock_voice_for_worker(number, by)
+        require_nothing_added_since(voice, seen)
+        if voice.unheard_since:
+            _update_voice(voice, unheard_since=None)
+            writer.add_entry(voice.thread, "recording_heard", {})
+    return voice

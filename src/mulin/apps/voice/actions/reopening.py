@@ -1,0 +1,47 @@
+"""Putting an answered or referred report back before a worker."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
+from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_speaker_or_worker
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import Viewer
+from mulin.core.notifications.actions import cancel_notifications_about
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
+from mulin.core.refusals import Refusal
+
+
+def return_voice_to_waiting(
+    writer: RegisterWriter, voice: Voice, payload: Mapping[str, object], *, on_behalf_of: str = ""
+) -> EntryData:
+    """Make a locked report wait again, with a new day to respond, and return the entry; nobody is notified."""
+    if not voice.can_return_to_waiting:
+        raise Refusal(
+            _("只有当场答复或转出的诉求可以重新受理；这一条现在是：%(state)s。") % {"state": voice.staff_state}
+        )
+
+    entry = writer.add_entry(
+        voice.thread, "back_to_waiting", {**payload, "was": voice.state}, on_behalf_of=on_behalf_of
+    )
+    voice.state = Voice.State.WAITING
+    voice.due_at = voice.cap_at_hotline_deadline(writer.now + FIRST_RESPONSE_TIME)
+    voice.save(update_fields=["state", "due_at"])
+    writer.update_thread(voice.thread, state=Voice.State.WAITING, due=voice.due_at)
+    return entry
+
+
+def disagree_with_answer(*, number: str, by: Viewer, now: datetime) -> Voice:
+    """Record that a speaker does not accept the answer or referral; pressing twice changes nothing."""
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        require_speaker_or_worker(by, voice)
+        if voice.state != Voice.State.WAITING:
+            speaker = get_represented_speaker(by, voice)
+            return_voice_to_waiting(writer, voice, {"disagreed": True}, on_behalf_of=speaker)
+            cancel_notifications_about(number=number, about=number, now=now)  # they would tell her that answer again
+    return voice

@@ -1,0 +1,105 @@
+"""Tasks for what a resident's words ask of a worker in any state of the report: danger, a recording, later words."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from django.db.models import OuterRef, Q, QuerySet, Subquery
+from django.db.models.functions import Coalesce
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.models import Correction, Voice
+from mulin.apps.voice.queries.urgency import list_voices_to_attend
+from mulin.apps.voice.queries.voices import PROBLEM_PLACE_PATH
+from mulin.core.access.models import TakenTask
+from mulin.core.access.task_assignment import compute_task_hash
+from mulin.core.gate import Viewer
+from mulin.core.records import tasks
+
+PERMISSION = "matter.open"
+SECRETARY_PERMISSION = "community.see"
+
+
+def _match_escalated_to(viewer: Viewer) -> Q:
+    return Q(escalated_at__isnull=False) & viewer.build_scope_filter(SECRETARY_PERMISSION)
+
+
+def _list_open_dangers(viewer: Viewer) -> QuerySet[Voice]:
+    return list_voices_to_attend(viewer).filter(danger_since__isnull=False)
+
+
+def _list_dangers(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return _list_open_dangers(viewer).exclude(_match_escalated_to(viewer))
+
+
+def _list_untaken_dangers(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return _list_open_dangers(viewer).filter(_match_escalated_to(viewer))
+
+
+def _list_unheard_recordings(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    return list_voices_to_attend(viewer).filter(unheard_since__isnull=False, danger_since=None)
+
+
+def _list_later_words(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
+    """Return the reports with later words, except those that stand higher on the list for the same page."""
+    return list_voices_to_attend(viewer).filter(added_since__isnull=False, danger_since=None, unheard_since=None)
+
+
+def _select_words_since(column: str) -> Coalesce:
+    """Select the first words added since a moment, or else the report's own."""
+    added = Correction.objects.filter(voice=OuterRef("pk"), at__gte=OuterRef(column)).order_by("pk")
+    return Coalesce(Subquery(added.values("words__text")[:1]), "words__text")
+
+
+def _build_task_type(name: str, since: str, **options: Any) -> tasks.TaskType:
+    return tasks.TaskType(
+        name=f"voice.{name}",
+        day=since,
+        text=_select_words_since(since),
+        key="thread__number",
+        url=lambda number: reverse("voice:voice_desk", args=[number]),
+        place=PROBLEM_PLACE_PATH,
+        **options,
+    )
+
+
+DANGER = _build_task_type(
+    "danger", "danger_since", title=_("处置紧急诉求"), verb=PERMISSION, rows=_list_dangers, urgent=True
+)
+UNTAKEN_DANGER = _build_task_type(
+    "danger_untaken",
+    "danger_since",
+    title=_("紧急诉求无人接手"),
+    verb=SECRETARY_PERMISSION,
+    rows=_list_untaken_dangers,
+    urgent=True,
+)
+UNHEARD = _build_task_type(
+    "unheard", "unheard_since", title=_("录音还没有人听"), verb=PERMISSION, rows=_list_unheard_recordings, urgent=True
+)
+LATER_WORDS = _build_task_type(
+    "later_words",
+    "added_since",
+    title=_("处理反映人的补充"),
+    verb=PERMISSION,
+    rows=_list_later_words,
+    due=lambda day: day + timedelta(days=1),
+    icon="message-circle-heart",
+)
+
+
+def list_task_claims(voice: Voice, *kinds: tasks.TaskType) -> QuerySet[TakenTask]:
+    """Return the claims on a report's tasks of these types."""
+    marks = [compute_task_hash(tasks.Task(kind, "", voice.thread.number, date.min)) for kind in kinds]
+    return TakenTask.objects.filter(mark__in=marks)
+
+
+def is_danger_task_claimed(voice: Voice) -> bool:
+    """Return whether a worker has claimed an urgent report on the to-do list."""
+    return list_task_claims(voice, DANGER).exists()
+
+
+def register_attention_tasks() -> None:
+    tasks.register(DANGER, UNTAKEN_DANGER, UNHEARD, LATER_WORDS)

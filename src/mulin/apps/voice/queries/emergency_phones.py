@@ -1,0 +1,199 @@
+"""Whom a resident is told to ring about a danger, and whom Mulin tells."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from typing import NamedTuple
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.rules.danger_words import Danger
+from mulin.core.access.models import RoleGrant
+from mulin.core.i18n.language import to_local_time
+from mulin.core.notifications import backends
+from mulin.core.notifications.models import Channel, Wish
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_path, list_path_prefixes
+from mulin.core.records.days import to_local_date
+
+DUTY = "duty"
+SECRETARY = "secretary"
+ADVICE_LASTS = timedelta(days=1)  # after her last words, also when a worker has taken the report
+Text = str | Promise
+
+
+class Call(NamedTuple):
+    """A number to ring, and the words on its button."""
+
+    label: Text
+    number: str
+
+
+class Recipient(NamedTuple):
+    """A gateway and the address at which it reaches a member of staff."""
+
+    way: str
+    address: str
+
+
+@dataclass(frozen=True)
+class DangerAdvice:
+    """What a person in danger reads: what to do first, what to avoid, and the calls, the most important first."""
+
+    headline: Text
+    advice: Text
+    calls: tuple[Call, ...]
+
+    @property
+    def sentence(self) -> str:
+        """Return the whole advice as plain text, for a message or to be read out."""
+        calls = gettext("，").join(f"{call.label} {call.number}" for call in self.calls)
+        return gettext("%(headline)s：%(calls)s。%(advice)s") % {
+            "headline": self.headline,
+            "calls": calls,
+            "advice": self.advice,
+        }
+
+
+FIRE_BRIGADE = Call(_("打消防"), "119")
+POLICE = Call(_("打报警电话"), "110")
+AMBULANCE = Call(_("打急救"), "120")
+POWER_COMPANY = Call(_("打供电抢修"), "95598")
+
+_ADVICE = {
+    Danger.GAS: DangerAdvice(
+        _("闻到燃气味，先到室外，再打电话"),
+        _("不要点火，不要开关电器，不按门铃，不坐电梯。来得及就关阀门、开窗。"),
+        (FIRE_BRIGADE,),
+    ),
+    Danger.FIRE: DangerAdvice(
+        _("着火冒烟，先离开，马上打电话"), _("不坐电梯，不要回去拿东西。"), (FIRE_BRIGADE, AMBULANCE)
+    ),
+    Danger.ELECTRIC: DangerAdvice(
+        _("可能有电，离远一点，马上打电话"),
+        _("不要碰电线和积水。有人触电，先断电，不要用手拉。"),
+        (FIRE_BRIGADE, POWER_COMPANY, AMBULANCE),
+    ),
+    Danger.ATTACK: DangerAdvice(
+        _("先到安全的地方，马上报警"), _("不方便说话，可以发短信到 12110。"), (POLICE, AMBULANCE)
+    ),
+    Danger.SELF_HARM: DangerAdvice(
+        _("有生命危险，请马上打电话"),
+        _("请找人陪在身边。心里难受，可以打 12356，有人听您说。"),
+        (POLICE, AMBULANCE),
+    ),
+    Danger.WATER: DangerAdvice(
+        _("有人落水或水在上涨，马上打电话"), _("不要自己下水，往高处走。"), (FIRE_BRIGADE, POLICE, AMBULANCE)
+    ),
+    Danger.TRAPPED: DangerAdvice(
+        _("有人被困，马上打电话"), _("困在电梯里，请按警铃，不要扒门。"), (FIRE_BRIGADE, AMBULANCE)
+    ),
+    Danger.COLLAPSED: DangerAdvice(
+        _("有人倒下或急病，马上打电话"), _("不要随便搬动，照接线员说的做。"), (AMBULANCE, POLICE)
+    ),
+    Danger.MISSING: DangerAdvice(
+        _("有人不见了，马上报警"), _("不用等 24 小时。说清长相、衣着和最后见到的地方。"), (POLICE,)
+    ),
+    Danger.FALLING: DangerAdvice(
+        _("可能塌落，离远一点，马上打电话"), _("提醒别人绕开，不要自己去扶。"), (FIRE_BRIGADE, POLICE)
+    ),
+    Danger.STATED: DangerAdvice(_("有危险，请马上打电话"), _("先保证自己安全。"), (POLICE, FIRE_BRIGADE, AMBULANCE)),
+}
+
+
+def _list_places_upwards(path: str) -> list[Place]:
+    """Return the community of a path and then the sub-district."""
+    return list(Place.objects.filter(path__in=list_path_prefixes(get_community_path(path))).order_by("-path"))
+
+
+def _find_emergency_phone(places: list[Place], name: str) -> str:
+    rows = EmergencyPhones.objects.filter(place__in=places).order_by("-place__path")
+    return next(filter(None, rows.values_list(name, flat=True)), "")
+
+
+def build_danger_advice(kind: str, path: str) -> DangerAdvice:
+    """Build the advice for a danger at a place, with the local gas and duty numbers where they are set."""
+    advice = _ADVICE[Danger(kind)]
+    places = _list_places_upwards(path)
+    calls = list(advice.calls)
+
+    if kind == Danger.GAS and (gas_phone := _find_emergency_phone(places, "gas")):
+        calls.insert(0, Call(_("打燃气抢修"), gas_phone))
+    if duty_phone := next((place.phone for place in places if place.phone), ""):
+        calls.append(Call(_("打社区值班"), duty_phone))
+    return DangerAdvice(advice.headline, advice.advice, tuple(calls))
+
+
+def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | None:
+    """Return the advice for an urgent report that is open or was spoken of within a day, else None."""
+    if not voice.danger or voice.state in Voice.GONE:
+        return None
+
+    since = now - ADVICE_LASTS
+    is_current = (
+        voice.danger_since is not None
+        or voice.recorded_at >= since
+        or voice.corrections.filter(at__gte=since).exists()
+        or voice.evaluations.filter(at__gte=since, solved=False).exists()
+    )
+    return build_danger_advice(voice.danger, voice.place_path) if is_current else None
+
+
+def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:
+    """Return the addresses of a place's holders of a role, where their login is linked to a resident's record."""
+    grants = RoleGrant.objects.current(today).filter(role=role, place__path=path, login__is_active=True)
+    people = grants.filter(login__resident__isnull=False, login__resident__left_on=None)
+    phones = people.values_list("login__resident__phone", flat=True)
+    wishes = Wish.objects.filter(person__in=people.values("login__resident"), way__in=[Channel.EMAIL, Channel.WECHAT])
+    return [
+        *(Recipient(Channel.SMS, phone) for phone in phones),
+        *(Recipient(way, address) for way, address in wishes.values_list("way", "address")),
+    ]
+
+
+def list_alarm_recipients(whom: str, path: str, today: date) -> list[Recipient]:
+    """Return the addresses of a place's duty worker or secretary that a configured gateway can reach.
+
+    Without a mobile set for the post, those who hold the role are told, and for `DUTY` also the duty telephone.
+    """
+    places = _list_places_upwards(path)
+    if not places:
+        return []
+
+    if mobile := _find_emergency_phone(places, whom):
+        recipients = [Recipient(Channel.SMS, mobile)]
+    elif whom == DUTY:
+        duty_phone = next((place.phone for place in places if place.phone), "")
+        recipients = [Recipient(Channel.SMS, duty_phone), *_list_linked_staff("worker", places[0].path, today)]
+    else:
+        recipients = _list_linked_staff("secretary", places[0].path, today)
+        recipients = recipients or _list_linked_staff("office", places[-1].path, today)
+
+    reachable = (
+        Recipient(way, extract_phone_digits(address) if way == Channel.SMS else address)
+        for way, address in recipients
+        if address and backends.find_channel_backend(way)
+    )
+    return list(dict.fromkeys(reachable))
+
+
+def describe_alarm_status(voice: Voice, now: datetime) -> str:
+    """Say whether a message about an open danger has gone out, and when the secretary is told."""
+    if voice.escalates_at is None and voice.escalated_at is None:
+        return gettext("这是几天前反映的事，没有发提醒消息。请先核实现在的情况。")
+
+    if voice.alarm_sent_at:
+        sent = gettext("提醒消息已于 %(time)s 发出。") % {"time": f"{to_local_time(voice.alarm_sent_at):%H:%M}"}
+    elif list_alarm_recipients(DUTY, voice.place_path, to_local_date(now)):
+        sent = gettext("给值班人员的提醒消息还没有发出。")
+    else:
+        sent = gettext("没有接通短信或没有值班手机，不会发提醒消息，只在待办里显示。")
+
+    if voice.escalates_at is None:
+        return sent + gettext("超时无人接手，已列入书记的待办。")
+    return sent + gettext("到 %(time)s 无人接手，就报给书记。") % {"time": f"{to_local_time(voice.escalates_at):%H:%M}"}

@@ -1,0 +1,49 @@
+"""Queries for reports that need somebody now: dangers, unheard recordings and later words."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import timedelta
+
+from django.db.models import Case, Q, QuerySet, When
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.rules import utilities
+from mulin.apps.voice.rules.danger_words import Danger
+from mulin.core import gate
+from mulin.core.gate import Viewer
+
+TIME_TO_TAKE = timedelta(minutes=15)  # then the secretary is told; a local default
+DANGER_CLASS = "danger"
+UTILITY_CLASS = "utility"
+ORDINARY_CLASS = "ordinary"
+
+# The order of the waiting list: dangers, then recordings that may be one, then the rest.
+URGENCY_RANK = Case(When(~Q(danger=""), then=0), When(unheard_since__isnull=False, then=1), default=2)
+
+
+def get_urgency_rank(voice: Voice) -> int:
+    """Return a loaded report's value of `URGENCY_RANK`."""
+    if voice.danger:
+        return 0
+    return 1 if voice.unheard_since else 2
+
+
+def list_voices_to_attend(viewer: Viewer) -> QuerySet[Voice]:
+    """Return the reports, in any state but withdrawn or erased, for which the viewer may be asked to act."""
+    rows = Voice.objects.filter(viewer.build_scope_filter("matter.open"), words__shredded_at=None)
+    return gate.filter_visible(rows.exclude(state__in=Voice.GONE), viewer, "list")
+
+
+def propose_response_class(voice: Voice, codes: Collection[str]) -> str:
+    """Return the deadline class to propose for a report, out of the codes in force, which come shortest first."""
+    if voice.danger:
+        return DANGER_CLASS if DANGER_CLASS in codes else next(iter(codes), ORDINARY_CLASS)
+    if UTILITY_CLASS in codes and utilities.is_about_outage(voice.words.text):
+        return UTILITY_CLASS
+    return ORDINARY_CLASS
+
+
+def propose_urgent_category(voice: Voice) -> str:
+    """Return the category that a report's danger decides, or ""; gas in a stairwell is no matter of stairwells."""
+    return utilities.CATEGORY if voice.danger in {Danger.GAS, Danger.ELECTRIC} else ""

@@ -1,0 +1,119 @@
+"""Recognising a danger to life in a resident's words.
+
+A sign (`danger_words.SIGNS`) counts unless the words around it deny it, suppose it, make it a topic, or place it in
+the past. In doubt it counts: a worker lowers a false alarm in one press.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+
+from mulin.apps.voice.rules import danger_words as words
+from mulin.apps.voice.rules.danger_words import Danger
+from mulin.engines.text import normal
+
+CONTEXT = 60  # characters on each side of a sign that can take it back; some people write a page without a full stop
+BLANK = "□"
+SENTENCE_END = r"[。!?;\n]+|\.(?: |$)"
+CHINESE = "[一-鿿]"
+
+
+@cache
+def _compile(*patterns: str) -> re.Pattern[str]:
+    """Compile alternatives on first use; a command that reads no report should not pay for them."""
+    return re.compile("|".join(patterns))
+
+
+def _has(text: str, *patterns: str) -> bool:
+    return _compile(*patterns).search(text) is not None
+
+
+def _standardise(text: str) -> str:
+    """Return a text in simplified characters and standard spelling, with harmless look-alikes blanked."""
+    text = normal(text.replace("\n", ",")).translate(words.SIMPLIFIED)
+    text = re.sub(f"(?<={CHINESE}) (?={CHINESE})", ",", text)
+    for pattern, standard in words.SPELLINGS:
+        text = _compile(pattern).sub(standard, text)
+    return _compile(words.HARMLESS).sub(BLANK, text)
+
+
+def _is_denied(clause_before: str, sign: str) -> bool:
+    if _has(clause_before, f"(?<!有)(?<!是){words.DENIAL}$") or _has(sign, words.DENIAL_INSIDE):
+        return True
+    return _has(clause_before[-20:], words.ENGLISH_DENIAL)
+
+
+def _is_supposed(kind: Danger, clause_before: str, after: str) -> bool:
+    if _has(clause_before[-24:], words.SUPPOSITION, words.ENGLISH_SUPPOSITION):
+        return True
+    if kind in {Danger.FIRE, Danger.ELECTRIC, Danger.MISSING} and _has(clause_before[-8:], words.FEAR):
+        return True
+    return _has(after, f"^{words.TOPIC_AFTER}")
+
+
+def _is_present(text: str) -> bool:
+    return _has(text, words.PRESENT, words.ENGLISH_PRESENT)
+
+
+def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
+    """Return whether a sign is the subject of a lecture, a film, a claim or a general question."""
+    clause_before = before.rpartition(",")[2]
+    clause = clause_before + sign + after.partition(",")[0]
+    has_happened = "了" in sign + after[:1] or _is_present(clause_before[-4:] + sign + after)
+    if _has(clause, words.TALK, words.ENGLISH_TALK):
+        return not _has(clause_before[-6:] + after, "突然|真的|快来|救命")
+    if _has(before + after, words.TALK, words.ENGLISH_TALK):
+        return not has_happened or _has(before, "演[练习]|模拟|电影|电视|新闻")
+    is_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
+    return is_question and not has_happened and not _has(clause, "我家|家里有|一股|很[重浓大]")
+
+
+def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
+    """Return whether a sign lies in the past or was put right, and nothing later says that it is back."""
+    following = (after + rest)[:CONTEXT]
+    settled = _compile(words.SETTLED, words.ENGLISH_SETTLED).search(following)
+    if settled and not _has(following[: settled.start()][-6:], "[请快望求能没未要]|什么时候|帮忙"):
+        return not _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
+
+    if _has(before[-20:], "[谢感]谢|多亏") and not _is_present(before[-8:] + sign + after):
+        return True
+
+    past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))
+    if past_markers:
+        since = before[past_markers[-1].end() :]
+        return not (_is_present(since + sign) or _has(after, "还在|还没|仍|越来越|至今|到现在|又"))
+    return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
+
+
+def _shows_danger(kind: Danger, sentence: str, rest: str) -> bool:
+    """Return whether a sentence has a sign of this kind that stands; `rest` is the text that follows it."""
+    for pattern in words.SIGNS[kind]:
+        for match in _compile(pattern).finditer(sentence):
+            before = sentence[: match.start()][-CONTEXT:]
+            after = sentence[match.end() :][:CONTEXT]
+            sign = match.group()
+            clause_before = before.rpartition(",")[2]
+
+            if _is_denied(clause_before, sign) or _is_supposed(kind, clause_before, after):
+                continue
+            if _has(sign, "万一|如果|一旦|防止|以免|避免") and kind is not Danger.FALLING:
+                continue
+            if not (_is_only_talked_about(before, sign, after) or _is_over(before, sign, after, rest)):
+                return True
+    return False
+
+
+def detect_danger(text: str) -> Danger | None:
+    """Return the kind of danger that a text reports, or None; of several, the one whose advice matters most.
+
+    >>> detect_danger("12幢楼道里煤气味很重"), detect_danger("想请消防员来讲讲着火了怎么逃生")
+    (<Danger.GAS: 'gas'>, None)
+    """
+    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
+    for kind in Danger:
+        for index, sentence in enumerate(sentences):
+            rest = "," + ",".join(sentences[index + 1 : index + 3])
+            if _shows_danger(kind, sentence, rest):
+                return kind
+    return None
