@@ -88,7 +88,7 @@ def _describe_age_and_birth(person: Person, today: date) -> str:
 def _build_home_cell(person: Person, viewer: Viewer) -> Cell:
     if not (url := get_home_url(person.place)):
         return Cell(_("门牌不详"), style="soft")
-    return Cell(person.place.title, href=url if viewer.can("people.read", person.place_path) else "")
+    return Cell(person.place, href=url if viewer.can("people.read", person.place_path) else "")
 
 
 def _build_edit_button_column(heading: str, label: str, url_name: str, viewer: Viewer, *, shown: bool) -> Column:

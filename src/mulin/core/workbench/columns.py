@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
@@ -14,6 +14,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core.i18n.language import format_short_date
+from mulin.core.places.models import Place
+from mulin.core.places.naming import name_places
 from mulin.core.workbench.action_pages import Text
 
 Rows = QuerySet[Any] | Sequence[Any]
@@ -25,12 +27,13 @@ class Cell:
 
     `style` is a class of the text, such as "late", "tag tag--gold", "state state--doing" or "button". `tags` are pairs
     of word and tone. `value` is exported in place of the text: a number for a formatted sum, a day for "逾期 3 天".
+    A `Place` as `text` or `note` is named by the list, with its estate where that is needed.
     `post` makes the cell a button that posts to that address, with the list's own address as `back`.
     """
 
     text: object = ""
     href: str = ""
-    note: Text = ""
+    note: Text | Place = ""
     style: str = ""
     tags: tuple[tuple[Text, str], ...] = ()
     value: object = None
@@ -72,6 +75,19 @@ class Column:
         """Return this column's cell for a row."""
         value = self.cell(row) if callable(self.cell) else resolve_attribute_path(row, self.cell)
         return value if isinstance(value, Cell) else Cell("" if value is None else value)
+
+
+def name_places_in_cells(rows: list[list[Cell]]) -> list[list[Cell]]:
+    """Replace each place in a table's cells by its name, with at most one query."""
+    parts = (part for cells in rows for cell in cells for part in (cell.text, cell.note))
+    names = name_places(part for part in parts if isinstance(part, Place))
+    if not names:
+        return rows
+
+    def name_part(part: Any) -> Any:
+        return names[part.path] if isinstance(part, Place) else part
+
+    return [[replace(cell, text=name_part(cell.text), note=name_part(cell.note)) for cell in cells] for cells in rows]
 
 
 def build_hours_late_cell(end: datetime, now: datetime) -> Cell:

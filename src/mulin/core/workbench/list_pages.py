@@ -29,9 +29,10 @@ from mulin.core.workbench.action_pages import (
     get_requested_action,
     serve_action,
 )
-from mulin.core.workbench.columns import Cell, Column, Rows, resolve_attribute_path, sort_rows
+from mulin.core.workbench.columns import Cell, Column, Rows, name_places_in_cells, resolve_attribute_path, sort_rows
 from mulin.core.workbench.filters import ChoiceFilter, Filter, FilterForm, SearchFilter
 
+EXPORT_BATCH = 2000  # rows whose cells are held in memory at once
 EXPORT_TICKED = "ticked"  # the value of `save` that the bulk bar sends
 NO_ROWS = gettext_lazy("暂无记录")
 
@@ -147,21 +148,26 @@ class ListRequest:
     def build_rows(self, rows: Iterable[Any]) -> list[TableRow]:
         """Build the table rows, with their cells, for some of the list's rows."""
         listing, found = self.listing, list(rows)
+        prepared = listing.prepare(found)
+        cells = name_places_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
         return [
             TableRow(
                 str(resolve_attribute_path(source, listing.key)) if listing.key else "",
-                [(column, column.build_cell(row)) for column in self.columns],
+                list(zip(self.columns, row_cells, strict=True)),
                 bool(listing.urgent and listing.urgent(row)),
             )
-            for source, row in zip(found, listing.prepare(found), strict=True)
+            for source, row, row_cells in zip(found, prepared, cells, strict=True)
         ]
 
     def build_table(self, rows: Rows) -> Iterator[list[object]]:
         """Yield the headings and rows of the list's export."""
         columns = [column for column in self.listing.columns if column.exported]
         yield [str(column.label) for column in columns]
-        for row in self.listing.prepare(list(rows)):
-            yield [column.build_cell(row).exported for column in columns]
+        prepared = self.listing.prepare(list(rows))
+        for start in range(0, len(prepared), EXPORT_BATCH):
+            batch = [[column.build_cell(row) for column in columns] for row in prepared[start : start + EXPORT_BATCH]]
+            for cells in name_places_in_cells(batch):
+                yield [cell.exported for cell in cells]
 
     def is_link_shown(self, href: str) -> bool:
         """Return whether a link is shown, rather than hidden because its feature is switched off."""

@@ -94,7 +94,7 @@ def list_household_contacts(request: Request) -> HttpResponse:
         columns=[
             Column(_("姓名"), "name", sort="name"),
             Column(_("职务"), lambda row: row.get_role_display(), sort="role"),
-            Column(_("范围"), "place__title", sort="place_path"),
+            Column(_("范围"), "place", sort="place_path"),
             Column(_("电话"), lambda row: Cell(row.phone, note=row.hours)),
             Column(_("照片"), lambda row: build_removal_cell(row, _("删除照片"), only="photo") if row.photo_id else ""),
             Column(_("操作"), lambda row: build_removal_cell(row, _("取消公示"))),
@@ -146,7 +146,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
         prepare=build_row_access_logger(lambda row: row.person, viewer, "phone", gettext_noop("回电话")),
         filters=[SearchFilter(_("姓名"), ["person__name", "contact__name"])],
         columns=[
-            Column(_("居民"), lambda row: Cell(row.person.name, note=row.person.place.title)),
+            Column(_("居民"), lambda row: Cell(row.person.name, note=row.person.place)),
             Column(_("电话"), lambda row: build_phone_cell(row.person)),
             Column(_("联系人"), "contact__name", sort="contact__name"),
             Column(_("时间"), "asked_at", sort="asked_at"),

@@ -90,7 +90,7 @@ def list_helpers(request: Request) -> HttpResponse:
         ],
         columns=[
             Column(_("帮扶人"), build_name_cell, sort="person__name"),
-            Column(_("门牌"), "person__place__title", sort="person__place_path"),
+            Column(_("门牌"), "person__place", sort="person__place_path"),
             Column(_("身份"), lambda row: row.get_kind_display()),
             Column(_("结对户数"), lambda row: f"{row.households} / {row.capacity}", sort="households"),
             Column(
@@ -124,7 +124,7 @@ def list_visits(request: Request) -> HttpResponse:
 
     def build_name_cell(row: Visit) -> Cell:
         person = row.pair.person
-        return Cell(person.name, href=reverse("care:pair", args=[row.pair.uuid]), note=person.place.title)
+        return Cell(person.name, href=reverse("care:pair", args=[row.pair.uuid]), note=person.place)
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
@@ -188,7 +188,7 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
         prepare=build_row_access_logger(lambda row: row.pair.person, viewer, "phone", gettext_noop("核实走访")),
         filters=[SearchFilter(_("姓名"), ["pair__person__name", "pair__helper__person__name"])],
         columns=[
-            Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place.title)),
+            Column(_("走访对象"), lambda row: Cell(row.pair.person.name, note=row.pair.person.place)),
             Column(_("电话"), lambda row: build_phone_cell(row.pair.person)),
             Column(_("时间 / 帮扶人"), _build_visit_times_cell, sort="ended_at"),
             Column(_("走访情况"), lambda row: Cell(row.get_service_display(), note=row.get_outcome_display())),

@@ -75,7 +75,7 @@ def _build_overview_columns(which: str, today: date) -> list[Column]:
 
     columns = [
         Column(_("帮扶对象"), build_name_cell, sort="person__name"),
-        Column(_("门牌"), "row__person__place__title", sort="person__place_path"),
+        Column(_("门牌"), "row__person__place", sort="person__place_path"),
         Column(_("关注等级"), lambda line: line.stands.get_risk_display() if line.stands else ""),
     ]
     if which == pairs.ALONE:

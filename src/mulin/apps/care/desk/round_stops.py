@@ -282,7 +282,7 @@ def show_visiting_round(request: Request, uuid: UUID) -> HttpResponse:
                 gettext_lazy("姓名"),
                 lambda line: Cell(line.stop.person.name, href=reverse("people:person", args=[line.stop.person.uuid])),
             ),
-            Column(gettext_lazy("门牌"), "stop__person__place__title"),
+            Column(gettext_lazy("门牌"), "stop__person__place"),
             grids.build_column(lambda line: line.stop.person.place_path),
             Column(gettext_lazy("结果"), _build_stop_outcome_cell),
             *_build_outcome_button_columns(request, row),

@@ -171,7 +171,7 @@ def list_diary_follow_ups(request: Request) -> HttpResponse:
                 pgettext("kind", "事项"),
                 lambda row: _build_diary_entry_link_cell(row.entry, row.thing.what if row.thing else ""),
             ),
-            Column(_("地点"), lambda row: row.entry.door or row.entry.place.title),
+            Column(_("地点"), lambda row: row.entry.door or row.entry.place),
             Column(_("类型"), lambda row: Cell(Way.WATCHED.label, note=row.thing.whom) if row.thing else _("跟进")),
             Column(_("时限"), lambda row: build_due_cell(row.on, today)),
             Column(_("操作"), build_done_button),

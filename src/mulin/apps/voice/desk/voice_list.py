@@ -68,7 +68,7 @@ def _build_voice_text_cell(voice: Any) -> Cell:
 
 def _build_place_cell(voice: Voice) -> Cell:
     community = get_community_title(voice.place_path)
-    return Cell(voice.place.title, note="" if community == voice.place.title else community)
+    return Cell(voice.place, note="" if community == voice.place.title else community)
 
 
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:

@@ -23,6 +23,7 @@ from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECO
 from mulin.apps.voice.rules.door_numbers import find_door_numbers
 from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Kind
+from mulin.core.places.naming import name_place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
@@ -228,6 +229,6 @@ def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Suppleme
 def get_public_place_name(voice: Voice) -> str:
     """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
     if voice.spot is not None:
-        return coarsen_place_to_building(voice.spot).title
+        return name_place(coarsen_place_to_building(voice.spot))
     at_her_door = any(door.matches_path(voice.place_path) for door in find_door_numbers(voice.where))
-    return coarsen_place_to_building(voice.place).title if at_her_door else ""
+    return name_place(coarsen_place_to_building(voice.place)) if at_her_door else ""

@@ -1,0 +1,57 @@
+"""Naming a building or door so that it cannot be taken for its namesake in another estate of the community."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable
+from functools import reduce
+from operator import or_
+
+from django.db.models import Q
+
+from mulin.core.i18n.language import is_english_active
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import get_community_path, list_path_prefixes
+
+
+def _find_estates_of_namesakes(building_paths: set[str]) -> dict[str, Place]:
+    """Return the estate of each of these buildings that shares its number with another of its community."""
+    codes = {path.rstrip("/").rpartition("/")[2] for path in building_paths}
+    communities = {get_community_path(path) for path in building_paths}
+    nearby = reduce(or_, (Q(path__below=community) for community in communities))
+    buildings = list(Place.objects.filter(nearby, kind=Kind.BUILDING, code__in=codes).select_related("parent"))
+    counts = Counter((get_community_path(building.path), building.code) for building in buildings)
+    return {
+        building.path: building.parent
+        for building in buildings
+        if counts[get_community_path(building.path), building.code] > 1
+        and building.parent
+        and building.parent.path != get_community_path(building.path)
+    }
+
+
+def name_places(places: Iterable[Place]) -> dict[str, str]:
+    """Return the name of each place by path, after its estate's (稻香园1幢) if its community has two of that number.
+
+    It sends at most one query, however many places are given.
+    """
+    by_path = {place.path: place for place in places}
+    buildings = {path: path for path, place in by_path.items() if place.kind == Kind.BUILDING}
+    buildings |= {path: list_path_prefixes(path)[-2] for path, place in by_path.items() if place.kind == Kind.DOOR}
+    estates = _find_estates_of_namesakes(set(buildings.values())) if buildings else {}
+
+    names = {}
+    for path, place in by_path.items():
+        estate = estates.get(buildings.get(path, ""))
+        if estate is None or place.name.startswith(estate.name):
+            names[path] = place.title
+        elif is_english_active():
+            names[path] = f"{place.title}, {estate.title}"
+        else:
+            names[path] = f"{estate.title}{place.title}"
+    return names
+
+
+def name_place(place: Place) -> str:
+    """Return one place's name as `name_places` gives it; a list asks that function for all its rows at once."""
+    return name_places([place])[place.path]
