@@ -83,6 +83,7 @@ NO_POLICY = {
     "access.LookTombstone": "hashes of looks that are gone; only the check reads it",
     "access.SecondFactor": "never listed; only signing in reads it",
     "access.OneTimeLink": "never listed; only the MAC of a link is stored",
+    "access.Absence": "read for the two colleagues it names, and for those who assign their tasks",
     "access.SavedView": "read and written only for the login it belongs to",
     "access.TakenTask": "read only for tasks that passed the gate of their own rows",
     "access.Attempt": "counters of tries; never shown",

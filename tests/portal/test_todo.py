@@ -56,7 +56,6 @@ def test_each_number_links_to_as_many_rows(world: World, time_machine: Any) -> N
     assert read_rows(worker, "?view=late") == [
         ("notifications.tell", 1),
         ("voice.waiting", 1),
-        ("voice.judgement", 1),
         ("voice.overdue", 1),
     ]
     assert set(read_figures(signed_in("yx-worker", "worker", world.yx)).values()) == {0}

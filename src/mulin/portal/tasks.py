@@ -1,4 +1,4 @@
-"""The list of individual tasks behind the to-do page (待办), and claiming them."""
+"""The list of individual tasks behind the to-do page (待办), and claiming and assigning them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.access.actions.tasks import claim_or_release_tasks
+from mulin.core.access.actions.tasks import acknowledge_assigned_tasks, claim_or_release_tasks
+from mulin.core.access.capabilities import ASSIGN
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_path, list_cached_communities, list_path_prefixes
@@ -34,6 +35,7 @@ from mulin.core.workbench import (
     serve_list,
 )
 from mulin.core.workbench.filters import Filter
+from mulin.portal.todo.assigning import build_assignment_action, build_assignment_url
 from mulin.portal.todo.rows import (
     TASK_VIEW_FILTERS,
     TaskItem,
@@ -95,6 +97,8 @@ def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem
 
 def _build_assignee_cell(item: TaskItem) -> Cell:
     hand = item.hand
+    if item.has_handler and item.handover_note:
+        return Cell(hand.name, note=item.handover_note)
     if hand.grid:
         return Cell(hand.name, note=_("网格员，未认领"))
     if hand.head:
@@ -132,10 +136,14 @@ def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Fi
 
 @declare_page_access(signed_in=True, post=True)
 def list_viewer_tasks(request: Request) -> HttpResponse:
-    """List the viewer's tasks individually, with filters and bulk claiming."""
+    """List the viewer's tasks individually, with filters, and with claiming and assigning in bulk."""
     viewer, now = request.viewer, timezone.now()
     if {"take", "leave", "pile"} & request.POST.keys():
         return _handle_task_claim_button(request, now)
+    if "acknowledge" in request.POST:
+        acknowledge_assigned_tasks(by=viewer)
+        return redirect(reverse("tasks", query={"view": "mine"}))
+
     items, staff = list_task_items(viewer, now), bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
@@ -146,11 +154,23 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
     def build_task_link_cell(item: TaskItem) -> Cell:
         return Cell(item.label, href=item.task.url, tags=((_("紧急"), "urgent"),) if item.task.kind.urgent else ())
 
+    def build_assign_cell(item: TaskItem) -> Cell:
+        url = build_assignment_url(item, viewer)
+        return Cell(_("指派"), href=url, style="button") if url else Cell()
+
+    bulk = {
+        "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
+        "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
+    }
+    if viewer.can_somewhere(ASSIGN):
+        bulk["assign"] = BulkAction(_("指派"), partial(build_assignment_action, request, now))
+
     tabs = {"?view=mine": _("我的")} if staff else {}
     tabs |= {"?": get_all_tasks_tab_label(viewer), "?view=late": _("逾期")}
     listing = Listing(
         title=_("待办明细"),
         parent=Link(_("待办"), reverse("desk")),
+        links=[Link(_("请假代岗"), reverse("access:away"))] if staff else [],
         rows=items,
         prepare=add_details_to_shown_tasks,
         views=[
@@ -165,12 +185,10 @@ def list_viewer_tasks(request: Request) -> HttpResponse:
             grids.build_column(),
             Column(_("时限"), "deadline", sort="task__due"),
             Column(_("经办人"), _build_assignee_cell, sort="hand__name", shown=staff),
+            Column(_("操作"), build_assign_cell, shown="assign" in bulk),
         ],
         key="token" if staff else "",
-        bulk={
-            "take": BulkAction(_("认领"), partial(_build_bulk_claim_action, viewer, now, taking=True)),
-            "leave": BulkAction(_("取消认领"), partial(_build_bulk_claim_action, viewer, now, taking=False)),
-        },
+        bulk=bulk,
         urgent=lambda item: item.task.kind.urgent,
         export=None,  # each app exports its own rows, under its own rules of disclosure
         empty=_("暂无待办"),

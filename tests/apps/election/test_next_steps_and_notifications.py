@@ -51,6 +51,7 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
 def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_her_colleagues(world):
     poll, clerk = Poll(world.committee), world.clerk
     colleague, hold = replace(world.worker, grants=clerk.grants), "meetings.hold"
+    signed_in("office-1", "office", world.street)  # a task is only in the name of somebody who holds the role
     electing = poll.row.meeting.thread.number
     other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
 
@@ -67,7 +68,7 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
     assert keys(clerk) == keys(clerk, hold) == {other}
     assert keys(colleague) == {poll.number, electing, other}
     tasks = records_tasks.list_open_tasks(colleague, now=poll.now)
-    whose = task_assignment.find_task_assignees(tasks, colleague, poll.today)
+    whose = task_assignment.find_task_assignees(tasks, colleague, poll.today, poll.now)
     assert [task.key for task in tasks if whose[task_assignment.compute_task_hash(task)].taken] == [other]
     candidates.withdraw_candidate(order=2, reason="本人退出", **poll.how)
     assert keys(clerk) == keys(colleague)

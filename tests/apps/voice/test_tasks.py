@@ -36,7 +36,8 @@ def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
     last = to_deadline_day(delivered(world, number).window_ends)
-    assert tasks(world.callback, 1) == tasks(world.worker, 3) == {"voice.judgement": last}
+    assert tasks(world.callback, 1) == tasks(world.colleague, 3) == {"voice.judgement": last}
+    assert tasks(world.worker, 3) == {}  # she recorded the report
 
 
 def test_who_asked_for_a_later_day_in_a_units_name_does_not_agree_to_it(world: World, number: str) -> None:

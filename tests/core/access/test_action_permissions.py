@@ -8,6 +8,7 @@ from functools import partial
 
 from mulin.core.access import actions
 from mulin.core.access.actions import (
+    absences,
     access_log,
     grids,
     initial_passwords,
@@ -28,6 +29,7 @@ STEWARD = "access.manage"
 BOTH_PLACES = "access.manage and access.manage elsewhere"
 UNCHECKED = {
     access_log.write_access_log_rows: Open("it only writes down that the caller looked"),
+    tasks.acknowledge_assigned_tasks: Open("it changes only the caller's own assignments"),
     wrong_person.record_wrong_person_correction: Step(wrong_person.move_consent_to_correct_person),
     saved_views.create_saved_view: Open("it changes only the caller's own views"),
     saved_views.delete_saved_view: Open("it changes only the caller's own views"),
@@ -97,6 +99,9 @@ def test_logins_and_roles(s: Scene) -> None:
         actions.end_stand_in: "access.manage or absent worker",
         wrong_person.move_consent_to_correct_person: "people.edit",
         tasks.claim_or_release_tasks: "people.edit",
+        tasks.assign_tasks: "task.assign and people.edit",
+        absences.record_absence: "task.assign or absent worker",
+        absences.end_absence: "task.assign or absent worker",
     }
 )
 def test_cards_and_standing_in(s: Scene) -> None:
@@ -122,6 +127,11 @@ def test_cards_and_standing_in(s: Scene) -> None:
     herself = s.party("absent worker", Viewer(ref=f"login:{absent.uuid}"))
     s.party("stand-in", replace(s.worker, ref=f"login:{other.uuid}"))
     days = {"starts_on": s.today, "ends_on": s.today + timedelta(days=7)}
+    do(tasks.assign_tasks, tokens=[f"{task.kind.name} {task.key}"], assignee=herself.ref, by=s.clerk)
+    stand_in = open_login(s, "stand-in")
+    actions.grant_role(stand_in, role="worker", place=s.world.gh, **s.system)
+    absence = do(absences.record_absence, login=absent, stand_in=stand_in, **days, by=herself)
+    do(absences.end_absence, absence=absence, by=s.clerk)
     do(
         actions.end_stand_in,
         grant=do(actions.appoint_stand_in, grant=grant, login=other, **days, by=herself),

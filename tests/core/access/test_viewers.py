@@ -39,6 +39,7 @@ VERBS_OF_ROLES = """
     care.work             x        x         x        .        .       .         .          .
     care.confirm          x        x         x        x        .       .         .          .
     care.trust            .        x         x        .        .       .         .          .
+    task.assign           .        x         x        .        .       .         .          .
     card.issue            x        x         x        .        .       .         .          .
     hours.keep            x        x         x        .        .       .         .          .
     activity.run          x        x         x        .        .       .         .          .

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries import tickets, voices
+from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -32,6 +32,14 @@ def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: dateti
     return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase)
 
 
+def _list_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
+    return _list_matters_in_phase(Phase.OPEN, OPEN, viewer, now).exclude(task_bars.match_matters_escalated_to_office())
+
+
+def _list_escalated_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
+    return _list_matters_in_phase(Phase.OPEN, STEER, viewer, now).filter(task_bars.match_matters_escalated_to_office())
+
+
 def _list_open_commitments() -> QuerySet[Commitment]:
     return Commitment.objects.filter(delivered_at=None, dropped_at=None)
 
@@ -42,6 +50,7 @@ def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     rows = Matter.objects.filter(
         viewer.build_scope_filter(OPEN), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
+    rows = rows.filter(task_bars.match_matters_not_left_to_office(viewer))
     return rows.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
 
 
@@ -99,7 +108,16 @@ def register_deadline_tasks() -> None:
             "voice.assign",
             _("派单"),
             OPEN,
-            partial(_list_matters_in_phase, Phase.OPEN, OPEN),
+            _list_matters_to_assign,
+            url=partial(_build_task_url, "matter_desk", "ask"),
+            icon="send",
+            **matter,
+        ),
+        tasks.TaskType(
+            "voice.escalated",
+            _("提级事项待派单"),
+            STEER,
+            _list_escalated_matters_to_assign,
             url=partial(_build_task_url, "matter_desk", "ask"),
             icon="send",
             **matter,

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Callable
 from datetime import datetime, timedelta
 
-from django.db.models import Q, QuerySet, TextField, Value
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast, Concat
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.reminders import STEER
-from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries import reminders, voices
+from mulin.apps.voice.models import Commitment, Matter, VoiceLink
+from mulin.apps.voice.queries import reminders, task_bars, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
@@ -32,16 +32,22 @@ def _list_open_commitments(viewer: Viewer) -> QuerySet[Commitment]:
 
 
 def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
-    return _list_open_commitments(viewer).filter(due_on__lte=to_local_date(now), matter__paused_until=None)
+    commitments = _list_open_commitments(viewer).filter(task_bars.match_matters_not_left_to_office(viewer, "matter__"))
+    return commitments.filter(due_on__lte=to_local_date(now), matter__paused_until=None)
 
 
 def _list_extension_requests(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
-    return _list_open_commitments(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
+    requests = _list_open_commitments(viewer).exclude(wanted_on=None).exclude(owner__uuid__in=viewer.groups)
+    return task_bars.exclude_own_extension_requests(requests, viewer)
 
 
 def _list_matters_awaiting_evaluation(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+    """Return the matters with a speaker whose evaluation the viewer may still ask for and record."""
+    speakers = voices.list_voices_awaiting_evaluation(viewer).exclude(task_bars.match_voices_barred_to_caller(viewer))
+    links = VoiceLink.objects.filter(matter=OuterRef("pk"), undone_at=None, voice__in=speakers.order_by().values("pk"))
+    links = links.exclude(declined_at__isnull=False, rung_round=F("matter__round"))
     return Matter.objects.filter(
-        viewer.build_scope_filter("voice.judge"), phase__in=[*JUDGING], window_ends__isnull=False
+        viewer.build_scope_filter("voice.judge"), Exists(links), phase__in=[*JUDGING], window_ends__isnull=False
     )
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+ASSIGN = "task.assign"
 PERMISSIONS: dict[str, str | Promise] = {
     "voice.record": _("登记诉求和随手记"),
     "voice.read": _("看原话和办理情况"),
@@ -37,6 +38,7 @@ PERMISSIONS: dict[str, str | Promise] = {
     "press.write": _("写文章和公告"),
     "press.publish": _("看稿、发布"),
     "access.manage": _("开通和停用登录"),
+    "task.assign": _("指派待办、安排代岗"),
     "community.see": _("看社区概览和月报"),
     "office.see": _("看全街道的情况"),
     "rules.set": _("定时限、分工和工作日"),
@@ -89,6 +91,7 @@ ROLES: dict[str, Role] = {
                 "election.run",
                 "collective.keep",
                 "places.edit",
+                "task.assign",
                 "community.see",
                 "care.trust",
                 "press.publish",
@@ -112,6 +115,7 @@ ROLES: dict[str, Role] = {
                 "office.see",
                 "association.file",
                 "rules.set",
+                "task.assign",
                 "community.see",
                 "care.trust",
                 "press.publish",

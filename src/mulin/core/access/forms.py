@@ -196,6 +196,29 @@ class RoleGrantForm(PlaceChoicesMixin, IdempotentForm):
     ends_on = DayField(label=_("到哪一天为止"), required=False)
 
 
+class AbsenceForm(forms.Form):
+    """The form that says who is away on which days, and who stands in; it asks for no reason."""
+
+    login = forms.ModelChoiceField(
+        label=_("请假人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+    )
+    stand_in = forms.ModelChoiceField(
+        label=_("代岗人"), queryset=Login.objects.none(), to_field_name="uuid", empty_label=_("请选一个")
+    )
+    starts_on = DayField(label=_("从哪天起"))
+    ends_on = DayField(label=_("到哪一天为止"))
+
+    def __init__(self, *args: Any, staff: QuerySet[Login], stand_ins: QuerySet[Login], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        fields: Any = self.fields
+        fields["login"].queryset = staff
+        fields["stand_in"].queryset = stand_ins
+
+        if len(staff) == 1:  # a worker records only her own absence
+            fields["login"].empty_label = None
+            fields["stand_in"].queryset = stand_ins.exclude(pk=staff[0].pk)
+
+
 class StandInForm(forms.Form):
     """The form that names a stand-in for one of a worker's roles, with the dates."""
 

@@ -163,11 +163,26 @@ class RoleGrant(models.Model):
 
 
 class TakenTask(models.Model):
-    """A staff member's claim on a task; `mark` is the task's hash."""
+    """A staff member's claim on a task, or its assignment to her; `mark` is the task's hash."""
 
     mark = models.CharField(max_length=64, unique=True)
     login = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="+")
     at = models.DateTimeField()
+    assigned_by = models.ForeignKey(Login, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
+    acknowledged = models.BooleanField(default=False, db_default=False)  # she has seen the notice of the assignment
+
+
+class Absence(models.Model):
+    """The days, both inclusive, on which a staff member's tasks go to a stand-in.
+
+    It grants the stand-in no permission, and the reason for the absence is not stored.
+    """
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    login = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="+")
+    stand_in = models.ForeignKey(Login, on_delete=models.CASCADE, related_name="+")
+    starts_on = models.DateField()
+    ends_on = models.DateField()
 
 
 class SavedView(models.Model):

@@ -255,6 +255,7 @@ def register_personal_data() -> None:
             "access.Card",
             "access.RoleGrant",
             "access.TakenTask",
+            "access.Absence",
             "access.SavedView",
             "access.SecondFactor",
             "otp_totp.TOTPDevice",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import date
 
-from django.db.models import Prefetch, Q, QuerySet
+from django.db.models import OuterRef, Prefetch, Q, QuerySet
 
 from mulin import canon
 from mulin.core import gate
@@ -83,6 +83,23 @@ def list_employing_units(people: Iterable[Person], *, since: date) -> set[str]:
         _AS_STAFF.filter(of_people), _AS_MEMBER.filter(then), _IN_OFFICE.filter(then)
     )
     return {str(unit) for (unit,) in rows}
+
+
+def match_units_of_viewer(viewer: Viewer, *, since: OuterRef) -> Q:
+    """Return the condition for the groups that a viewer works for, or that `list_employing_units` gives for her."""
+    signed_in_for = Q(uuid__in=viewer.groups)
+    if not viewer.person:
+        return signed_in_for
+
+    of_person = Q(person__uuid=viewer.person) | Q(resident__uuid=viewer.person)
+    then = Q(person__uuid=viewer.person) & (Q(ends_on=None) | Q(ends_on__gte=since))
+    return (
+        signed_in_for
+        | Q(uuid__in=_BY_LOGIN.filter(of_person))
+        | Q(uuid__in=_AS_STAFF.filter(of_person))
+        | Q(uuid__in=_AS_MEMBER.filter(then))
+        | Q(uuid__in=_IN_OFFICE.filter(then))
+    )
 
 
 def list_login_actor_references(people: list[Person]) -> set[str]:

@@ -10,8 +10,9 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_access_log_seals
-from mulin.core.access.models import Attempt, Card, LookSeal, OneTimeLink, TakenTask
+from mulin.core.access.models import Absence, Attempt, Card, LookSeal, OneTimeLink, TakenTask
 from mulin.core.records import retention
+from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Once
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
@@ -45,6 +46,10 @@ def _list_cards_revoked_long_ago(now: datetime, days: int) -> QuerySet[Card]:
 
 def _list_expired_task_claims(now: datetime, days: int) -> QuerySet[TakenTask]:
     return TakenTask.objects.filter(at__lt=compute_retention_cutoff(now, days)).order_by("pk")
+
+
+def _list_past_absences(now: datetime, days: int) -> QuerySet[Absence]:
+    return Absence.objects.filter(ends_on__lt=to_local_date(compute_retention_cutoff(now, days))).order_by("pk")
 
 
 def _list_expired_form_tokens(now: datetime, days: int) -> QuerySet[Once]:
@@ -85,6 +90,9 @@ def register_retention() -> None:
     )
     retention.register(
         RetentionCategory("access.tasks", _("谁接手了哪件事"), 90, _LEAST_NEEDED, _list_expired_task_claims, plain)
+    )
+    retention.register(
+        RetentionCategory("access.absences", _("已经结束的请假代岗"), 30, _LEAST_NEEDED, _list_past_absences, plain)
     )
     retention.register(
         RetentionCategory("records.once", _("防止重复提交的记号"), 30, _LEAST_NEEDED, _list_expired_form_tokens, plain)

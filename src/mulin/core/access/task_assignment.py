@@ -1,48 +1,75 @@
-"""The assignee of a task: who claimed it, who last worked on it, its grid's worker, or its place's head."""
+"""The assignee of a task: the first of its candidates who is at work and has the task in her own list.
+
+The candidates are, in order: whoever claimed it or was assigned it, whoever last worked on it, its grid's worker, and
+the staff of its place from the nearest head up to the office. A stand-in takes the place of a candidate who is away.
+Whether somebody may do a task is asked of the task type's own query, so no app states its rules twice.
+"""
 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Container, Sequence
-from datetime import date
-from functools import cache, partial
+from collections.abc import Container, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from enum import Enum, auto
+from functools import cache
+from itertools import islice
 from typing import NamedTuple
 
 from django.db.models import Max
+from django.utils import timezone
 
-from mulin.core.access.capabilities import ROLES
-from mulin.core.access.models import Login, RoleGrant, TakenTask
+from mulin.core.access.absences import load_absences
+from mulin.core.access.capabilities import ASSIGN, ROLES
+from mulin.core.access.models import TakenTask
+from mulin.core.access.viewers import load_staff
 from mulin.core.gate import Viewer
+from mulin.core.parsing import parse_uuid
 from mulin.core.places.grids import GridMap
 from mulin.core.records.models import Entry
-from mulin.core.records.tasks import Task
+from mulin.core.records.tasks import Task, find_listed_tasks
 
 
-class Assignee(NamedTuple):
-    """The person shown as responsible for a task; `name` is empty if nobody is known.
-
-    `taken`: the person claimed the task. `mine`: the person is the viewer. `head`: the person is only
-    responsible by default. `worked`: nobody claimed it, and the viewer last worked on it. `grid`: the person
-    is responsible as the worker of its grid.
-    """
+@dataclass(frozen=True)
+class Assignee:
+    """The person shown as responsible for a task; `name` is empty if nobody is known."""
 
     name: str = ""
-    taken: bool = False
-    mine: bool = False
-    head: bool = False
-    worked: bool = False
-    grid: bool = False
+    taken: bool = False  # she claimed the task or was assigned it
+    mine: bool = False  # she is the viewer, and the task is in her name
+    head: bool = False  # she is only responsible by default
+    worked: bool = False  # nobody claimed it, and the viewer last worked on it
+    grid: bool = False  # she is responsible as the worker of its grid
+    passed_on: bool = False  # it fell to her because the colleague who had it may not do it or is away
+    stands_in_for: str = ""  # the name of the absent colleague whose task it is
+    assigned_by: str = ""  # the name of whoever assigned it
+    is_news: bool = False  # it was assigned to the viewer, who has not acknowledged that yet
+    ref: str = field(default="", compare=False)
 
 
-class _HeldRole(NamedTuple):
-    """A role that a staff member holds today."""
+class _Ground(Enum):
+    """Why somebody is a candidate for a task."""
 
-    login: str
-    path: str
-    verbs: tuple[str, ...]
-    stands_in: bool
-    since: int
-    stands_for: int | None
+    CLAIM = auto()
+    LAST_STEP = auto()
+    GRID = auto()
+    HEAD = auto()
+
+
+class _Candidate(NamedTuple):
+    """A staff member who gets a task if she may do it; `absent` is the colleague for whom she stands in."""
+
+    ref: str
+    ground: _Ground
+    absent: str = ""
+
+
+class _Claim(NamedTuple):
+    """Who claimed a task or was assigned it, by whom, and whether she has acknowledged that."""
+
+    ref: str
+    assigned_by: str
+    acknowledged: bool
 
 
 def compute_task_hash(task: Task) -> str:
@@ -54,15 +81,17 @@ def _get_task_thread_number(task: Task) -> str:
     return task.key.partition("/")[0]
 
 
-def _normalize_login_uuid(ref: str) -> str:
-    """Return a login's UUID as plain hex; references and the two databases each format it differently."""
-    return ref.rpartition(":")[2].replace("-", "")
+def _normalize_login_ref(ref: str) -> str:
+    """Return the actor reference for a reference or a bare UUID, which the two databases format differently."""
+    uuid = parse_uuid(ref.rpartition(":")[2]) if ref else None
+    return f"login:{uuid}" if uuid else ""
 
 
-def _find_task_claimants(tasks: Sequence[Task]) -> dict[str, str]:
-    """Return the login that claimed each task, by task hash."""
-    rows = TakenTask.objects.filter(mark__in=[compute_task_hash(task) for task in tasks])
-    return {key: login.hex for key, login in rows.values_list("mark", "login__uuid")}
+def _load_claims(tasks: Sequence[Task]) -> dict[str, _Claim]:
+    """Return the claim on each task that has one, by task hash."""
+    claims = TakenTask.objects.filter(mark__in=[compute_task_hash(task) for task in tasks])
+    columns = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged")
+    return {mark: _Claim(f"login:{login}", by or "", acknowledged) for mark, login, by, acknowledged in columns}
 
 
 def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
@@ -71,71 +100,168 @@ def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> di
         thread__number__in={_get_task_thread_number(task) for task in tasks}, actor__startswith="login:"
     )
     rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
-    return {
-        number: _normalize_login_uuid(actor) for number, actor, _last in rows if _normalize_login_uuid(actor) in staff
-    }
+    return {number: actor for number, actor, _last in rows if actor in staff}
 
 
-def _list_current_staff_roles(staff: Container[str], today: date) -> list[_HeldRole]:
-    grants = RoleGrant.objects.current(today).filter(role__in=ROLES)
-    rows = grants.values_list("login__uuid", "place__path", "role", "stands_for", "pk")
-    return [
-        _HeldRole(login.hex, path, ROLES[role].verbs, bool(stands_for), pk, stands_for)
-        for login, path, role, stands_for, pk in rows
-        if login.hex in staff
-    ]
+class _Roster:
+    """Today's staff with their roles and absences, as seen by one viewer, whose own tasks are asked about."""
 
+    def __init__(self, viewer: Viewer, today: date, now: datetime) -> None:
+        self.viewer = viewer
+        self.now = now
+        self.staff = load_staff(today)
+        self.absences = load_absences(today)
+        self.list_heads = cache(self._list_heads)
 
-def _find_default_assignee(verb: str, place: str, posts: Sequence[_HeldRole], viewer: Viewer) -> str:
-    """Return a task's default assignee: the nearest permitted login with the widest role, or its stand-in."""
-    place = place or min((grant.path for grant in viewer.grants if verb in {"", grant.verb}), key=len, default="")
-    able = (post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs))
-    best = max(able, key=lambda post: (len(post.path), len(post.verbs), post.stands_in, -post.since), default=None)
-    return best.login if best else ""
+    def _list_heads(self, verb: str, place: str) -> list[str]:
+        """Return the staff who hold a permission at a place: the nearest first, and among them the widest role."""
+        if not place:
+            paths = (grant.path for grant in self.viewer.grants if verb in {"", grant.verb})
+            place = min(paths, key=len, default="")
 
+        roles = [role for role in self.staff.roles if place.startswith(role.path)]
+        roles = [role for role in roles if not verb or verb in ROLES[role.code].verbs]
+        roles.sort(key=lambda role: (-len(role.path), -len(ROLES[role.code].verbs)))
+        return list(dict.fromkeys(role.ref for role in roles))
 
-def _find_grid_worker(verb: str, place: str, worker: str, posts: Sequence[_HeldRole]) -> str:
-    """Return a neighbourhood grid's worker, or preferably their stand-in, if permitted today; otherwise ""."""
-    able = [post for post in posts if place.startswith(post.path) and (not verb or verb in post.verbs)]
-    worker_posts = {post.since for post in able if post.login == _normalize_login_uuid(worker)}
-    return next(
-        (post.login for post in able if post.stands_for in worker_posts),
-        _normalize_login_uuid(worker) if worker_posts else "",
-    )
+    def iter_candidates(self, task: Task, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
+        """Yield a task's candidates in order; those who are away come last, in case nobody else may do it."""
+        away = []
+        heads = (_Candidate(ref, _Ground.HEAD) for ref in self.list_heads(task.kind.verb, task.place))
+        for group in (preferred, heads):
+            for candidate in group:
+                at_work = self.absences.find_colleague_at_work(candidate.ref)
+                if at_work == candidate.ref:
+                    yield candidate
+                    continue
 
+                away.append(candidate)
+                if at_work in self.staff.viewers:
+                    yield _Candidate(at_work, candidate.ground, absent=candidate.ref)
+        yield from away
 
-def find_task_assignees(tasks: Sequence[Task], viewer: Viewer, today: date) -> dict[str, Assignee]:
-    """Return each task's assignee by task hash; former staff are not named, and only staff see names."""
-    if not (tasks and viewer.grants):
-        mine = Assignee(viewer.name, taken=True, mine=True)
-        return {compute_task_hash(task): mine if task.kind.whose == "viewer" else Assignee(head=True) for task in tasks}
-    staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
-    names = {login.hex: name for login, name in staff.values_list("uuid", "display_name")}
-    took, wrote, posts = (
-        _find_task_claimants(tasks),
-        _find_last_staff_authors(tasks, names),
-        _list_current_staff_roles(names, today),
-    )
-    find_head = cache(partial(_find_default_assignee, posts=posts, viewer=viewer))
-    find_worker, grids = cache(partial(_find_grid_worker, posts=posts)), GridMap()
+    def find_permitted(self, pairs: Iterable[tuple[str, Task]]) -> set[tuple[str, str]]:
+        """Keep the staff references and tasks where the task is in that person's own list; return them by hash."""
+        own = []
+        asked = []
+        for ref, task in pairs:
+            if ref == self.viewer.ref:
+                own.append((self.viewer, task))
+            else:
+                asked.append((self.staff.viewers[ref], task))
 
-    def choose_assignee(task: Task) -> Assignee:
-        if task.kind.whose == "viewer":
-            return Assignee(viewer.name, taken=True, mine=True)
-        login = _normalize_login_uuid(task.by) if task.kind.whose == "named" else took.get(compute_task_hash(task), "")
-        if login in names:
-            return Assignee(names[login], taken=True, mine=login == _normalize_login_uuid(viewer.ref))
-        last = (
-            _normalize_login_uuid(task.by)
-            if _normalize_login_uuid(task.by) in names
-            else wrote.get(_get_task_thread_number(task), "")
+        listed = [*own, *find_listed_tasks(asked, now=self.now)]
+        return {(viewer.ref, compute_task_hash(task)) for viewer, task in listed}
+
+    def choose_candidates(self, preferred: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
+        """Return the first permitted candidate of each task that has one, by task hash.
+
+        The first candidate nearly always may, so the others are asked about only where she may not.
+        """
+        chosen: dict[str, _Candidate] = {}
+        for start, stop in ((0, 1), (1, None)):
+            waiting = [
+                (task, mark, self._end_at_viewer(islice(self.iter_candidates(task, first), start, stop)))
+                for task, first in preferred
+                if (mark := compute_task_hash(task)) not in chosen
+            ]
+            permitted = self.find_permitted(
+                (candidate.ref, task) for task, _mark, candidates in waiting for candidate in candidates
+            )
+            for _task, mark, candidates in waiting:
+                able = [candidate for candidate in candidates if (candidate.ref, mark) in permitted]
+                if able:
+                    chosen[mark] = able[0]
+        return chosen
+
+    def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
+        """Drop the candidates behind the viewer, who is known to be permitted."""
+        kept = []
+        for candidate in candidates:
+            kept.append(candidate)
+            if candidate.ref == self.viewer.ref:
+                break
+        return kept
+
+    def build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
+        """Describe a task's chosen candidate; `had_owner` means that somebody came before the heads of its place."""
+        ground = candidate.ground
+        is_viewer = candidate.ref == self.viewer.ref
+        passed_on = ground is _Ground.HEAD and had_owner
+        assigned_by = claim.assigned_by if claim and ground is _Ground.CLAIM else ""
+        is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
+        return Assignee(
+            self.staff.viewers[candidate.ref].name,
+            taken=ground is _Ground.CLAIM,
+            mine=is_viewer and (passed_on or ground in {_Ground.CLAIM, _Ground.GRID}),
+            head=ground in {_Ground.GRID, _Ground.HEAD},
+            worked=is_viewer and ground is _Ground.LAST_STEP,
+            grid=ground is _Ground.GRID,
+            passed_on=passed_on,
+            stands_in_for=self.staff.viewers[candidate.absent].name if candidate.absent else "",
+            assigned_by=assigned_by,
+            is_news=is_viewer and is_unacknowledged and not candidate.absent,
+            ref=candidate.ref,
         )
-        grid = grids.find_grid(task.place)
-        worker = find_worker(task.kind.verb, grid.place_path, grid.worker) if grid and grid.worker else ""
-        if worker and (task.kind.grid_first or not last):
-            return Assignee(names[worker], mine=worker == _normalize_login_uuid(viewer.ref), head=True, grid=True)
-        if last:
-            return Assignee(names[last], worked=last == _normalize_login_uuid(viewer.ref))
-        return Assignee(names.get(find_head(task.kind.verb, task.place), ""), head=True)
 
-    return {compute_task_hash(task): choose_assignee(task) for task in tasks}
+
+def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: str, grids: GridMap) -> list[_Candidate]:
+    """Return the candidates that a task has apart from the heads of its place; a reference may be empty."""
+    arranger = _normalize_login_ref(task.by)
+    claimant = claim.ref if claim else ""
+    if task.kind.whose == "named":
+        claimant = arranger
+
+    grid = grids.find_grid(task.place)
+    grid_worker = [_Candidate(_normalize_login_ref(grid.worker), _Ground.GRID)] if grid else []
+    last_steps = [_Candidate(ref, _Ground.LAST_STEP) for ref in (arranger, last_author)]
+    others = grid_worker + last_steps if task.kind.grid_first else last_steps + grid_worker
+    return [_Candidate(claimant, _Ground.CLAIM), *others]
+
+
+def find_task_assignees(
+    tasks: Sequence[Task], viewer: Viewer, today: date, now: datetime | None = None
+) -> dict[str, Assignee]:
+    """Return the assignee of each task of the viewer's list by task hash; only staff see names.
+
+    `now` is the moment for which the tasks were listed, if not the present one.
+    """
+    herself = Assignee(viewer.name, taken=True, mine=True, ref=viewer.ref)
+    assignees = {
+        compute_task_hash(task): herself if task.kind.whose == "viewer" else Assignee(head=True) for task in tasks
+    }
+    shared = [task for task in tasks if task.kind.whose != "viewer"]
+    if not (shared and viewer.grants):
+        return assignees
+
+    roster = _Roster(viewer, today, now or timezone.now())
+    claims = _load_claims(shared)
+    authors = _find_last_staff_authors(shared, roster.staff.viewers)
+    grids = GridMap()
+    preferred = []
+    for task in shared:
+        last_author = authors.get(_get_task_thread_number(task), "")
+        candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
+        preferred.append((task, [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]))
+
+    chosen = roster.choose_candidates(preferred)
+    for task, candidates in preferred:
+        mark = compute_task_hash(task)
+        if mark in chosen:
+            assignees[mark] = roster.build_assignee(chosen[mark], claims.get(mark), had_owner=bool(candidates))
+    return assignees
+
+
+def may_assign_task(viewer: Viewer, task: Task) -> bool:
+    """Return whether the viewer may put a task of her list in a colleague's name."""
+    is_in_charge = viewer.can(ASSIGN, task.place) if task.place else viewer.can_somewhere(ASSIGN)
+    return is_in_charge and task.kind.whose == "anyone"
+
+
+def list_possible_assignees(tasks: Sequence[Task], viewer: Viewer, today: date, now: datetime) -> list[Viewer]:
+    """Return the staff who may do every one of these tasks of the viewer's list, the nearest first."""
+    roster = _Roster(viewer, today, now)
+    refs = dict.fromkeys(ref for task in tasks for ref in roster.list_heads(task.kind.verb, task.place))
+    permitted = roster.find_permitted((ref, task) for ref in refs for task in tasks)
+    marks = [compute_task_hash(task) for task in tasks]
+    return [roster.staff.viewers[ref] for ref in refs if all((ref, mark) in permitted for mark in marks)]

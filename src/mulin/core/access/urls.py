@@ -16,6 +16,7 @@ from mulin.core.access.views import (
     my_data,
     saved_views,
     sign_in,
+    stand_ins,
     token_sign_in,
     wrong_person,
 )
@@ -32,8 +33,8 @@ urlpatterns = [
     path("in/link/", token_sign_in.sign_in_with_link, name="link"),
     path("in/looks/", my_account.show_my_access_log, name="looks"),
     path("in/looks/sheet.pdf", my_account.download_my_access_log, name="looks_sheet"),
-    path("in/away/", my_account.list_stand_ins, name="away"),
-    path("in/away/<uuid:grant>/end/", my_account.end_stand_in_early, name="back"),
+    path("in/away/", stand_ins.list_stand_ins, name="away"),
+    path("in/away/<uuid:grant>/end/", stand_ins.end_stand_in_early, name="back"),
     path("desk/people/<uuid:uuid>/looks.pdf", my_account.download_resident_access_log, name="looks_sheet_for"),
     path("me/", my_data.show_my_data, name="me"),
     path("me/copy.pdf", my_data.download_my_data, {"form": "pdf"}, name="my_copy_pdf"),

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections import defaultdict
+from collections.abc import Callable, Iterable
 from datetime import date
 from functools import lru_cache
 from http import HTTPStatus
+from typing import NamedTuple
 
 from django.contrib import auth
 from django.db.models import QuerySet
@@ -34,6 +36,12 @@ def build_login_viewer(
 ) -> Viewer:
     """Build a login's `Viewer` with today's permissions; without `powers`, with no roles or units."""
     roles = list(_get_current_roles_queryset(today).filter(login=login)) if powers else []
+    return _build_viewer(login, roles, slips=slips, powers=powers)
+
+
+def _build_viewer(
+    login: Login, roles: Iterable[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
+) -> Viewer:
     return Viewer(
         ref=f"login:{login.uuid}",
         name=login.display_name,
@@ -43,6 +51,38 @@ def build_login_viewer(
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
     )
+
+
+class HeldRole(NamedTuple):
+    """A role that the staff member with the actor reference `ref` holds at a place."""
+
+    ref: str
+    code: str
+    path: str
+
+
+class Staff(NamedTuple):
+    """All active staff on one day: their viewers by actor reference, and their roles, the oldest first."""
+
+    viewers: dict[str, Viewer]
+    roles: list[HeldRole]
+
+
+def load_staff(today: date) -> Staff:
+    """Load every active staff member as she would be signed in on a day, with two queries."""
+    grants = RoleGrant.objects.current(today).filter(
+        role__in=ROLES, login__kind=Login.Kind.STAFF, login__is_active=True
+    )
+    roles = []
+    roles_by_login = defaultdict(list)
+    for login_uuid, code, path in grants.order_by("pk").values_list("login__uuid", "role", "place__path"):
+        roles.append(HeldRole(f"login:{login_uuid}", code, path))
+        roles_by_login[login_uuid].append((code, path))
+
+    logins = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
+    logins = logins.select_related("group", "person__merged_into", "resident__merged_into")
+    viewers = [_build_viewer(login, roles_by_login[login.uuid]) for login in logins]
+    return Staff({viewer.ref: viewer for viewer in viewers}, roles)
 
 
 def get_viewer_by_ref(ref: str, *, today: date) -> Viewer:

@@ -7,13 +7,14 @@ that still needs action, so it ends with that action. Each type is read with one
 from __future__ import annotations
 
 import warnings
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime, timedelta
 from functools import cache
 from typing import Any, Literal
 
-from django.db.models import Expression, F, QuerySet, TextField
+from django.db.models import Expression, F, QuerySet, TextField, Value
 from django.db.models.functions import Cast
 from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
@@ -25,6 +26,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.registry import DeprecatedList, Registry
 
 Column = str | Expression
+MAX_UNITED_QUERIES = 400  # SQLite allows 500 parts in a UNION
 
 
 class Sign:
@@ -46,6 +48,8 @@ class TaskType:
         Only holders of this verb are asked about; empty where `rows` decides alone.
     rows
         The rows that wait for this viewer, through the gate and unsliced. It must not run a query.
+        It leaves out the rows that the viewer is barred from finishing: a task is only put in the name of somebody
+        in whose own rows it stands.
     day, due
         A date or datetime column, and how the last day follows from it (the same day, if not given).
     text, key, url
@@ -126,6 +130,7 @@ class Task:
     whom: str = ""
     person: str = ""
     ends: datetime | None = None
+    stored_key: str = field(default="", compare=False)  # the key as the query gave it; `refine` may change `key`
 
     @property
     def url(self) -> str:
@@ -199,6 +204,51 @@ def list_open_tasks(viewer: Viewer, *, now: datetime, only: str = "") -> list[Ta
     return sorted(tasks, key=get_task_sort_key)
 
 
+def find_listed_tasks(pairs: Iterable[tuple[Viewer, Task]], *, now: datetime) -> list[tuple[Viewer, Task]]:
+    """Keep the pairs of viewer and open task where `list_open_tasks` gives that viewer the task.
+
+    All viewers and task types are asked about in one query.
+    """
+    viewers: dict[str, Viewer] = {}
+    asked = defaultdict[tuple[str, str], list[Task]](list)
+    for viewer, task in pairs:
+        if not task.kind.verb or viewer.can_somewhere(task.kind.verb):
+            viewers[viewer.ref] = viewer
+            asked[viewer.ref, task.kind.name].append(task)
+
+    queries: dict[tuple[str, str, str], tuple[QuerySet[Any], Column]] = {}
+    for (ref, name), tasks in asked.items():
+        kind = tasks[0].kind
+        queries[ref, "task", name] = (kind.rows(viewers[ref], now), kind.key)
+        for recusal_name, recusal in _recusals.items():
+            if recusal.verb == kind.verb and (ref, "recusal", recusal_name) not in queries:
+                queries[ref, "recusal", recusal_name] = (recusal.rows(viewers[ref]), recusal.key)
+    keys = dict(zip(queries, _load_keys_together(list(queries.values())), strict=True))
+
+    listed = []
+    for (ref, name), tasks in asked.items():
+        recusal_names = [known for known, recusal in _recusals.items() if recusal.verb == tasks[0].kind.verb]
+        recused = {key for recusal_name in recusal_names for key in keys[ref, "recusal", recusal_name]}
+        own_keys = keys[ref, "task", name]
+        listed += [(viewers[ref], task) for task in tasks if task.stored_key in own_keys and task.key not in recused]
+    return listed
+
+
+def _load_keys_together(queries: Sequence[tuple[QuerySet[Any], Column]]) -> list[set[str]]:
+    """Return the values of one column of each queryset as text, read in a single UNION."""
+    parts = [
+        rows.order_by().values_list(Cast(column, TextField()), Value(index))
+        for index, (rows, column) in enumerate(queries)
+        if not isinstance(rows, EmptyQuerySet)
+    ]
+    keys: list[set[str]] = [set() for _query in queries]
+    for start in range(0, len(parts), MAX_UNITED_QUERIES):
+        first, *others = parts[start : start + MAX_UNITED_QUERIES]
+        for key, index in first.union(*others, all=True) if others else first:
+            keys[index].add(key or "")
+    return keys
+
+
 def _defer_task_until_feature_enabled(task: Task, switches: FeatureSwitches) -> Task:
     """Postpone a task's due date to the day its feature was switched on, since it was hidden before."""
     owner = find_owning_feature(task.kind.name)
@@ -212,7 +262,7 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
     rows = kind.rows(viewer, now)
     if isinstance(rows, EmptyQuerySet):  # `none()` lacks the aliases that the kind's columns name
         return
-    own = any(field.name == "place_path" for field in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
+    own = any(column.name == "place_path" for column in rows.model._meta.fields)  # noqa: SLF001 - Django's documented options
     place = kind.place or ("place_path" if own else "")
     # The database writes the key as text, because who took a task is stored under the hash of that spelling.
     named = {
@@ -232,7 +282,7 @@ def _load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterat
         day = to_local_date(when) if isinstance(when, datetime) else when
         at = when if kind.timed and stored and isinstance(when, datetime) else None
         ends = when + timedelta(seconds=1) if kind.hourly and stored and isinstance(when, datetime) else None
-        yield Task(kind, due=last_day(day), at=at, ends=ends, **texts)
+        yield Task(kind, due=last_day(day), at=at, ends=ends, stored_key=texts["key"], **texts)
 
 
 def _parse_sql_date_or_datetime(text: str) -> date | datetime:

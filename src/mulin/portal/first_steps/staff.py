@@ -10,9 +10,9 @@ STEPS = (
     FirstStep(
         ("access:away",),
         _("不在岗的时候，请同事代办您的工作。"),
-        _("请同事代岗"),
+        _("安排代岗"),
         "access:away",
-        query="?do=ask",
+        query="?do=absence",
         verbs=("voice.read",),
     ),
     FirstStep(

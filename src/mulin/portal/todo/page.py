@@ -15,10 +15,11 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import to_local_time
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import build_grid_choices
+from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.navigation import list_menu_shortcuts
 from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities
-from mulin.portal.todo import agenda
+from mulin.portal.todo import agenda, assigning
 from mulin.portal.todo.figures import list_dashboard_figures
 from mulin.portal.todo.rows import (
     TaskItem,
@@ -77,6 +78,8 @@ def show_todo_page(request: Request) -> HttpResponse:
     add_place_and_resident_to_tasks(
         [row.first for row in rows], viewer, now, named=[row.first for row in rows if not row.is_pile]
     )
+    for row in rows:
+        row.first.assign_url = "" if row.is_pile else assigning.build_assignment_url(row.first, viewer, "today")
     reads = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
     context = {
@@ -86,6 +89,8 @@ def show_todo_page(request: Request) -> HttpResponse:
         "tabs": [(name, label, len(filter_tasks_by_named_preset(items, name))) for name, label in tabs.items()],
         "view": view,
         "rows": [(row, _get_task_row_url(row, view)) for row in rows],
+        "new_assignments": assigning.describe_new_assignments(items),
+        "absences": assigning.describe_own_absences(viewer, to_local_date(now)) if viewer.grants else [],
         "has_buttons": viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows),
         "rows_left": sum(len(row.items) for row in folded[len(rows) :]),
         "by_community": works_in_several_communities(viewer),

@@ -19,6 +19,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
@@ -57,6 +58,7 @@ class TaskItem:
     person: Person | None = None
     where: str = ""
     community: str = ""
+    assign_url: str = ""  # set where the viewer is offered to assign the task
 
     @property
     def token(self) -> str:
@@ -100,6 +102,20 @@ class TaskItem:
         return self.task.kind.whose == "anyone" and not self.hand.taken
 
     @property
+    def has_handler(self) -> bool:
+        """Return whether the task is in somebody's name, and not merely the responsibility of its place's head."""
+        return self.hand.grid or self.hand.passed_on or not self.hand.head
+
+    @property
+    def handover_note(self) -> str:
+        """Return how the task came to its assignee from a colleague, or ""."""
+        if self.hand.stands_in_for:
+            return _("代%(name)s") % {"name": self.hand.stands_in_for}
+        if self.hand.assigned_by:
+            return _("%(name)s指派") % {"name": self.hand.assigned_by}
+        return _("自动转交") if self.hand.passed_on else ""
+
+    @property
     def deadline(self) -> Cell:
         """Return a table cell that states the task's deadline in a few words."""
         task, left = self.task, (self.task.due - self.today).days
@@ -133,7 +149,7 @@ def filter_tasks_by_named_preset(items: Sequence[TaskItem], view: str) -> list[T
 def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     """List all of the viewer's open tasks with their assignees, urgent ones first."""
     tasks, today = records_tasks.list_open_tasks(viewer, now=now), to_local_date(now)
-    known = task_assignment.find_task_assignees(tasks, viewer, today)
+    known = task_assignment.find_task_assignees(tasks, viewer, today, now)
     return [TaskItem(task, known[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
 
@@ -143,8 +159,8 @@ def add_place_and_resident_to_tasks(
     """Add the place and community to task items, and the resident to those that are `named`."""
     paths = {path for item in items if item.task.place for path in list_path_prefixes(item.task.place)}
     # A door says who is meant, so it is shown only beside a name.
-    rows = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).only("path", "kind", "name", "name_en")
-    titles = {place.path: place.title for place in rows}
+    rows = Place.objects.filter(path__in=paths).exclude(kind=Kind.DOOR).defer("shape")
+    titles = name_places(rows)
     for item in items:
         above = list_path_prefixes(item.task.place) if item.task.place else []
         item.where = next((titles[path] for path in reversed(above) if path in titles), "")
@@ -155,10 +171,11 @@ def add_place_and_resident_to_tasks(
 def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     rows = Person.with_guests.filter(uuid__in={item.task.person for item in items}).select_related("place")
     people = {person.uuid: person for person in gate.filter_visible(rows, viewer, "read")} if items else {}
+    doors = name_places(person.place for person in people.values())
     seen = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
-            item.person, item.where = person, person.place.title
+            item.person, item.where = person, doors[person.place.path]
             seen[item.task.kind.sensitive].add(person.uuid)
     for field, subjects in seen.items():
         write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)
@@ -209,7 +226,9 @@ class TaskRow:
         places = len({item.task.place for item in self.items})
         if places > 1 and self.first.where == self.first.community:
             return ngettext("%(n)s 处", "%(n)s 处", places) % {"n": places}
-        return _format_first_item_with_count(self.first.where, places, _("%(first)s等 %(n)s 处"))
+        if places > 1 and self.first.where:
+            return _("%(first)s 另 %(more)s 处") % {"first": self.first.where, "more": places - 1}
+        return self.first.where
 
     @property
     def community(self) -> str:
@@ -230,7 +249,7 @@ class TaskRow:
     @property
     def handler(self) -> str:
         """Return who is working on the row's tasks, or "" if nobody is yet."""
-        names = [item.hand.name for item in self.items if item.hand.grid or not item.hand.head]
+        names = [item.hand.name for item in self.items if item.has_handler]
         return _format_first_item_with_count(names[0], len(set(names)), _("%(first)s等 %(n)s 人")) if names else ""
 
     @property
@@ -246,7 +265,9 @@ class TaskRow:
     @property
     def can_be_released(self) -> bool:
         """Return whether the row is a single task that the viewer claimed."""
-        return not self.is_pile and self.first.hand.mine and self.first.hand.taken and self.kind.whose == "anyone"
+        hand = self.first.hand
+        is_own_claim = hand.mine and hand.taken and not hand.stands_in_for
+        return is_own_claim and not self.is_pile and self.kind.whose == "anyone"
 
 
 def group_tasks_into_rows(items: Sequence[TaskItem]) -> list[TaskRow]:

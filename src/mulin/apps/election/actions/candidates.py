@@ -18,12 +18,11 @@ from mulin.apps.election.actions.election_transaction import (
 from mulin.apps.election.actions.voters import describe_voter_ineligibility
 from mulin.apps.election.life_events import format_replacement_task_key
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import list_candidacies_forcing_recusal, list_household_candidacies
+from mulin.apps.election.policies import list_household_candidacies
 from mulin.apps.election.queries.election_file import compute_candidate_digest
 from mulin.apps.election.rules import ballot_marks, preparation, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core import gate
-from mulin.core.access.actions.tasks import release_tasks_of_barred_staff
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
@@ -93,12 +92,6 @@ def _enforce_candidate_conflict_rules(held: ElectionTransaction, row: Candidate)
     require(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
     said = _("自己或者家里人当候选人，这次选举就要交给别人办：请街道办来登记这一位。")
     require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), said)
-    numbers = [held.number, *([election.meeting.thread.number] if election.meeting else [])]
-    release_tasks_of_barred_staff(
-        keys=numbers,
-        barred=lambda one: list_candidacies_forcing_recusal(one).filter(election=election).exists(),
-        now=held.writer.now,
-    )
 
 
 def nominate_candidate(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from typing import Any
 
-from django.db.models import F, Q
+from django.db.models import Case, Q, When
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -22,10 +22,10 @@ from mulin.apps.voice.queries.call_list import (
     list_speakers_to_call,
 )
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
 from mulin.apps.voice.table import iter_call_list_rows
-from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_deadline
-from mulin.core.places.queries import get_community_title
+from mulin.core.places.queries import get_community_title, list_permitted_places
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
@@ -43,8 +43,7 @@ MAX_SIDE_ROWS = 100  # follow-ups of today, and requests of units, that the page
 
 
 def _build_speaker_name_cell(voice: Any) -> Cell:
-    names = dict.fromkeys((get_community_title(voice.place_path), voice.place.title))
-    return Cell(voice.speaker_label, note=" · ".join(names))
+    return Cell(voice.speaker_label, note=voice.place)
 
 
 def _build_call_attempts_cell(voice: Any) -> Cell:
@@ -58,7 +57,7 @@ def _build_call_attempts_cell(voice: Any) -> Cell:
     return Cell(text, note=_("%(when)s 没人接") % {"when": format_deadline(voice.rung_at)} if voice.rung_at else "")
 
 
-def _build_call_list_columns(viewer: Viewer, now: datetime) -> list[Column]:
+def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column]:
     def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
             return Cell(note=_("没有留电话"))
@@ -66,13 +65,13 @@ def _build_call_list_columns(viewer: Viewer, now: datetime) -> list[Column]:
         return Cell(_("拨打"), post=reverse("voice:phone", args=[voice.thread.number]))
 
     def build_follow_up_cell(voice: Any) -> Cell:
-        # Neither the voice's recorder nor the responsible unit may record its evaluation.
-        if voice.recorded_by == viewer.ref or str(voice.holder_uuid) in viewer.groups:
+        if voice.is_barred:
             return Cell(note=_("您经手过，请同事回访"))
         return Cell(_("登记回访"), href=reverse("voice:judge_desk", args=[voice.thread.number]), style="button")
 
     return [
         Column(pgettext("field", "反映人"), _build_speaker_name_cell, sort="place_path"),
+        Column(_("社区"), lambda voice: get_community_title(voice.place_path), shown=communities),
         Column(pgettext("kind", "事项"), lambda voice: Cell(voice.about, note=voice.thread.number), sort="about"),
         Column(_("回访期限"), lambda voice: build_deadline_cell(voice.last_day, now), sort="last_day"),
         Column(_("拨打情况"), _build_call_attempts_cell, sort="tries"),
@@ -85,7 +84,8 @@ def _build_call_list_columns(viewer: Viewer, now: datetime) -> list[Column]:
 def list_follow_up_calls(request: Request) -> HttpResponse:
     """List the speakers who may evaluate now, then units' call requests and the evaluations recorded today."""
     viewer, now = request.viewer, timezone.now()
-    rows = list_speakers_to_call(viewer, now=now).annotate(holder_uuid=F("links__matter__holder__uuid"))
+    is_barred = Case(When(match_voices_barred_to_caller(viewer), then=True), default=False)
+    rows = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
     tries = {
         "none": (_("还没打过"), Q(tries=None)),
         "missed": (_("没人接"), Q(tries__gt=0, ring_at=None, declined_at=None)),
@@ -96,7 +96,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
         title=_("回访"),
         subtitle=_("单位办结以后，问反映人是否解决"),
         rows=rows.select_related("speaker_group", "spoken_by"),
-        columns=_build_call_list_columns(viewer, now),
+        columns=_build_call_list_columns(now, communities=list_permitted_places(viewer, "voice.judge").count() > 1),
         views=[ListTab(_("待回访")), *(ListTab(tries[name][0], f"?tried={name}") for name in ("none", "later"))],
         filters=[
             SearchFilter(_("姓名、事项或编号"), ["speaker__name", "open_name", "about", "thread__number"]),

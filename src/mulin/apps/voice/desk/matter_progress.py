@@ -117,12 +117,15 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
     return None
 
 
-def _find_unassigned_matter_next_step(matter: Matter, offered: set[str]) -> NextStep | None:
+def _find_unassigned_matter_next_step(matter: Matter, viewer: Viewer, offered: set[str]) -> NextStep | None:
     """Return the next step for a matter without a responsible unit; a former one can still reply."""
     if matter.phase == Phase.MEETING:
         return NextStep(_("多次重办仍未解决，等提交会议讨论。"))
     if matter.phase not in {Phase.OPEN, Phase.RETURNED}:
         return None
+    is_escalated = matter.phase == Phase.OPEN and matter.round > 1 and matter.holder.kind == GroupKind.OFFICE
+    if is_escalated and "ask" in offered and not viewer.can("matter.steer", matter.place_path):
+        return NextStep(_("已提级到街道，等街道派单。"))
     text = _("单位已退单，由街道重新派单。") if matter.phase == Phase.RETURNED else _("还没有派单。")
     return NextStep(text, "ask", mine=True) if "ask" in offered else NextStep(text, "reply")
 
@@ -150,7 +153,7 @@ def compute_matter_next_step(
             return NextStep(_("请在 %(day)s 前回访反映人，问清是否解决。") % day, FOLLOW_UP, mine=True)
         return NextStep(_("等反映人在 %(day)s 前评价。承办单位、代单位录入的人和登记诉求的人不能登记回访。") % day)
     if waiting := _find_next_step_for_request(matter, viewer, offered) or _find_unassigned_matter_next_step(
-        matter, offered
+        matter, viewer, offered
     ):
         return waiting
     turn = _build_unit_next_step(matter, viewer, offered, now)

@@ -7,6 +7,7 @@ from datetime import datetime, timedelta
 from django.db.models import Case, F, Q, QuerySet, When
 
 from mulin.apps.voice.models import Evaluation, Voice
+from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core.gate import Viewer
@@ -36,12 +37,11 @@ def list_speakers_to_call(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
 
 
 def list_speakers_callable_now(viewer: Viewer, *, now: datetime) -> QuerySet[Voice]:
-    """Return the speakers whom the viewer can call now: with a number, due, and not recorded by the viewer."""
+    """Return the speakers whom the viewer can call now: with a number, due, and not barred to her."""
     rested = Q(ring_at=None) & (Q(rung_at=None) | Q(rung_at__lte=now - RETRY_DELAY))
     has_number = ~Q(speaker_phone="") | Q(speaker__phone__gt="") | Q(spoken_by__phone__gt="")
     rows = list_speakers_to_call(viewer, now=now).filter(has_number, rested | Q(ring_at__lte=now), Q(declined_at=None))
-    # Whoever recorded a voice may not record its evaluation.
-    return rows.exclude(recorded_by=viewer.ref)
+    return rows.exclude(match_voices_barred_to_caller(viewer))
 
 
 def list_evaluations_recorded_today(viewer: Viewer, *, now: datetime) -> QuerySet[Evaluation]:

@@ -1,8 +1,8 @@
-"""Actions that claim and release tasks. They write no entry: the register records who acted, not intentions."""
+"""Actions that claim, assign and release tasks. They write no entry: the register records acts, not intentions."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection
 from datetime import datetime
 
 from django.http import Http404
@@ -10,13 +10,41 @@ from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
 from mulin.core.access.actor_names import parse_ref_uuids
+from mulin.core.access.capabilities import ASSIGN
 from mulin.core.access.models import Login, TakenTask
-from mulin.core.access.task_assignment import compute_task_hash
-from mulin.core.access.viewers import build_login_viewer
+from mulin.core.access.task_assignment import compute_task_hash, list_possible_assignees, may_assign_task
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import require
+
+
+def _get_login(ref: str) -> Login:
+    return get_object_or_404(Login, uuid__in=parse_ref_uuids([ref], "login:"))
+
+
+def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -> list[tasks.Task]:
+    """Return those of the named tasks that are still in the viewer's list and open to any colleague."""
+    wanted = {tuple(token.partition(" ")[::2]) for token in tokens}
+    if not viewer.grants or not all(kind for kind, _key in wanted):
+        raise Http404
+
+    return [
+        task
+        for kind in {kind for kind, _key in wanted}
+        for task in tasks.list_open_tasks(viewer, now=now, only=kind)
+        if (kind, task.key) in wanted and task.kind.whose == "anyone"
+    ]
+
+
+def _save_claims(marks: Collection[str], login: Login, now: datetime, assigned_by: Login | None = None) -> None:
+    claims = [TakenTask(mark=mark, login=login, at=now, assigned_by=assigned_by) for mark in sorted(marks)]
+    TakenTask.objects.bulk_create(
+        claims,
+        update_conflicts=True,
+        unique_fields=["mark"],
+        update_fields=["login", "at", "assigned_by", "acknowledged"],
+    )
 
 
 def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: datetime) -> int:
@@ -24,32 +52,41 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
 
     A token is a task type's name and a key, separated by a space.
     """
-    wanted = {tuple(token.partition(" ")[::2]) for token in tokens}
-    if not by.grants or not all(kind for kind, _key in wanted):
-        raise Http404
-    login = get_object_or_404(Login, uuid__in=parse_ref_uuids([by.ref], "login:"))
-    marks = {
-        compute_task_hash(task)
-        for kind in {kind for kind, _key in wanted}
-        for task in tasks.list_open_tasks(by, now=now, only=kind)
-        if (kind, task.key) in wanted and task.kind.whose == "anyone"
-    }
-    if not marks:
-        raise Refusal(_("这项待办已不能认领，可能同事刚办完，或已指定经办人。"))
+    marks = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
+    login = _get_login(by.ref)
+    require(marks, _("这项待办已不能认领，可能同事刚办完，或已指定经办人。"))
+
     if taking:
-        rows = [TakenTask(mark=one, login=login, at=now) for one in sorted(marks)]
-        TakenTask.objects.bulk_create(
-            rows, update_conflicts=True, unique_fields=["mark"], update_fields=["login", "at"]
-        )
+        _save_claims(marks, login, now)
     else:
         TakenTask.objects.filter(mark__in=marks, login=login).delete()
     return len(marks)
 
 
-def release_tasks_of_barred_staff(*, keys: Sequence[str], barred: Callable[[Viewer], bool], now: datetime) -> None:
-    """Release those of these tasks whose claimant may no longer do them, so that no colleague waits for them."""
-    today = to_local_date(now)
-    marks = [compute_task_hash(tasks.Task(kind, "", key, today)) for kind in tasks.list_task_types() for key in keys]
-    for taken in TakenTask.objects.filter(mark__in=marks).select_related("login"):
-        if barred(build_login_viewer(taken.login, today=today, powers=False)):
-            taken.delete()
+def assign_tasks(*, tokens: Collection[str], assignee: str, by: Viewer, now: datetime) -> int:
+    """Put open tasks in the name of a colleague who may do them all; return how many were still open.
+
+    `assignee` is her actor reference. If it is empty, the tasks are taken back from whoever has them.
+    """
+    if not by.can_somewhere(ASSIGN):
+        raise Http404
+    open_tasks = _find_shared_tasks(tokens, by, now)
+    if not all(may_assign_task(by, task) for task in open_tasks):
+        raise Http404
+    require(open_tasks, _("这项待办已不能指派：可能同事刚办完，或者要在它自己的页面上改经办人。"))
+
+    marks = {compute_task_hash(task) for task in open_tasks}
+    if not assignee:
+        TakenTask.objects.filter(mark__in=marks).delete()
+        return len(marks)
+
+    colleagues = list_possible_assignees(open_tasks, by, to_local_date(now), now)
+    require(assignee in {colleague.ref for colleague in colleagues}, _("这位同事办不了这项待办，请另选一位。"))
+    assigned_by = None if assignee == by.ref else _get_login(by.ref)
+    _save_claims(marks, _get_login(assignee), now, assigned_by)
+    return len(marks)
+
+
+def acknowledge_assigned_tasks(*, by: Viewer) -> None:
+    """Note that the viewer has seen which tasks were assigned to her."""
+    TakenTask.objects.filter(login__uuid__in=parse_ref_uuids([by.ref], "login:")).update(acknowledged=True)

@@ -1,0 +1,79 @@
+"""SQL conditions for the matters on which a staff member is barred from the next step, or must leave it to the office.
+
+The actions decide from a matter's folded state. Lists cannot fold each row, so they ask the same of its entries here.
+"""
+
+from __future__ import annotations
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Replace, TruncDate
+
+from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
+from mulin.apps.voice.queries.reminders import select_payload_value
+from mulin.apps.voice.rules.matter import JUDGING, UNIT_ANSWER_EVENT_TYPES
+from mulin.core.access.queries import match_units_of_viewer
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.records.days import ZONE
+from mulin.core.records.models import Entry
+
+STEER = "matter.steer"
+
+
+def match_matters_escalated_to_office(prefix: str = "") -> Q:
+    """Return the condition for matters that were reopened as not solved and that the office now holds."""
+    return Q((f"{prefix}round__gt", 1), (f"{prefix}holder__kind", GroupKind.OFFICE))
+
+
+def match_matters_not_left_to_office(viewer: Viewer, prefix: str = "") -> Q:
+    """Return the condition that leaves matters escalated to the office out of a community worker's tasks."""
+    return ~match_matters_escalated_to_office(prefix) | viewer.build_scope_filter(STEER, f"{prefix}place_path")
+
+
+def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
+    """Return the matters under evaluation for which the viewer recorded a unit's answer, or her unit gave one."""
+    answers = Entry.objects.filter(thread=OuterRef("thread"), verb__in=[*UNIT_ANSWER_EVENT_TYPES], actor=viewer.ref)
+    # A commitment that a meeting resolved is not the answer of whoever typed the resolution.
+    is_own_work = Q(Exists(answers.exclude(payload__contains='"resolution":')))
+    if viewer.groups or viewer.person:
+        units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
+        is_own_work |= Exists(
+            units.filter(
+                Q(pk=OuterRef("holder"))
+                | Exists(Commitment.objects.filter(owner=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
+                | Exists(
+                    Round.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))).exclude(answered_at=None)
+                )
+            )
+        )
+    return Matter.objects.annotate(opened_on=TruncDate("opened_at", tzinfo=ZONE)).filter(
+        is_own_work, phase__in=[*JUDGING]
+    )
+
+
+def match_voices_barred_to_caller(viewer: Viewer) -> Q:
+    """Return the condition for voices whose evaluation the viewer may not record.
+
+    She recorded the voice for somebody else, recorded the unit's answer, or belongs to the unit.
+    """
+    recorded = Q(recorded_by=viewer.ref)
+    if viewer.person:
+        recorded &= ~Q(speaker__uuid=viewer.person)
+
+    links = VoiceLink.objects.filter(matter__in=_list_own_work_under_evaluation(viewer), undone_at=None)
+    return recorded | Q(pk__in=links.values("voice"))
+
+
+def _strip_dashes(uuid: Cast) -> Replace:
+    return Replace(uuid, Value("-"), Value(""), output_field=TextField())
+
+
+def exclude_own_extension_requests(commitments: QuerySet[Commitment], viewer: Viewer) -> QuerySet[Commitment]:
+    """Leave out the commitments whose later date the viewer requested for the unit, and so may not approve."""
+    requests = Entry.objects.filter(thread=OuterRef("matter__thread"), verb="date_proposed")
+    requests = requests.alias(commitment=_strip_dashes(Cast(select_payload_value("id"), TextField())))
+    # Older entries name no commitment and apply to all.
+    requests = requests.filter(Q(commitment=OuterRef("bare_uuid")) | ~Q(payload__contains='"id":'))
+    commitments = commitments.annotate(bare_uuid=_strip_dashes(Cast("uuid", TextField())))
+    requester = Coalesce(Subquery(requests.order_by("-seq").values("actor")[:1]), Value(""))
+    return commitments.alias(requester=requester).exclude(requester=viewer.ref)

@@ -1,0 +1,167 @@
+"""The page of absences (请假代岗): who stands in for whom, with or without a lent role."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.contrib import messages
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.http import Http404, HttpResponse
+from django.shortcuts import get_object_or_404, redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.access import absences, actions
+from mulin.core.access.actions.absences import end_absence, record_absence
+from mulin.core.access.actions.stand_ins import MANAGE
+from mulin.core.access.capabilities import ROLES
+from mulin.core.access.forms import AbsenceForm, StandInForm
+from mulin.core.access.models import Absence, Login, RoleGrant
+from mulin.core.gate import Viewer
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Cell, Column, Link, Listing, serve_list
+
+LENDABLE_ROLES = [role.code for role in ROLES.values() if MANAGE not in role.verbs]
+USUAL_ABSENCE = timedelta(days=7)
+
+
+class StandInRow(NamedTuple):
+    """An absence or a lent role as the list shows it; `end_url` is empty if the viewer may not end it."""
+
+    absent: str
+    stand_in: str
+    starts_on: date
+    ends_on: date | None
+    lent_role: Cell
+    end_url: str
+
+
+def _list_roles_lendable_to_stand_in(viewer: Viewer) -> QuerySet[RoleGrant]:
+    """Return the viewer's role grants that can be lent to a stand-in."""
+    rows = RoleGrant.objects.current(to_local_date(timezone.now())).filter(stands_for=None, role__in=LENDABLE_ROLES)
+    return rows.filter(login__uuid=viewer.ref.removeprefix("login:")).select_related("place", "login").order_by("pk")
+
+
+def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
+    """Return the staff of the viewer's sub-district, those of the same place first."""
+    root = f"{viewer.grants[0].path.partition('/')[0]}/"
+    working = RoleGrant.objects.filter(place__path__startswith=root, ended_at=None).values("login")
+    rows = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=working)
+    here = RoleGrant.objects.filter(login=OuterRef("pk"), place__path=viewer.grants[0].path, ended_at=None)
+    rows = rows.exclude(uuid=viewer.ref.removeprefix("login:")).annotate(here=Exists(here))
+    return rows.order_by("-here", "place__path", "display_name")
+
+
+def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:
+    """Return the absences and lent roles that concern the viewer or the staff in her charge."""
+    own_uuid = viewer.ref.removeprefix("login:")
+    in_charge = set(absences.list_staff_in_charge_of(viewer, today).values_list("pk", flat=True))
+    rows = []
+
+    coming = Absence.objects.filter(Q(login__in=in_charge) | Q(stand_in__uuid=own_uuid), ends_on__gte=today)
+    for absence in coming.select_related("login", "stand_in").order_by("pk"):
+        names = (absence.login.display_name, absence.stand_in.display_name)
+        end_url = reverse("access:back", args=[absence.uuid]) if absence.login_id in in_charge else ""
+        rows.append(StandInRow(*names, absence.starts_on, absence.ends_on, Cell(), end_url))
+
+    lent = RoleGrant.objects.filter(Q(stands_for__login__in=in_charge) | Q(login__uuid=own_uuid))
+    lent = lent.filter(ended_at=None, ends_on__gte=today).select_related("login", "place", "stands_for__login")
+    for grant in lent.order_by("pk"):
+        if grant.stands_for is None:
+            continue
+        lender = grant.stands_for.login
+        role = Cell(ROLES[grant.role].name, note=grant.place.title)
+        end_url = reverse("access:back", args=[grant.uuid]) if str(lender.uuid) == own_uuid else ""
+        names = (lender.display_name, grant.login.display_name)
+        rows.append(StandInRow(*names, grant.starts_on, grant.ends_on, role, end_url))
+    return sorted(rows, key=lambda row: row.starts_on)
+
+
+def _build_absence_action(request: Request, now: datetime) -> Action:
+    viewer = request.viewer
+    today = to_local_date(now)
+
+    def build_form(*data: Any) -> AbsenceForm:
+        staff = absences.list_staff_in_charge_of(viewer, today)
+        stand_ins = absences.list_possible_stand_ins(staff.values_list("pk", flat=True), today)
+        days = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
+        return AbsenceForm(*data, staff=staff, stand_ins=stand_ins, initial=days)
+
+    def save_absence(form: AbsenceForm) -> None:
+        absence = record_absence(**form.cleaned_data, by=viewer, now=now)
+        own_absences = Absence.objects.filter(login=absence.stand_in, ends_on__gte=max(today, absence.starts_on))
+        if own_absences.filter(starts_on__lte=absence.ends_on).exists():
+            warning = _("%(name)s其间也请假。那几天的待办交给再下一位代岗人；都不在的，交给其他能办的同事。")
+            messages.warning(request, warning % {"name": absence.stand_in.display_name})
+
+    return Action(
+        _("安排代岗"),
+        save_absence,
+        build_form,
+        note=_(
+            "那几天请假人的待办列在代岗人名下，过后自动回来，也可以提前结束。代岗人的职权不变，办不了的交给其他能办的同事。"
+        ),
+        success=_("已安排代岗。"),
+        icon="plus",
+    )
+
+
+def _build_role_lending_action(viewer: Viewer, now: datetime) -> Action:
+    today = to_local_date(now)
+    own_roles = _list_roles_lendable_to_stand_in(viewer)
+    days = {"starts_on": today, "ends_on": today + USUAL_ABSENCE}
+    return Action(
+        _("连同职权交给同事"),
+        lambda form: actions.appoint_stand_in(by=viewer, now=now, **form.cleaned_data),
+        partial(StandInForm, grants=own_roles, colleagues=_list_colleagues(viewer), initial=days),
+        offered=own_roles.exists(),
+        note=_("那几天这位同事看得到、办得了您的事，过后什么也看不到。可以提前结束。"),
+        success=_("已安排代岗。"),
+    )
+
+
+@declare_page_access(signed_in=True, post=True)
+def list_stand_ins(request: Request) -> HttpResponse:
+    """List who stands in for whom, with forms to name a stand-in and to lend her one's own role."""
+    viewer = request.viewer
+    if not viewer.grants:
+        raise Http404
+
+    now = timezone.now()
+    rows = _list_stand_in_rows(viewer, to_local_date(now))
+    listing = Listing(
+        title=_("请假代岗"),
+        parent=Link(_("待办"), reverse("desk")),
+        rows=rows,
+        columns=[
+            Column(_("请假人"), "absent"),
+            Column(_("代岗人"), "stand_in"),
+            Column(_("借出的职权"), "lent_role", shown=any(row.lent_role.text for row in rows)),
+            Column(_("开始日期"), "starts_on", sort="starts_on"),
+            Column(_("结束日期"), "ends_on", sort="ends_on"),
+            Column(_("操作"), lambda row: Cell(_("结束代岗"), post=row.end_url) if row.end_url else Cell()),
+        ],
+        export=None,
+        actions={"absence": _build_absence_action(request, now), "ask": _build_role_lending_action(viewer, now)},
+        primary="absence",
+        default_post="ask",
+        empty=_("现在没有代岗。休假、开会、生病时，可以请一位同事代几天。"),
+    )
+    return serve_list(request, listing)
+
+
+@declare_page_access(signed_in=True, get=False, post=True)
+def end_stand_in_early(request: Request, grant: UUID) -> HttpResponse:
+    """End the lent role or the absence with this uuid before its last day; the called action checks the permission."""
+    lent_roles = RoleGrant.objects.select_related("place", "login", "stands_for__login", "stands_for__place")
+    if lent_role := lent_roles.filter(uuid=grant).first():
+        actions.end_stand_in(grant=lent_role, by=request.viewer, now=timezone.now())
+    else:
+        end_absence(absence=get_object_or_404(Absence, uuid=grant), by=request.viewer, now=timezone.now())
+    messages.success(request, _("代岗已结束。"))
+    return redirect("access:away")

@@ -1,0 +1,107 @@
+"""The form with which a secretary assigns tasks, and the notices that tell colleagues of tasks handed to them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core.access.absences import list_coming_absences, load_absences
+from mulin.core.access.actions.tasks import assign_tasks
+from mulin.core.access.task_assignment import list_possible_assignees, may_assign_task
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action
+from mulin.portal.todo.rows import TaskItem
+
+NOBODY = "nobody"
+ABSENCE_NOTICE = timedelta(days=7)  # how long before its first day an absence is shown on the to-do page
+
+
+class AssignmentForm(forms.Form):
+    """The choice of a colleague for some tasks."""
+
+    assignee = forms.ChoiceField(
+        label=gettext_lazy("经办人"),
+        help_text=gettext_lazy("只列出有职权、又不用回避的同事。"),
+        widget=forms.RadioSelect,
+    )
+
+    def __init__(self, *args: Any, choices: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        field: Any = self.fields["assignee"]
+        field.choices = choices
+
+
+def build_assignment_url(item: TaskItem, viewer: Viewer, back: str = "") -> str:
+    """Return the URL of the form that assigns a task, or "" if the viewer may not."""
+    if not may_assign_task(viewer, item.task):
+        return ""
+    return reverse("tasks", query={"do": "assign", "id": item.token} | ({"back": back} if back else {}))
+
+
+def build_assignment_action(request: Request, now: datetime, ticked: list[TaskItem]) -> Action:
+    """Build the action that assigns the ticked tasks or takes them back; tasks that the app assigns are left out."""
+    viewer = request.viewer
+    today = to_local_date(now)
+    items = [item for item in ticked if may_assign_task(viewer, item.task)]
+    colleagues = list_possible_assignees([item.task for item in items], viewer, today, now)
+    names = {colleague.ref: colleague.name for colleague in colleagues}
+
+    away = load_absences(today).stand_ins
+    choices = [(ref, _("%(name)s（请假中）") % {"name": name} if ref in away else name) for ref, name in names.items()]
+    if any(item.hand.taken for item in items):
+        choices.append((NOBODY, _("收回，不指定经办人")))
+
+    def save_assignment(form: AssignmentForm) -> str:
+        assignee = form.cleaned_data["assignee"].removeprefix(NOBODY)
+        count = assign_tasks(tokens=[item.token for item in items], assignee=assignee, by=viewer, now=now)
+        if assignee:
+            messages.success(request, _("已指派给%(name)s：%(n)s 项。") % {"name": names[assignee], "n": count})
+        else:
+            messages.success(request, _("已收回：%(n)s 项。") % {"n": count})
+        return reverse("desk") if request.GET.get("back") == "today" else ""
+
+    note = _("同事打开待办就会看到提醒。以后可以改派或收回。")
+    if len(items) < len(ticked):
+        note += _("其中 %(n)s 项不能在这里指派，经办人不变。") % {"n": len(ticked) - len(items)}
+    return Action(_("指派"), save_assignment, partial(AssignmentForm, choices=choices), note=note, success="")
+
+
+def describe_new_assignments(items: Sequence[TaskItem]) -> str:
+    """Return the notice of the tasks that were assigned to the viewer since she last looked, or ""."""
+    new_items = [item for item in items if item.hand.is_news]
+    if not new_items:
+        return ""
+
+    first = new_items[0]
+    if len(new_items) == 1:
+        return _("%(name)s指派给您：%(task)s") % {"name": first.hand.assigned_by, "task": first.label}
+    names = _("、").join(dict.fromkeys(item.hand.assigned_by for item in new_items))
+    return _("%(name)s指派给您 %(n)s 项待办。") % {"name": names, "n": len(new_items)}
+
+
+def describe_own_absences(viewer: Viewer, today: date) -> list[str]:
+    """Return a notice for each present or imminent absence in which the viewer is away or stands in."""
+    notices = []
+    for absence in list_coming_absences(viewer, today).filter(starts_on__lte=today + ABSENCE_NOTICE):
+        details = {
+            "first": format_short_date(absence.starts_on, today),
+            "last": format_short_date(absence.ends_on, today),
+            "absent": absence.login.display_name,
+            "stand_in": absence.stand_in.display_name,
+        }
+        if viewer.ref == f"login:{absence.login.uuid}":
+            notices.append(_("%(first)s到%(last)s，您的待办由%(stand_in)s代办。") % details)
+        else:
+            notices.append(_("%(first)s到%(last)s，由您代办%(absent)s的待办。") % details)
+    return notices

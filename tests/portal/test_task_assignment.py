@@ -1,0 +1,280 @@
+"""A task is in the name of somebody who may do it; a secretary assigns tasks and names stand-ins."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Any
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.core.access.absences import load_absences
+from mulin.core.access.actions import grant_role
+from mulin.core.access.models import Absence, Login, RoleGrant
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Membership
+from mulin.core.records.days import to_local_date
+from mulin.portal.todo.rows import list_task_items
+from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
+from tests.browsers import signed_in
+from tests.queries import statements
+from tests.world import NOON, World, build, later
+
+pytestmark = pytest.mark.django_db
+WORKER = "gh-worker"
+COLLEAGUE = "gh-colleague"
+SECRETARY = "gh-secretary"
+OFFICE = "office-1"
+
+
+@pytest.fixture
+def world(time_machine: Any) -> World:
+    """A community with two workers and a secretary, on Tuesday, 3 March 2026; no account is tied to a unit."""
+    time_machine.move_to(later(days=1))
+    world = build()
+    Login.objects.create(username=SECRETARY, display_name=SECRETARY, kind="staff", created_at=NOON)
+    Login.objects.filter(kind="staff").update(group=None)
+    for name, role, place in (
+        (WORKER, "worker", world.gh),
+        (COLLEAGUE, "worker", world.gh),
+        (SECRETARY, "secretary", world.gh),
+        ("yx-worker", "worker", world.yx),
+        (OFFICE, "office", world.street),
+    ):
+        grant_role(Login.objects.get(username=name), role=role, place=place, by=SYSTEM, now=NOON)
+    return world
+
+
+def get_viewer(username: str) -> Viewer:
+    return build_login_viewer(Login.objects.get(username=username), today=to_local_date(timezone.now()))
+
+
+def sign_in(world: World, username: str) -> Client:
+    return signed_in(username, None, world.gh)
+
+
+def list_assignees(kind: str, seen_by: str = OFFICE) -> list[str]:
+    items = list_task_items(get_viewer(seen_by), timezone.now())
+    return [item.hand.name for item in items if item.task.kind.name == kind]
+
+
+def list_own_kinds(username: str) -> list[str]:
+    items = list_task_items(get_viewer(username), timezone.now())
+    return [item.task.kind.name for item in items if item.is_mine and item.task.kind.name.startswith("voice.")]
+
+
+def open_unassigned_matter(world: World) -> str:
+    """Leave a task `voice.assign`, on which the worker acted last."""
+    return opened(world, heard(world).voice.thread.number, ask=None).thread.number
+
+
+def deliver_matter(world: World, *, recorder: str = WORKER, writer: str = "") -> str:
+    """Leave a call-back; `writer` is the worker who types the unit's answer, if it does not itself."""
+    number = opened(world, heard(world, by=get_viewer(recorder)).voice.thread.number).thread.number
+    delivered(world, number, by=get_viewer(writer) if writer else None)
+    return number
+
+
+def assign(world: World, token: str, username: str, by: str = SECRETARY) -> Any:
+    assignee = get_viewer(username).ref if username else "nobody"
+    return sign_in(world, by).post(f"/desk/tasks/?do=assign&id={token}", {"assignee": assignee})
+
+
+def record_absence(world: World, absent: str, stand_in: str, days: tuple[int, int], by: str = SECRETARY) -> Any:
+    fields = {
+        "login": Login.objects.get(username=absent).uuid,
+        "stand_in": Login.objects.get(username=stand_in).uuid,
+        "starts_on": date(2026, 3, days[0]),
+        "ends_on": date(2026, 3, days[1]),
+    }
+    return sign_in(world, by).post("/in/away/?do=absence", fields, follow=True)
+
+
+@pytest.mark.parametrize("bar", ["recorded the report", "wrote the answer", "works for the unit", "unit's member"])
+def test_the_call_back_goes_past_a_worker_who_may_not_make_it(world: World, bar: str) -> None:
+    recorder = WORKER if bar == "recorded the report" else COLLEAGUE
+    number = deliver_matter(world, recorder=recorder, writer=WORKER if bar == "wrote the answer" else "")
+    if bar == "works for the unit":
+        Login.objects.filter(username=WORKER).update(group=world.property)
+    if bar == "unit's member":
+        Login.objects.filter(username=WORKER).update(resident=world.li)
+        Membership.objects.create(group=world.property, person=world.li, starts_on=date(2026, 1, 1))
+
+    worker = sign_in(world, WORKER)
+    assert 'name="solved"' not in worker.get(f"/desk/judge/{number}/").text
+    assert list_assignees("voice.judgement", WORKER) == []
+    assert "您经手过" in worker.get("/desk/calls/").text
+
+    assert list_assignees("voice.judgement") == [SECRETARY]
+    assert list_own_kinds(SECRETARY) == ["voice.judgement"]
+    assert 'name="solved"' in sign_in(world, SECRETARY).get(f"/desk/judge/{number}/").text
+
+
+def test_the_call_back_stays_with_a_worker_who_only_accepted_the_report(world: World) -> None:
+    deliver_matter(world, recorder=COLLEAGUE)
+    assert list_assignees("voice.judgement") == [WORKER]
+
+
+def test_the_call_back_of_a_one_worker_community_reaches_the_office(world: World) -> None:
+    Login.objects.filter(username__in=[COLLEAGUE, SECRETARY]).update(is_active=False)
+    deliver_matter(world)
+    assert list_own_kinds(OFFICE) == ["voice.judgement"]
+
+
+def test_an_extension_is_not_reviewed_by_the_worker_who_requested_it(world: World) -> None:
+    number = opened(world, heard(world).voice.thread.number).thread.number
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.propose_commitment_date(
+        number=number, due=date(2026, 3, 9), text="没到货", by=world.worker, now=later(hours=3)
+    )
+    assert list_assignees("voice.later_day", WORKER) == []
+    assert list_assignees("voice.later_day", COLLEAGUE) == [SECRETARY]
+
+
+def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_machine: Any) -> None:
+    slip = heard(world)
+    number = opened(world, slip.voice.thread.number).thread.number
+    own_kinds = []
+    for index, unit in enumerate([world.unit, world.worker, world.clerk]):
+        delivered(world, number, by=unit, start=2 + 3 * index)
+        verdict = {"heard": True, "solved": False, "satisfied": 2, "how": "slip"}
+        evaluations.record_evaluation(voice=number, **verdict, by=holder_of(slip), now=later(hours=4 + 3 * index))
+        own_kinds.append((list_own_kinds(WORKER), list_own_kinds(OFFICE)))
+        if index == 1:
+            assert "已提级到街道" in sign_in(world, WORKER).get(f"/desk/matter/{number}/").text
+    assert own_kinds == [(["voice.assign"], []), ([], ["voice.escalated"]), ([], [])]
+
+    assert list_assignees("meetings.call") == [SECRETARY]
+    time_machine.move_to(later(days=30))
+    assert list_assignees("voice.overdue", WORKER) == []
+    assert list_assignees("voice.overdue") == [OFFICE]
+
+
+def test_a_returned_matter_is_the_offices_own_task(world: World) -> None:
+    number = opened(world, heard(world).voice.thread.number).thread.number
+    unit_actions.decline_matter(number=number, reason="不归我们管", by=world.unit, now=later(hours=2))
+    assert list_own_kinds(OFFICE) == ["voice.returned"]
+
+
+def test_a_claim_lapses_when_the_worker_moves_to_another_community(world: World) -> None:
+    number = open_unassigned_matter(world)
+    sign_in(world, COLLEAGUE).post("/desk/tasks/", {"take": f"voice.assign {number}"})
+    assert list_assignees("voice.assign") == [COLLEAGUE]
+
+    RoleGrant.objects.filter(login__username=COLLEAGUE).update(place=world.yx)
+    assert list_assignees("voice.assign") == [WORKER]
+
+
+def test_only_colleagues_who_may_do_a_task_are_offered(world: World) -> None:
+    token = f"voice.judgement {deliver_matter(world)}"
+    form = sign_in(world, SECRETARY).get("/desk/tasks/", {"do": "assign", "id": token}).context["form"]
+    assert [name for _ref, name in form.fields["assignee"].choices] == [SECRETARY, COLLEAGUE, OFFICE]
+    assert assign(world, token, WORKER).status_code == 422
+
+
+def test_an_assigned_task_is_announced_until_the_colleague_looks(world: World) -> None:
+    assign(world, f"voice.assign {open_unassigned_matter(world)}", COLLEAGUE)
+    colleague = sign_in(world, COLLEAGUE)
+    assert "gh-secretary指派给您：派单：3 幢楼道灯不亮" in colleague.get("/desk/").text
+    assert "指派给您" not in sign_in(world, WORKER).get("/desk/").text
+
+    assert "gh-secretary指派" in colleague.post("/desk/tasks/", {"acknowledge": "1"}, follow=True).text
+    assert "指派给您" not in colleague.get("/desk/").text
+    assert list_own_kinds(COLLEAGUE) == ["voice.assign"]
+
+
+def test_an_assignment_can_be_changed_or_taken_back(world: World) -> None:
+    token = f"voice.assign {open_unassigned_matter(world)}"
+    assignees = []
+    for username in (COLLEAGUE, OFFICE, ""):
+        assign(world, token, username)
+        assignees += list_assignees("voice.assign")
+    assert assignees == [COLLEAGUE, OFFICE, WORKER]
+
+
+def test_a_worker_cannot_assign(world: World) -> None:
+    token = f"voice.assign {open_unassigned_matter(world)}"
+    assert assign(world, token, COLLEAGUE, by=WORKER).status_code == 404
+    assert "do=assign" not in sign_in(world, WORKER).get("/desk/").text
+    assert "do=assign" in sign_in(world, SECRETARY).get("/desk/").text
+
+
+def test_tasks_go_to_the_stand_in_from_the_first_day_to_the_last(world: World, time_machine: Any) -> None:
+    open_unassigned_matter(world)
+    record_absence(world, WORKER, COLLEAGUE, (4, 5))
+    assert "3月4日到3月5日，由您代办gh-worker的待办" in sign_in(world, COLLEAGUE).get("/desk/").text
+
+    assignees = []
+    for days in (1, 2, 3, 4):
+        time_machine.move_to(later(days=days))
+        assignees += list_assignees("voice.assign")
+    assert assignees == [WORKER, COLLEAGUE, COLLEAGUE, WORKER]
+
+
+def test_an_absence_ended_early_gives_the_tasks_back(world: World) -> None:
+    record_absence(world, WORKER, COLLEAGUE, (2, 9), by=WORKER)
+    assign(world, f"voice.assign {open_unassigned_matter(world)}", WORKER)
+    assert list_own_kinds(COLLEAGUE) == ["voice.assign"]
+    assert "代gh-worker" in sign_in(world, COLLEAGUE).get("/desk/?view=mine").text
+
+    end_url = f"/in/away/{Absence.objects.get().uuid}/end/"
+    assert sign_in(world, COLLEAGUE).post(end_url).status_code == 404
+    sign_in(world, SECRETARY).post(end_url)
+    assert list_own_kinds(WORKER) == ["voice.assign"]
+
+
+@pytest.mark.parametrize(("second_stand_in", "expected"), [(OFFICE, OFFICE), (WORKER, SECRETARY)])
+def test_tasks_pass_a_stand_in_who_is_away_herself(world: World, second_stand_in: str, expected: str) -> None:
+    open_unassigned_matter(world)
+    record_absence(world, COLLEAGUE, second_stand_in, (3, 4))
+    assert "其间也请假" in record_absence(world, WORKER, COLLEAGUE, (3, 9)).text
+    assert list_assignees("voice.assign") == [expected]
+
+
+def test_a_stand_in_gets_no_task_that_she_may_not_do(world: World) -> None:
+    deliver_matter(world, recorder=COLLEAGUE)
+    record_absence(world, WORKER, COLLEAGUE, (3, 9))
+    assert list_assignees("voice.judgement") == [SECRETARY]
+
+
+def test_standing_in_for_the_secretary_grants_no_permission(world: World) -> None:
+    before = get_viewer(WORKER)
+    record_absence(world, SECRETARY, WORKER, (3, 9))
+    assert load_absences(date(2026, 3, 3)).find_colleague_at_work(get_viewer(SECRETARY).ref) == before.ref
+    assert get_viewer(WORKER) == before
+
+
+@pytest.mark.parametrize(
+    ("stand_in", "days", "message"),
+    [
+        (COLLEAGUE, (20, 19), "不能早于第一天"),
+        (COLLEAGUE, (1, 2), "已经过去了"),
+        (WORKER, (20, 21), "是同一位"),
+        ("yx-worker", (20, 21), "没有职权"),
+        (SECRETARY, (9, 12), "3月3日到3月9日已经由gh-colleague代岗"),
+        (COLLEAGUE, (3, 9), "已安排代岗"),
+    ],
+    ids=["reversed", "past", "herself", "other_community", "overlap", "pressed_twice"],
+)
+def test_an_impossible_or_repeated_absence_adds_nothing(
+    world: World, stand_in: str, days: tuple[int, int], message: str
+) -> None:
+    record_absence(world, WORKER, COLLEAGUE, (3, 9))
+    assert message in record_absence(world, WORKER, stand_in, days, by=OFFICE).text
+    assert Absence.objects.count() == 1
+
+
+def test_queries_do_not_grow_with_tasks_that_are_passed_on(world: World) -> None:
+    office = sign_in(world, OFFICE)
+    counts = []
+    for writers in ([WORKER], [WORKER, COLLEAGUE, SECRETARY, COLLEAGUE]):
+        for writer in writers:
+            deliver_matter(world, writer=writer)
+        office.get("/desk/")
+        with statements() as sent:
+            office.get("/desk/")
+        counts.append(len(sent))
+    assert counts[0] == counts[1]
