@@ -67,8 +67,13 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     time_machine.move_to(morning)
     posting = Walk(signed_in("gh-colleague", "worker", world.gh))
     posting.follow("张贴抽签结果")
-    post, won = copy_post(posting), sorted(course.sign_ups.filter(state="in").values_list("code", flat=True))
-    assert ("30 位报名，抽 20 个名额" in post, "、".join(won) in post, len(won)) == (True, True, 20)
+    post = copy_post(posting)
+    won = course.sign_ups.filter(state="in").order_by("pk")
+    if take_sign_ups is paste_the_list:
+        winners = "\n".join(f"{people.index(row.person) + 1}. {row.who}" for row in won)
+    else:
+        winners = "、".join(sorted(row.code for row in won))
+    assert ("30 位报名，抽 20 个名额" in post, winners in post, len(won)) == (True, True, 20)
     assert announcing.presses + taking + posting.presses == presses
 
     posting.follow("张贴抽签结果")

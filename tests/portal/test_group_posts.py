@@ -87,6 +87,7 @@ def test_a_matter_is_called_solved_only_when_its_reporter_has_said_so(world: Wor
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=now)
     (text,) = read_posts(number)
     assert text.startswith("【桂花新村社区 · 反映人说解决了】")
+    assert "做了什么：换好了" in text
     assert "存折" not in text
 
 

@@ -12,7 +12,7 @@ PRIVATE = {
     "access.Card": ["number"],
     "access.Login": ["username", "sentences"],
     "culture.Presence": ["name"],
-    "culture.SignUp": ["name", "door"],
+    "culture.SignUp": ["name", "door", "line_name"],
     "collective.Stake": ["name", "why", "ended_why", "account", "household"],
     "deliberation.ResolutionObjection": ["name", "phone"],
     "election.Custody": ["keepers", "seal"],

@@ -9,10 +9,12 @@ from django.http import Http404, HttpResponse
 from django.shortcuts import get_object_or_404, render
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.cache import add_never_cache_headers
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
 
-from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, find_print_theme
 from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.i18n.stored_titles import translate_stored_text
@@ -99,6 +101,7 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
     )
     if not posts:
         raise Http404
+    posts = group_posts.add_group_only_posts(posts, thread, request.viewer, now)
     home, link = find_community_of_path(thread.place_path), request.build_absolute_uri(path)
     return [
         GroupPostDraft(
@@ -130,4 +133,8 @@ def serve_wechat_post_picture(request: Request, number: str, name: str) -> HttpR
     except typeset.NoFont as reason:
         return build_pdf_unavailable_response(reason)
     response = HttpResponse(picture, content_type="image/png")
-    return mark_as_download(response, f"{number}-{name}.png", discloses=NOBODY, inline=True)
+    discloses = NOBODY
+    if draft.post.people:
+        discloses = Disclosure(draft.post.people, "name", gettext_noop("制作发回群里的图片"))
+        add_never_cache_headers(response)  # a passer-by gets another picture at this address
+    return mark_as_download(response, f"{number}-{name}.png", discloses=discloses, inline=True)

@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture import policies
+from mulin.apps.culture.draw_posts import build_result_posts_for_group
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
@@ -125,4 +126,6 @@ def list_organiser_next_step_links(thread: Thread, viewer: Viewer, now: datetime
 
 
 def register_group_posts() -> None:
-    group_posts.register("activity", build_activity_chat_posts, list_organiser_next_step_links)
+    group_posts.register(
+        "activity", build_activity_chat_posts, list_organiser_next_step_links, build_result_posts_for_group
+    )

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -34,6 +34,9 @@ def anonymize_participation(sign_ups: QuerySet[SignUp], presences: QuerySet[Pres
     private_notices.delete_notifications_about([format_sign_up_reference(row) for row in sign_ups])
     gone = presences.update(person=None, name="", sign_up=None, confirmer="")
     sign_ups.filter(state=SignUp.State.PENDING).update(state=SignUp.State.GONE)
+    # A pasted line may name several people, and each of their rows holds it.
+    same_line = sign_ups.filter(activity=OuterRef("activity"), code=OuterRef("code"))
+    SignUp.objects.exclude(line_name="").filter(Exists(same_line)).update(line_name="")
     typed = {"name": "", "door": "", "secret_mac": "", "unchecked": False}
     return gone + sign_ups.update(person=None, excused="", recorded_by="", **typed)
 
@@ -45,6 +48,7 @@ def _list_certificates(person: Person) -> QuerySet[Proof]:
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for one in SignUp.objects.filter(person=person).select_related("activity__thread").order_by("pk"):
         text = f"{one.activity.title} {one.code} {one.get_state_display()} {one.door}".strip()
+        text = f"{text} {one.line_name}".strip()
         yield PersonalDataRow(
             one.signed_at, str(_("报名帮忙") if one.occasion_id else _("报名参加")), text, one.activity.number
         )

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from django.utils.translation import gettext as _
 
 from mulin.core.parsing import numerals, phones
+from mulin.core.parsing.sign_up_remarks import EVERYDAY_SURNAMES, PLAIN_SURNAMES, may_be_personal_name
 from mulin.core.parsing.text import normalize_input
 
 LONGEST_LINE = 200
@@ -29,14 +31,29 @@ _DOOR = re.compile(
 _NOT_IN_A_NAME = "(?<!^[一-鿿])(?<![^一-鿿][一-鿿])"  # 刘一名 and 杨加一 are one person each
 _COUNT = rf"(\d{{1,2}}|{SPOKEN}(?! ))"
 _AGE = re.compile(rf"(?:\d{{1,3}}|{SPOKEN}{{1,3}})(?:周岁|岁)半?")
+_MISTYPED_DASH = re.compile(r"(?<=\d)(?: ?[一﹣] ?|-{2,}| - ?|- )(?=\d)")
+# A number with its unit is a time, a date or a measure, and so neither a door nor a count of people.
+_MEASURE = re.compile(
+    r"(?<![\d幢栋楼元#-])(?:\d{1,2}:\d\d(?!\d)(?:[-~]\d{1,2}:\d\d)?|(?:19|20)\d\d年(?:\d{1,2}月)?|\d{1,2}月\d{1,2}[日号]?"
+    r"|\d{1,2}点(?:\d{1,2}分?(?![\d人位个-])|半)?"
+    r"|\d{1,3}(?:\.\d{1,2})?(?:个?(?:小时|月)|分钟|年级?|公斤|[元块斤码日]|cm|kg)(?![a-z]))"
+    rf"|第(?:\d{{1,2}}|{SPOKEN}{{1,2}})[场期批班次节轮个天]|{SPOKEN}{{1,2}}个(?:小时|月)"
+    r"|(?<=[A-Za-z]{2})_?\d{1,6}(?![\d幢栋号#人位-])"
+)
+_BARE_AGE = re.compile(r"(?<![\w.:+×*-])[3-9]\d(?![\w.:-])")  # no party is that large
+_ADULT = "(?:大人|成人|老人|家长)"
+_CHILD = "(?:小朋友|小孩子?|孩子|儿童|宝宝|娃)"
 _ADULTS_AND_CHILDREN = re.compile(
-    rf"{_COUNT} ?个?大人?[\s,+]*{_COUNT} ?个?小(?:孩|朋友)?|大人 ?{_COUNT}[ ,+]*(?:小孩|孩子|儿童) ?{_COUNT}"
+    rf"{_COUNT} ?[个位名]?(?:{_ADULT}|[大老])[\s,、+和带加]*{_COUNT} ?[个位名]?(?:{_CHILD}|[小少孩])"
+    rf"|{_COUNT} ?[个位名]?{_CHILD}[\s,、+和加]*{_COUNT} ?[个位名]?{_ADULT}"
+    rf"|{_ADULT} ?{_COUNT}[个位名人]?[ ,、+]*{_CHILD} ?{_COUNT}[个位名人]?"
 )
 _MORE = re.compile(
     rf"(?:\+|{_NOT_IN_A_NAME}[加带]) ?{_COUNT} ?(?:[个位名]?(?:人|孩子|小孩|娃|朋友|家属)|[个位名]|(?![一-鿿\d]))"
 )
 _TOTAL = re.compile(
-    rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME}){_COUNT} ?(?:个人|[人位名口个])"
+    rf"(?:一?共 ?|一家|报名? ?|(?=\d)|{_NOT_IN_A_NAME}){_COUNT} ?"
+    r"(?:个?名额|个人|个?大人|[人位名口个]|张?票|张(?![一-鿿]))"
     r"|(?:[×xX*✖]|人数:?) ?(\d{1,2})(?!\d)"
 )
 _PAIR = re.compile(
@@ -45,11 +62,19 @@ _PAIR = re.compile(
     r"(?:小?外?孙[子女]?|孩子|小孩|娃|宝宝|老伴儿?|爱人|家属|老公|老婆|女儿|儿子|妈妈|爸爸|朋友)"
 )
 _FOR_ANOTHER = re.compile(
-    r"(?:^| )[替代帮给]|代报|的?(?:妈|爸|母亲|父亲|婆婆|公公|儿子|女儿|孙[子女]|老伴|爱人|老公|老婆|家属|家长)"
+    r"(?:^| )(?:[替帮给]|代(?![表步]))|[代帮替]报|代填"
+    r"|的?(?:妈|爸|母亲|父亲|婆婆|公公|儿子|女儿|孙[子女]|老伴|爱人|老公|老婆|家属|家长)"
 )
 _WITHDRAWN = re.compile(
     r"取消|不去|不来|不参加|不报了?|[来去]不[了成]|参加不了|(?:不能|无法)(?:参加|来|去)|请假|退出|已退|退报|撤[销回]|放弃|没空"
-    r"|没时间|下次|改天|待定|不一定|候补|作废|[❌❎🚫]"
+    r"|没时间|下次|改天|待定|不一定|候补|作废|[❌❎🚫✘✗]"
+    r"|[来去到赶]不[了成及上到]|没法|缺席|报错|写错|重复|删[除掉了]|划掉|退[了掉订费]|算了"
+    r"|[让转换改][给成为]|(?i:cancel)|(?<![\d.-])[0零] ?[人位个名张]"
+)
+# These words leave open whether she comes; a negation counts only next to a word of coming, so 不吃辣 passes.
+_HESITANT = re.compile(
+    r"[不没无][一-鿿]{0,2}[来去到参报空]|未[报参]|不[行了要]|不确定|未定|暂|有事|可能|也许|大概|尽量|再说|再定|看情况|如果|要是|考虑"
+    r"|住院|出差|生病|在外地|回老家|(?<!\S)(?:不方便|不|否|退|删|(?i:no))(?!\S)|吗|\?"
 )
 _FILLER = re.compile(
     r"(?<!\S)我[也要]?(?:报名|参加|[去来]?(?!\S))|报名|(?:准时)?参加|已报名?|已[缴交付]费?|收到|谢谢|本人|联系电话|电话|手机号?|姓名"
@@ -59,10 +84,10 @@ _WORD = re.compile(r"[^\W\d_]+(?:[·•][^\W\d_]+)*")
 _SPACED_NAME = re.compile(r"(?<!\S)([一-鿿]) ([一-鿿])(?: ([一-鿿]))?(?![一-鿿])")
 _PLACEHOLDER = re.compile(r"某某|(?<![\dA-Za-z×])[xX×]{2,}(?![A-Za-z\d])|同上|楼上")
 # The commonest family names, to tell a second person on a line from a nickname or a remark.
-_NAME = re.compile(
-    "(?:欧阳|司马|上官|诸葛|[王李张刘陈杨黄赵吴周徐孙马朱胡郭何林高罗郑梁谢宋唐许韩邓冯曹彭曾肖田董潘袁蔡蒋余于杜叶程魏苏吕丁"
-    "任卢姚沈钟姜崔谭陆范汪廖石金韦贾夏付傅方邹熊白孟秦邱侯江尹薛闫段雷龙黎史陶贺毛郝顾龚邵万覃武钱戴严莫孔向常汤康易乔赖文施"
-    "洪辛柯庄俞章鲁葛倪温季樊殷颜齐伍庞邢翟聂蓝祝焦柳岳梅涂尚毕詹童沙盛裘楼])[一-鿿]{1,2}"
+_NAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_SURNAMES}{EVERYDAY_SURNAMES}])[一-鿿]{{1,2}}")
+_JOINED_WORDS = re.compile(r"([^\W\d_]+) ?([、&+]) ?(?=([^\W\d_]+))")
+_TITLED = re.compile(
+    r"[老小阿].|.{1,3}(?:阿姨|大[妈爷叔伯姐哥]|奶奶|爷爷|师傅|老师|先生|女士|妈妈?|爸爸?|[叔伯姐哥姨婶])"
 )
 _AND = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2})")
 
@@ -71,7 +96,8 @@ _AND = re.compile(r"[、,/&+]|(?<=[一-鿿]{2}) ?[和与跟及] ?(?=[一-鿿]{2}
 class SignUpParty:
     """The people signed up by one line; `words` are names and nicknames, and `doubt` is why to ask a worker.
 
-    `names` are those of the words that look like whole names, if there are several.
+    `names` are those of the words that look like whole names, if there are several. `joined` are the
+    words that 、, + or & ties to another word.
     """
 
     words: tuple[str, ...]
@@ -82,6 +108,7 @@ class SignUpParty:
     doubt: str = ""
     names: tuple[str, ...] = ()
     withdrawn: bool = False
+    joined: frozenset[str] = frozenset()
 
 
 def _split_off_first_regex_match(pattern: re.Pattern[str], text: str) -> tuple[re.Match[str] | None, str]:
@@ -102,9 +129,8 @@ def _extract_party_size(text: str) -> tuple[int, str]:
     total, text = _split_off_first_regex_match(_TOTAL, text)
     if total is None:
         total, text = _split_off_first_regex_match(re.compile(r"(?<![\w.:-])([1-9])(?![\w.:-])"), text)
-    return _sum_matched_numbers(total) or _sum_matched_numbers(family) or 1 + _sum_matched_numbers(more) + bool(
-        pair
-    ), text
+    companions = _sum_matched_numbers(more) + bool(pair)
+    return _sum_matched_numbers(total) or (_sum_matched_numbers(family) or 1) + companions, text
 
 
 def looks_like_full_name(word: str) -> bool:
@@ -141,6 +167,30 @@ def _split_name_words(text: str) -> tuple[tuple[str, ...], bool]:
     return tuple(dict.fromkeys(_WORD.findall(text))), False
 
 
+def _find_joined_words(text: str, line: str, door: str) -> frozenset[str]:
+    """Return the words that a sign ties together, unless it parts all the line's fields, as in 3-201+张三+上午."""
+    beside_door = re.search(rf"(\S?) ?{re.escape(door)} ?(\S?)", line) if door else None
+    separators = beside_door.groups() if beside_door else ()
+    pairs = [(left, right) for left, sign, right in _JOINED_WORDS.findall(text) if sign not in separators]
+    return frozenset(word for pair in pairs for word in pair)
+
+
+def choose_written_name(party: SignUpParty, known_names: Sequence[str] = ()) -> str:
+    """Return the name on a sign-up line as its writer put it, without door, telephone or remark.
+
+    `known_names` only help to find it; nothing is returned that the line does not hold.
+
+    >>> choose_written_name(parse_sign_up_line("5幢302 何阿姨 坐轮椅 13800001234"), ["何秀英"])
+    '何阿姨'
+    """
+    if party.for_another:
+        return " ".join(party.words)
+
+    known = [name for name in known_names if any(name in word for word in party.words)]
+    likely = [word for word in party.words if may_be_personal_name(word) or _TITLED.fullmatch(word)]
+    return "、".join(dict.fromkeys(known or likely or party.words[:1]))
+
+
 def parse_sign_up_line(line: str) -> SignUpParty:
     """Parse one line of a chat sign-up list, or a group nickname.
 
@@ -148,28 +198,36 @@ def parse_sign_up_line(line: str) -> SignUpParty:
     >>> party.words, party.door, party.phone, party.size
     (('王阿姨',), '5幢302', '13800001234', 2)
     """
-    text = normalize_input(line.replace("➕", "+"))[:LONGEST_LINE]
+    line = text = _MISTYPED_DASH.sub("-", normalize_input(line.replace("➕", "+"))[:LONGEST_LINE])
     phone, text = _split_off_first_regex_match(
         _PHONE, _GLUED_PHONE.sub(" ", text) if re.search(r"(?<!\d)\d{14,15}(?!\d)", text) else text
     )
     number = phones.extract_phone_digits(phone[0]) if phone and phones.looks_like_phone_number(phone[0]) else ""
-    door, text = _extract_door_number(_AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text))))
-    size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
+    text = _AGE.sub(" ", _BROKEN_PHONE.sub(" ", _PHONE.sub(" ", text)))
     withdrawn, text = _split_off_first_regex_match(_WITHDRAWN, text)
+    door, text = _extract_door_number(_MEASURE.sub(" ", text))
+    if re.search(r"\d{3}", door):
+        text = _BARE_AGE.sub(" ", text)
+
+    size, text = _extract_party_size(re.sub(r"(?<!\d)1[3-9]\d$", "", text))  # what is left of 138…
     words, listed = _split_name_words(text)
-    names = tuple(word for word in words if _NAME.fullmatch(word))
+    names = tuple(word for word in words if _NAME.fullmatch(word) or may_be_personal_name(word))
+    if listed:
+        size = max(size, sum(map(may_be_personal_name, names)))
+
     doubt = ""
-    if said := withdrawn or _PLACEHOLDER.search(text):
-        doubt = _("写着“%(word)s”。") % {"word": said[0]}
+    if doubtful := withdrawn or _PLACEHOLDER.search(text) or _HESITANT.search(text):
+        doubt = _("写着“%(word)s”。") % {"word": doubtful[0]}
     elif re.search(r"(?<![A-Za-z\d])\d", text):
         doubt = _("有数字没有看懂，请核对门牌和人数。")
     return SignUpParty(
         words,
         door,
         number,
-        max(size, len(names)) if listed else size,
+        size,
         bool(_FOR_ANOTHER.search(" ".join(words))),
         doubt,
         names if len(names) > 1 else (),
         bool(withdrawn),
+        _find_joined_words(_FILLER.sub(" ", text), line, door),
     )

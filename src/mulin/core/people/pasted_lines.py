@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing.sign_up_lines import SignUpParty, starts_with_surname
+from mulin.core.parsing.sign_up_remarks import may_be_personal_name, mentions_company
 from mulin.core.people import phone, queries
 from mulin.core.people.choices import Sex
 from mulin.core.people.disambiguation import MOST
@@ -28,6 +29,7 @@ _SURNAME = re.compile(rf"[老小阿](.)|(.){_TITLE}")
 _LIKE_A_NAME = re.compile(r"[一-鿿]{2,3}|.*[·•].*")
 _ELSEWHERE = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友|同事|亲戚")
 _OF_MEN, _OF_WOMEN = "爷|叔|伯|公|哥|先生", "姨|妈|姐|奶|婆|婶|女士"
+_SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
 # 小何 with a resident's door and phone may be a son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
 _NOT_FOR = {
     Sex.FEMALE.value: re.compile(f"(?:{_OF_MEN})$|^小"),
@@ -38,11 +40,15 @@ _NOT_FOR = {
 
 @dataclass(frozen=True)
 class LineMatch:
-    """The match of a pasted sign-up line: a resident, a question with candidates, or neither for a guest."""
+    """The match of a pasted sign-up line: a resident, a question with candidates, or neither for a guest.
+
+    `remarks` are the words beside the resident's name that were taken to name nobody.
+    """
 
     resident: Person | None = None
     question: str = ""
     candidates: tuple[Person, ...] = ()
+    remarks: tuple[str, ...] = ()
 
 
 def _list_possible_names_in_line(party: SignUpParty) -> set[str]:
@@ -69,22 +75,65 @@ def _lives_at_typed_address(person: Person, door: str) -> bool:
     return ends_hers or bool(queries.narrow_namesakes([person], door))
 
 
-def _may_name_another_person(party: SignUpParty, person: Person, *, confirmed: bool) -> bool:
-    """Return whether a sign-up line has a word that may name somebody other than the matched resident.
+def _split_words_at_name(party: SignUpParty, person: Person) -> tuple[list[str], list[str]] | None:
+    """Return a line's words before and after a resident's name, or None if the name is not written there.
 
-    WeChat puts the nickname first, and one like 岁月静好 names nobody.
+    A remark may be joined to the name, but one more character makes another name: 高明亮 is not 高明.
     """
-    at = [build_name_key(word) for word in party.words].index(person.name_key)
-    return any(not word.isascii() or not confirmed for word in party.words[at + 1 :]) or any(
-        _LIKE_A_NAME.fullmatch(word)
-        or _SURNAME.fullmatch(word)
-        or (not confirmed and (starts_with_surname(word) or _ELSEWHERE.search(word)))
-        for word in party.words[:at]
+    keys = [build_name_key(word) for word in party.words]
+    if person.name_key in keys:
+        at = keys.index(person.name_key)
+        return list(party.words[:at]), list(party.words[at + 1 :])
+
+    for at, word in enumerate(party.words):
+        before, name, after = word.partition(person.name)
+        is_longer_name = any(len(rest) == 1 and not rest.isascii() and rest not in _SEXES for rest in (before, after))
+        if name and not (is_longer_name or name.isascii() or "·" in word):
+            return [*party.words[:at], *filter(None, [before])], [*filter(None, [after]), *party.words[at + 1 :]]
+    return None
+
+
+def _names_somebody_else(word: str, person: Person, neighbours: Sequence[Person]) -> bool:
+    """Return whether a word is a name that is not the resident's; 王阿姨 or 桂芳 beside 王桂芳 is her own."""
+    if word in person.name:
+        return False
+    if any(word == other.name[1:] and len(word) > 1 for other in neighbours if other.place_id == person.place_id):
+        return True
+    if word in _SEXES:
+        return person.sex not in {"", _SEXES[word]}
+
+    titled = _SURNAME.fullmatch(word)
+    if titled and (titled[1] or titled[2]) in person.name:
+        return bool(titled[2] and person.sex and _NOT_FOR[person.sex].search(word))
+    if titled:
+        return starts_with_surname(f"{titled[1] or titled[2]}某") or word == "阿姨"
+    return may_be_personal_name(word)
+
+
+def _may_name_another_person(
+    party: SignUpParty, person: Person, neighbours: Sequence[Person], *, confirmed: bool
+) -> bool:
+    """Return whether a sign-up line has a word that may mean somebody other than the matched resident.
+
+    Once the door or telephone has `confirmed` her, only the mention of a person counts. Before that, only a
+    nickname such as 岁月静好 passes, which WeChat puts first.
+    """
+    before, after = _split_words_at_name(party, person) or ([], [])
+    if not confirmed:
+        return bool(after) or any(
+            _LIKE_A_NAME.fullmatch(word) or starts_with_surname(word) or _ELSEWHERE.search(word) for word in before
+        )
+
+    return (
+        any(person.name in word for word in party.joined)
+        or any(_names_somebody_else(word, person, neighbours) for word in (*before, *after))
+        or any(mentions_company(word, follows_name=False) for word in before)
+        or any(mentions_company(word, follows_name=True) for word in after)
     )
 
 
 def _match_by_full_name(
-    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person]
+    party: SignUpParty, named: list[Person], by_phone: list[Person], mentioned: list[Person], near: list[Person]
 ) -> LineMatch:
     """Match a pasted line that contains the full name of at least one resident."""
     fitting = [one for one in named if one in by_phone] or named
@@ -96,15 +145,18 @@ def _match_by_full_name(
         return LineMatch(question=_("同名的有几位。") if fitting else _("门牌和档案里的不一样。"))
     person = fitting[0]
     confirmed = bool(party.door) or person in by_phone
-    if _may_name_another_person(party, person, confirmed=confirmed) or any(
-        len(one.name_key) > 2 and one.name_key not in person.name_key for one in mentioned
+    if _may_name_another_person(party, person, near, confirmed=confirmed) or any(
+        (len(one.name_key) > 2 or one.place_id == person.place_id) and one.name_key not in person.name_key
+        for one in mentioned
     ):
         return LineMatch(question=_("还写着别的名字或昵称。"))
     if by_phone and all(one.place_id != person.place_id for one in by_phone):
         return LineMatch(question=_("这个电话是另一户居民的。"))
     if party.phone and person.phone and not confirmed:
         return LineMatch(question=_("电话和档案里的不一样。"))
-    return LineMatch(resident=person)
+
+    before, after = _split_words_at_name(party, person) or ([], [])
+    return LineMatch(resident=person, remarks=(*before, *after))
 
 
 def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[int]) -> LineMatch:
@@ -118,12 +170,14 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[
     near = [*by_phone, *(one for one in people if one.place_id in doors)]
     near.sort(key=lambda one: one.name[0] not in surnames)
     within_words = [one for one in people if one.name_key in keys]
+    # A name that is joined to other words counts only where the door or telephone is hers too.
+    named = named or [one for one in within_words if one in near and _split_words_at_name(party, one)]
     candidates = tuple(dict.fromkeys([*sorted(named, key=lambda one: one not in near), *within_words, *near]))[:MOST]
     same_surname = [one for one in dict.fromkeys(near) if one.name[0] in surnames]
     if party.for_another:
         found = LineMatch(question=_("像是替别人报的。"))
     elif named:
-        found = _match_by_full_name(party, named, by_phone, within_words)
+        found = _match_by_full_name(party, named, by_phone, within_words, near)
     elif (
         len(words) == len(same_surname) == 1
         and same_surname[0] in by_phone
@@ -137,7 +191,7 @@ def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[
         found = LineMatch(question=_("写着不止一个名字。"))
     else:
         found = LineMatch(question="" if words else _("没有写名字。"))
-    return LineMatch(found.resident, found.question, candidates)
+    return replace(found, candidates=candidates)
 
 
 def match_signups_to_residents(parties: Sequence[SignUpParty], within: str, viewer: Viewer) -> list[LineMatch]:

@@ -69,10 +69,15 @@ class NewPastedLine:
         ]
 
     @property
+    def names(self) -> list[str]:
+        """The names on a line that has several, without remarks that only look like one."""
+        return [name for name in self.entry.party.names if name not in self.match.remarks]
+
+    @property
     def named_guests(self) -> list[str]:
         """The names that match no resident, on a pasted sign-up line that names several people."""
         residents = {one.name_key for one in self.match.candidates}
-        return [name for name in self.entry.party.names if build_name_key(name) not in residents]
+        return [name for name in self.names if build_name_key(name) not in residents]
 
     @property
     def everybody(self) -> list[Person | GuestDetails]:
@@ -92,11 +97,11 @@ class NewPastedLine:
         party: list[Person | GuestDetails] = [one for one in self.match.candidates if str(one.uuid) == answer]
         if answer == ALL_NAMED:
             party += self.everybody
-        elif not party and said.names and size > 1:
-            party.append(GuestDetails(f"{said.names[0]} {said.door}".strip(), said.phone))
+        elif not party and self.names and size > 1:
+            party.append(GuestDetails(f"{self.names[0]} {said.door}".strip(), said.phone))
         party = party or [GuestDetails(self.guest_name, said.phone)]
         chosen = {build_name_key(one.name.partition(" ")[0]) for one in party}
-        others = [name for name in said.names if build_name_key(name) not in chosen]
+        others = [name for name in self.names if build_name_key(name) not in chosen]
         party += [GuestDetails(name) for name in others[: max(size - len(party), 0)]]
         return party + [GuestDetails(f"{party[0].name}的同行人{n}") for n in range(1, size - len(party) + 1)]
 
@@ -110,6 +115,7 @@ class PastePlan:
     vanished: dict[str, str]  # names by line key
     other: tuple[str, ...]
     withdrawn: dict[str, str] = field(default_factory=dict)  # the same for those who added a line such as 请假
+    lines: dict[str, SignUpLine] = field(default_factory=dict)  # every line of this paste, by its key
 
 
 def _hash_pasted_lines(entries: Sequence[SignUpLine]) -> list[str]:
@@ -143,7 +149,8 @@ def _preselect_choice_for_pasted_line(
     if match.resident in taken:
         return SKIP, _("这位居民已经在名单上，或者上面写过。"), True
     if match.resident:
-        return str(match.resident.uuid), "", False
+        remark = _("“%(words)s”当作备注或昵称。") % {"words": " ".join(match.remarks)} if match.remarks else ""
+        return str(match.resident.uuid), remark, False
     if name and (build_name_key(name + party.door) in taken or (name in taken and not match.candidates)):
         return "", _("已经有同名的人报过名。"), True
     return "" if match.question else GUEST, match.question, False
@@ -161,7 +168,7 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
     said, first = entry.party, party[0]
-    if said.doubt or said.for_another or said.names or said.size != len(party):
+    if said.doubt or said.for_another or (said.names and not match.resident) or said.size != len(party):
         return False
     if match.resident or match.candidates:
         return match.resident is not None and match.resident == first.person
@@ -218,6 +225,7 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
         known=[(entry, keys[at] in parties) for at, entry in enumerate(read.entries) if at not in matches],
         vanished={key: _join_member_names(parties[key]) for key in gone},
         other=read.other,
+        lines=dict(zip(keys, read.entries, strict=True)),
         withdrawn={
             key: _join_member_names(party)
             for key, party in parties.items()

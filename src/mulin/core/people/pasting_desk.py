@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
+from mulin.core.parsing.sign_up_lists import SignUpLine
 from mulin.core.people import disambiguation
 from mulin.core.people.pasted_lists import ALL_NAMED, GUEST, SKIP, NewPastedLine, PasteTarget, plan_pasted_signups
 from mulin.core.people.queries import build_namesake_details
@@ -181,8 +182,12 @@ def serve_signup_paste_page(
     *,
     note: Text,
     options: Mapping[str, forms.Field] | None = None,
+    record_lines: Callable[[Mapping[str, SignUpLine]], None] | None = None,
 ) -> HttpResponse:
-    """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission."""
+    """Serve the page that pastes a chat sign-up list into a list; the caller has checked the permission.
+
+    `record_lines` is given every line of a saved paste by its key, also those that were pasted before.
+    """
 
     def build_form(*sent: Any, pasted: str = "") -> SignUpListForm:
         skipped = _list_skipped_line_keys(_build_skipped_line_token_prefix(request)) if sent or pasted else set()
@@ -191,8 +196,13 @@ def serve_signup_paste_page(
         )
 
     def preview_or_save_lines(form: SignUpListForm) -> HttpResponse | None:
-        if form.is_previewed and _save_pasted_lines(request, form, target):
-            return None
+        if form.is_previewed:
+            all_saved = _save_pasted_lines(request, form, target)
+            if record_lines and form.plan:
+                record_lines(form.plan.lines)
+            if all_saved:
+                return None
+
         preview = build_form(pasted=form.cleaned_data["text"])
         require(preview.plan and (preview.plan.new or preview.plan.known), _("没有找到报名的行。请把整段接龙贴进来。"))
         return render_action(request, subject, replace(action, button=_("确认加入名单")), "", preview)

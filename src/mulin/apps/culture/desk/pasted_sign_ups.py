@@ -17,13 +17,18 @@ from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.apps.culture.queries.sign_up_lists import group_sign_ups_into_parties
 from mulin.core.gate import Viewer
+from mulin.core.parsing.sign_up_lines import choose_written_name
+from mulin.core.parsing.sign_up_lists import SignUpLine
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lists import SignUpListMember
 from mulin.core.people.pasting_desk import serve_signup_paste_page
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ActionSubject, Link
+
+LONGEST_LINE_NAME = 60
 
 
 @dataclass(frozen=True)
@@ -63,7 +68,25 @@ class SignUpTarget:
         rows = self._select_sign_ups().filter(line_key=line_key)
         for code in dict.fromkeys(rows.values_list("code", flat=True)):
             sign_ups.cancel_sign_up(code=code, **self._build_action_arguments())
-        rows.update(line_key="")
+        rows.update(line_key="", line_number=None, line_name="")
+
+    def record_lines(self, lines: Mapping[str, SignUpLine]) -> None:
+        """Store the number and name of each sign-up's line, by which the group will read the draw."""
+        rows = list(self._select_sign_ups().exclude(line_key="").select_related("person"))
+        numbers_in_use = {line.number for line in lines.values()}
+
+        for party in group_sign_ups_into_parties(rows):
+            line = lines.get(party[0].line_key)
+            is_erased = any(row.person is None and not row.name for row in party)
+            for row in party:
+                if line:
+                    written_name = choose_written_name(line.party, [member.who for member in party])
+                    row.line_number = line.number
+                    row.line_name = "" if is_erased else written_name[:LONGEST_LINE_NAME]
+                elif row.line_number in numbers_in_use:  # her line has vanished, and another has moved up
+                    row.line_number = None
+
+        SignUp.objects.bulk_update(rows, ["line_number", "line_name"], batch_size=100)
 
 
 @declare_page_access(verb=RUN_PERMISSION, post=True)
@@ -82,4 +105,5 @@ def paste_sign_ups(request: Request, number: str, order: int | None = None) -> H
         parent=Link(row.title, reverse("culture:keep", args=[number])),
     )
     note = _("按接龙的先后报名，姓名不公开。来宾以后可以和居民档案合并。")
-    return serve_signup_paste_page(request, subject, SignUpTarget(row, occasion, request.viewer), note=note)
+    target = SignUpTarget(row, occasion, request.viewer)
+    return serve_signup_paste_page(request, subject, target, note=note, record_lines=target.record_lines)

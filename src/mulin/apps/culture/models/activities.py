@@ -162,6 +162,8 @@ class SignUp(models.Model):
     line_key = models.CharField(
         max_length=32, blank=True, default=""
     )  # of the line of a pasted 接龙 that she came from
+    line_number = models.PositiveSmallIntegerField(null=True, blank=True)  # of that line, at the latest paste
+    line_name = models.CharField(max_length=60, blank=True, default="", db_default="")  # as she wrote it there
     door = models.CharField(max_length=60, blank=True, default="", db_default="")
     secret_mac = models.CharField(max_length=64, blank=True, default="", db_default="")
     unchecked = models.BooleanField(default=False, db_default=False)

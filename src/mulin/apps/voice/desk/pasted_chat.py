@@ -21,6 +21,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.forms.fields import PhotosField
+from mulin.apps.voice.group_replies import PASTED_KEY_PREFIX
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
 from mulin.core.forms.fields import MomentField
@@ -56,7 +57,8 @@ class ChatMessageRow:
 
 def _build_chat_message_dedup_key(message: ChatMessage) -> str:
     return (
-        "group:" + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
+        PASTED_KEY_PREFIX
+        + salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()[:32]
     )
 
 
@@ -180,7 +182,7 @@ def paste_group_chat(request: Request) -> HttpResponse:
         TITLE,
         preview_or_record,
         build_form,
-        note=_("只保存勾选的消息，来源记为“微信群”。在诉求的页面上按“发到群里”，可以把编号回给群里。"),
+        note=_("只保存勾选的消息，来源记为“微信群”。在诉求的页面上按“发到群里”，可以把答复和进展回给群里。"),
         success="",
         button=_("登记勾选的消息") if request.POST.get("previewed") else _("下一步：核对"),
         fields="voice/chat_fields.html",

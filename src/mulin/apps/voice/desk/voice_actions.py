@@ -25,6 +25,7 @@ from mulin.apps.voice.forms import (
     TransferVoiceForm,
     build_single_textarea_form,
 )
+from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories, response_classes, routes, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
@@ -125,7 +126,8 @@ class VoiceActions:
                     raise
                 raise Refusal(_("这一条同事刚处理过，您写的没有存。")) from refusal
             messages.success(self.request, message, extra_tags=f"draft-open-{self.number}")
-            return self._find_next_url(url)
+            is_reply_to_send = url == reverse("group-post", args=[self.number])
+            return url if is_reply_to_send else self._find_next_url(url)
 
         return run_and_redirect
 
@@ -176,13 +178,17 @@ class VoiceActions:
         message = _("%(number)s 已归入 %(into)s。") % {"number": self.number, "into": into}
         return message, reverse("voice:matter_desk", args=[into])
 
+    def _get_url_after_reply(self) -> str:
+        """Return the list, or for a pasted report its reply for the group, since its writer has no receipt."""
+        return reverse("group-post", args=[self.number]) if is_pasted_from_group(self.voice) else reverse("voice:pile")
+
     def _answer_directly(self, data: dict[str, Any]) -> tuple[str, str]:
         intake.answer_voice_directly(number=self.number, text=data["text"], by=self.viewer, now=self.now)
-        return _("%(number)s 已答复。") % {"number": self.number}, reverse("voice:pile")
+        return _("%(number)s 已答复。") % {"number": self.number}, self._get_url_after_reply()
 
     def _refer_elsewhere(self, data: dict[str, Any]) -> tuple[str, str]:
         intake.refer_voice_elsewhere(number=self.number, where=data["text"], by=self.viewer, now=self.now)
-        return _("%(number)s 已转外部门。") % {"number": self.number}, reverse("voice:pile")
+        return _("%(number)s 已转外部门。") % {"number": self.number}, self._get_url_after_reply()
 
     def _transfer_to_community(self, data: dict[str, Any]) -> tuple[str, str]:
         location.transfer_voice_to_community(number=self.number, by=self.viewer, now=self.now, **data)

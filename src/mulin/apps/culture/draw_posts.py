@@ -1,0 +1,106 @@
+"""The chat-group post that tells those who signed up in the group (接龙) whether they have a place."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from django.db.models import F
+from django.utils.translation import gettext as _
+
+from mulin.apps.culture import policies
+from mulin.apps.culture.models import Activity, SignUp
+from mulin.apps.culture.queries import sign_up_lists
+from mulin.apps.culture.queries.activities import ACTIVE, ActivityDetails
+from mulin.core.gate import Viewer
+from mulin.core.publications.group_posts import GroupPost
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Thread
+
+Party = Sequence[SignUp]
+State = SignUp.State
+
+
+def _describe_party(party: Party) -> str:
+    """Return what the people of one sign-up know it by: their line of the pasted list, else their code."""
+    row = party[0]
+    if row.line_name and row.line_number is not None:
+        label = f"{row.line_number}. {row.line_name}"
+    elif row.line_number is not None:
+        label = _("接龙第 %(n)s 行") % {"n": row.line_number}
+    else:
+        label = row.line_name or _("报名号 %(code)s") % {"code": row.code}
+
+    if len(party) == 1:
+        return label
+    return _("%(who)s（%(n)s 位）") % {"who": label, "n": len(party)}
+
+
+def _is_known_by_line(party: Party) -> bool:
+    return bool(party[0].line_name) or party[0].line_number is not None
+
+
+def _describe_in_list_order(parties: Sequence[Party]) -> str:
+    """Return the pasted lines in the order of the list, then the codes of everybody else on one line."""
+    pasted = [party for party in parties if _is_known_by_line(party)]
+    pasted.sort(key=lambda party: (party[0].line_number is None, party[0].line_number or 0))
+    lines = [_describe_party(party) for party in pasted]
+
+    if codes := sorted(party[0].code for party in parties if not _is_known_by_line(party)):
+        lines.append(_("报名号 %(code)s") % {"code": _("、").join(codes)})
+    return "\n".join(lines)
+
+
+def _list_result_facts(activity: Activity, parties: Sequence[Party]) -> list[tuple[str, str]]:
+    """Return who stands where today, so that the post can be sent again after somebody has left."""
+    placed = [party for party in parties if party[0].state == State.IN]
+    offered = [party for party in parties if party[0].state == State.OFFERED]
+    waiting = [party for party in parties if party[0].state == State.WAITING]
+
+    if activity.day_code:
+        lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
+        won_codes = {lot.ticket.code for lot in lots if lot.placed}
+        facts = [
+            (_("抽中的"), _describe_in_list_order([party for party in placed if party[0].code in won_codes])),
+            (_("后来补上的"), _describe_in_list_order([party for party in placed if party[0].code not in won_codes])),
+        ]
+    else:
+        facts = [(_("有名额"), _describe_in_list_order(placed))]
+
+    facts.append((_("轮到了，请给社区回个话"), _describe_in_list_order(offered)))
+    facts.append((_("候补，按先后"), "\n".join(_describe_party(party) for party in waiting)))
+    return [(label, value) for label, value in facts if value]
+
+
+def build_result_posts_for_group(thread: Thread, viewer: Viewer, now: datetime) -> Iterator[GroupPost]:
+    """Yield, for an organiser, the allotted places by the numbers and names that people wrote in the group."""
+    activity = Activity.objects.select_related("thread", "leader", "parent__leader").get(thread=thread)
+    is_allotted = bool(activity.closed_on) and activity.stage != Activity.Stage.CLOSED
+    if not (is_allotted and policies.may_run_activity(viewer, activity, to_local_date(now))):
+        return
+
+    # Who was given a reserved place is nobody else's business.
+    rows = activity.sign_ups.filter(occasion=None, kept=False, state__in=ACTIVE).select_related("person")
+    parties = sign_up_lists.group_sign_ups_into_parties(rows.order_by(F("rank").asc(nulls_last=True), "pk"))
+    pasted = [party for party in parties if _is_known_by_line(party)]
+    if not (pasted and ActivityDetails(activity, now).open):
+        return
+
+    if activity.day_code:
+        counts = {"n": activity.sign_ups.filter(slips__gt=0).count(), "places": activity.drawn_for}
+        summary = _("%(n)s 位报名，抽 %(places)s 个名额。") % counts
+    else:
+        summary = _("报名截止时名额够用，不用抽签。")
+    lines = [summary, _("名字前面是接龙里的序号。")]
+    if len(pasted) < len(parties):
+        lines.append(_("不是在接龙里报的，请对一对报名条上的号。"))
+
+    yield GroupPost(
+        name="draw",
+        kind=_("抽签结果") if activity.day_code else _("报名结果"),
+        title=activity.title,
+        text="\n".join(lines),
+        facts=_list_result_facts(activity, parties),
+        call=_("看详情"),
+        people=[row.person.uuid for party in pasted for row in party if row.person],
+    )
