@@ -1,6 +1,7 @@
 """The site-wide search page.
 
 `views` shows it, `sources` declares the searchable kinds of row, `querysets` filters each, and `query` runs them.
+`answers` answers a question from the public `directory`, once `question` has read it with `everyday_words`.
 """
 
 from mulin.portal.search.views import RESULTS_PER_PAGE, RESULTS_PER_SECTION, show_search_results

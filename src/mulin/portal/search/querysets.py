@@ -13,6 +13,9 @@ from mulin.apps.care.models import Contact
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.diary.search import DIARY, get_author_search_tags
 from mulin.apps.nearby.models import Errand
+from mulin.apps.press.models import Article
+from mulin.apps.press.models import Kind as ArticleKind
+from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.search import MATTER
@@ -28,10 +31,12 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.engines.text.query_parsing import broaden_search_question
 from mulin.portal.public_pages import PAGES
+from mulin.portal.search.question import list_subject_words, parse_everyday_words
 
 NUMBER = "thread__number"
 NUMBERS = (NUMBER, "number")  # columns in which no Chinese word need be looked for
 _LATIN = re.compile("[0-9A-Za-z]")
+SHORTEST_TELLING_WORD = 3  # a shorter word turns up in many a text that is about something else
 MOST_UNITS = 3  # words that fit more units name a kind of unit, not a firm
 KINDS_WITH_OWN_SOURCE = (
     "voice",
@@ -92,8 +97,22 @@ def search_facilities(viewer: Viewer, words: str) -> QuerySet[Facility]:
 def search_services_at_facilities(viewer: Viewer, words: str) -> QuerySet[Errand]:
     there = gate.filter_visible(Facility.objects.filter(build_valid_today_filter()), viewer, "search")
     return Errand.objects.filter(
-        _build_words_or_phone_filter(words, "name", "name_en", "papers", "papers_en"), facility__in=there
+        _build_words_or_phone_filter(words, "name", "name_en", "other_names", "papers", "papers_en"), facility__in=there
     )
+
+
+def search_notices_by_subject(_viewer: Viewer, words: str) -> QuerySet[Article]:
+    """Search the published notices for a question's subjects, by any of their everyday words."""
+    subjects = parse_everyday_words(words).subjects
+    rows = list_published_articles("", timezone.now(), kinds=[ArticleKind.NOTICE])
+    for subject in subjects:
+        mentions = Q(pk__in=[])
+        for word in list_subject_words(subject):
+            mentions |= Q(title__contains=word)
+            if len(word) >= SHORTEST_TELLING_WORD:
+                mentions |= Q(blocks__contains=word)
+        rows = rows.filter(mentions)
+    return rows if subjects else rows.none()
 
 
 def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:

@@ -47,6 +47,7 @@ from mulin.portal.search.querysets import (
     search_matters,
     search_matters_by_responsible_unit,
     search_matters_in_other_communities,
+    search_notices_by_subject,
     search_public_units,
     search_services_at_facilities,
     search_units,
@@ -240,6 +241,9 @@ FOR_ALL = (
     ),
     UNITS,
     HELD,
+)
+NOTICES_BY_SUBJECT = replace(
+    next(source for source in FOR_ALL if source.code == "articles"), find=search_notices_by_subject
 )
 FOR_STAFF = (
     replace(

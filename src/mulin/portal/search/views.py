@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
+from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
@@ -22,7 +23,9 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.surveys.models import Survey
 from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
+from mulin.apps.voice.queries.emergency_phones import DangerAdvice, build_danger_advice
 from mulin.apps.voice.queries.voices import match_speaker_phone, match_unregistered_speaker
+from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -30,7 +33,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.people import phone as phones
 from mulin.core.people import queries as people
 from mulin.core.people.models import Person
-from mulin.core.places.queries import get_community_path
+from mulin.core.places.queries import find_subdistrict, get_community_path, list_cached_communities
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
@@ -39,13 +42,18 @@ from mulin.engines.text.excerpts import ExcerptPart, build_search_excerpt
 from mulin.engines.text.query_parsing import broaden_search_question, parse_search_question
 from mulin.engines.text.tokens import normal
 from mulin.portal.public_pages import get_thread_link
+from mulin.portal.search.answers import Answer, answer_question
 from mulin.portal.search.query import SearchSource, search_all_sources
-from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
+from mulin.portal.search.question import Intent, Reading, parse_everyday_words
+from mulin.portal.search.sources import FOR_ALL, FOR_STAFF, NOTICES_BY_SUBJECT
 from mulin.portal.templatetags.mulin import day
 
 RESULTS_PER_SECTION, RESULTS_PER_PAGE, MAX_PAGES = 5, 20, 50  # results of a section, of a page, and how many pages
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
 PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
+EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))
+# These hold what was once discussed or decided, which answers no question about how to get something done.
+RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
 PLACE_FIELDS = ("place__kind", "place__name", "place__name_en")
 MATTER_FIELDS = ("title", "description", "opened_at", "thread__number", "holder__name", "holder__name_en")
 VOICE_FIELDS = ("state", "where", "channel", "heard_at", "thread__number", "words__text", *PLACE_FIELDS)
@@ -177,7 +185,11 @@ def _run_staff_search_for_section(
 
 
 def _get_visitor_community_path(request: Request) -> str:
-    """Return the path of the community where the visitor works or lives; "" for an anonymous visitor."""
+    """Return the path of the community where the visitor says she lives, else works or lives; "" if unknown."""
+    for community in list_cached_communities():
+        if community.code == request.GET.get("community"):
+            return community.path
+
     grants = request.viewer.grants
     path = grants[0].path if grants else getattr(request.user, "home", "")
     return get_community_path(path) if path else ""
@@ -220,6 +232,69 @@ def _search_all_sections(
     ]
 
 
+def _keep_hits_about_the_words(shown: Sequence[SectionResults]) -> list[SectionResults]:
+    """Keep the hits that have a search word in their heading; a long text may have any word by the way."""
+    narrowed = [
+        replace(results, hits=[hit for hit in results.hits if any(part.found for part in hit.head)])
+        for results in shown
+    ]
+    return [results for results in narrowed if results.hits]
+
+
+def _search_with_retries(
+    sections: Sequence[StaffSearchSection],
+    sources: Sequence[SearchSource],
+    request: Request,
+    words: str,
+    question: Reading,
+) -> tuple[list[SectionResults], str]:
+    """Search for the words as typed, else once more in a looser form; return the results and the words used."""
+    if shown := _search_all_sections(sections, sources, request, words):
+        return shown, words
+
+    is_question = bool(question.keywords) and question.is_question
+    looser = " ".join(question.keywords) if is_question else broaden_search_question(words)
+    if parse_search_question(looser) == parse_search_question(words):
+        looser = broaden_search_question(words)
+    if parse_search_question(looser) == parse_search_question(words):
+        return [], words
+
+    shown = _search_all_sections(sections, sources, request, looser)
+    return _keep_hits_about_the_words(shown) if is_question and not sections else shown, looser
+
+
+def _fit_results_to_answer(
+    shown: Sequence[SectionResults], answer: Answer, request: Request, words: str
+) -> list[SectionResults]:
+    """Leave out what repeats a resident's answer or is beside it, and add the notices on its subject."""
+    question = answer.question
+    left_out = answer.covered
+    if answer.cards and question.is_question:
+        shown = _keep_hits_about_the_words(shown)
+        left_out |= RECORD_SECTIONS
+    if answer.cards and question.intents & {Intent.PHONE, Intent.HOURS, Intent.WHO, Intent.TROUBLE}:
+        left_out |= {"articles"}  # notices come back below; stories stay out
+    if answer.is_direct and question.intents & {Intent.PHONE, Intent.HOURS}:
+        left_out |= {"matters", "held"}
+    shown = [results for results in shown if results.section.code not in left_out]
+
+    if question.subjects and not any(results.section.code == NOTICES_BY_SUBJECT.code for results in shown):
+        (notices,) = _search_sources_into_result_sections([NOTICES_BY_SUBJECT], request, words, 0, RESULTS_PER_SECTION)
+        if notices.hits:
+            shown.insert(0, replace(notices, more=False))
+    return shown
+
+
+def _find_danger_advice(words: str, home: str) -> DangerAdvice | None:
+    """Return whom to ring if the words tell of a danger; somebody in a hurry types into the first box she sees."""
+    danger = detect_danger(words)
+    if danger is None:
+        return None
+
+    street = find_subdistrict()
+    return build_danger_advice(danger, home or (street.path if street else ""))
+
+
 @declare_page_access(everybody=True)
 def show_search_results(request: Request) -> HttpResponse:
     """Show search results: the first few of each kind, or a page of one kind."""
@@ -238,6 +313,9 @@ def show_search_results(request: Request) -> HttpResponse:
     asked = request.GET.get("page", "")
     number = min(max(int(asked), 1), MAX_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
     meant = words
+    answer = None
+    home = _get_visitor_community_path(request)
+    community = next((one for one in list_cached_communities() if one.path == home), None)
     if not normal(words):
         shown = []
     elif own:
@@ -247,16 +325,28 @@ def show_search_results(request: Request) -> HttpResponse:
             others, request, words, (number - 1) * RESULTS_PER_PAGE, RESULTS_PER_PAGE
         )
     else:
-        shown = _search_all_sections(sections, sources, request, words)
-        # Nothing was found: try once more with a looser form of the query, if it differs.
-        if not shown and parse_search_question(looser := broaden_search_question(words)) != parse_search_question(
-            words
-        ):
-            shown, meant = _search_all_sections(sections, sources, request, looser), looser
+        question = parse_everyday_words(words)
+        shown, meant = _search_with_retries(sections, sources, request, words, question)
+        # Staff mostly look for a person or a record, and get an answer only when they ask a question.
+        if not works or question.intents or (question.subjects and not shown):
+            answer = answer_question(words, viewer=viewer, home=community.path if community else "", now=timezone.now())
+        if answer and answer.is_referral and shown and not (question.subjects and question.is_question):
+            answer = Answer(question)  # she looked for a word or a name, and found it
+        if answer and not works:
+            shown = _fit_results_to_answer(shown, answer, request, words)
+
+    has_answer = bool(answer and answer.cards)
+    may_choose_community = answer and (answer.depends_on_community or (has_answer and "community" in request.GET))
     context = {
         "words": words,
         "meant": meant,
-        "none": normal(words) and not shown,
+        "none": normal(words) and not (shown or has_answer),
+        "answer": answer,
+        "advice": None if works else _find_danger_advice(words, home),
+        "home": home,
+        "community_code": community.code if community else "",
+        "communities": list_cached_communities() if may_choose_community and not works else [],
+        "examples": EXAMPLE_QUESTIONS,
         "shown": shown,
         "chosen": bool(own or others),
         "number": number,

@@ -90,6 +90,8 @@ class FacilitySchedule:
         def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
                 for raw in wanted:
+                    if code not in raw.get("communities", [code]):
+                        continue
                     texts = {name: "\n".join(raw[name]) for name in ("papers", "papers_en")}
                     names = {name: raw[name] for name in ("name", "name_en")}
                     errands.add_facility_errand(facility=station, by=by, now=now, **names, **texts)

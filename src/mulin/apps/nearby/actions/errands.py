@@ -30,6 +30,7 @@ def add_facility_errand(
     now: datetime,
     name_en: str = "",
     papers_en: str = "",
+    other_names: str = "",
     key: str = "",
 ) -> None:
     """Add an errand that can be done at a facility, with the papers to bring, one a line."""
@@ -43,6 +44,7 @@ def add_facility_errand(
             facility=facility,
             name=kept,
             name_en=name_en[:120],
+            other_names=other_names.strip()[:200],
             papers=papers.strip()[:MAX_PAPERS_LENGTH],
             papers_en=papers_en.strip()[:MAX_PAPERS_LENGTH],
             order=0 if last is None else last + 1,

@@ -136,6 +136,12 @@ class ErrandForm(TokenForm):
     """The form for an errand at a facility and the papers to bring."""
 
     name = forms.CharField(label=_("办事项目名称"), max_length=80, help_text=_("比如：办老年卡"))
+    other_names = forms.CharField(
+        label=_("居民的其他叫法"),
+        required=False,
+        max_length=200,
+        help_text=_("用顿号隔开，居民按这些叫法也能搜到。常见的叫法不用写。"),
+    )
     papers = forms.CharField(
         label=_("所需材料"),
         required=False,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import uuid
 
 from django.db import models
@@ -19,6 +20,7 @@ class Errand(models.Model):
     facility = models.ForeignKey("places.Facility", on_delete=models.CASCADE, related_name="errands")
     name = models.CharField(max_length=80)
     name_en = models.CharField(max_length=120, blank=True)
+    other_names = models.CharField(max_length=200, blank=True, default="", db_default="")  # what residents call it
     papers = models.TextField(blank=True)
     papers_en = models.TextField(blank=True)
     order = models.PositiveSmallIntegerField(default=0)
@@ -33,6 +35,10 @@ class Errand(models.Model):
     def title(self) -> str:
         """Return the errand's name in the visitor's language, if there is a translation."""
         return language.choose_localized_name(self.name, self.name_en)
+
+    def list_other_names(self) -> list[str]:
+        """Return what else residents call the errand, for the search."""
+        return [name for name in re.split(r"[\s,，、;；/]+", self.other_names) if name]
 
     @property
     def to_bring(self) -> list[str]:

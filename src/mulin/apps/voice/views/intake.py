@@ -129,6 +129,9 @@ def submit_resident_voice(request: Request) -> HttpResponse:
         initial = {"community": find_community_of_path(thread.place_path), "words": words}
     elif facility:
         initial = {"community": find_community_of_path(facility.place_path), "where": facility.title}
+    elif question := request.GET.get("question", "").replace("\x00", ""):  # the search had no answer to it
+        home = list_communities().filter(code=request.GET.get("community", "").replace("\x00", "")).first()
+        initial = {"community": home, "words": question, "kind": VoiceKind.NEED}
     files = request.FILES or None
     form = ResidentVoiceForm(
         request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial

@@ -1,0 +1,269 @@
+"""Answering a resident's question from the public directory, or else saying whom to ask."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.queries.categories import get_all_categories
+from mulin.apps.voice.queries.routes import list_assignment_routes_in_force
+from mulin.apps.voice.rules.routing import choose_assignment_route
+from mulin.core.gate import Viewer
+from mulin.core.places.queries import get_community_path, get_community_title
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.days import to_local_date
+from mulin.engines.text.tokens import normal
+from mulin.portal.search import directory
+from mulin.portal.search.directory import Listing, PlaceNames, Section
+from mulin.portal.search.everyday_words import COMMITTEE, COUNTER, OFFICE, PROPERTY
+from mulin.portal.search.question import SUBJECTS, Intent, Reading, parse_everyday_words, parse_listed_name
+
+MOST_CARDS = 4
+SHOWN_ROWS = 3  # of a card; the others are folded away
+MOST_ROWS = 20
+LEAST_FIT = 0.5  # the share of a question that a listing must cover
+UNKNOWN_WORD_WEIGHT = 0.3  # beside a known subject, which weighs 1
+
+
+@dataclass(frozen=True)
+class AnswerRow:
+    """A listing as it is shown, with the name of its community where its own name does not say it."""
+
+    listing: Listing
+    community: str
+
+
+@dataclass(frozen=True)
+class AnswerCard:
+    """The listings that give one answer, such as the counters for one errand."""
+
+    heading: str
+    detail: str
+    rows: Sequence[AnswerRow]
+    folded_rows: Sequence[AnswerRow]
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What the directory says to a question.
+
+    It `is_direct` if the listings are what was asked for, and `is_referral` if they are only whom to ask; otherwise
+    they are something like it. `covered` are the codes of the search sections that would only repeat it.
+    """
+
+    question: Reading
+    cards: Sequence[AnswerCard] = ()
+    is_direct: bool = False
+    is_referral: bool = False
+    covered: frozenset[str] = frozenset()
+    depends_on_community: bool = False
+
+
+def _measure_word_in_text(word: str, text: str) -> float:
+    """Return the share of a word's characters that a text has in pairs; a Latin word counts only whole."""
+    if word in text:
+        return 1
+    if word.isascii():
+        return 0
+    covered = {at + offset for at in range(len(word) - 1) if word[at : at + 2] in text for offset in (0, 1)}
+    return len(covered) / len(word)
+
+
+def _measure_fit(question: Reading, listing: Listing) -> float:
+    """Return the share of a question that a listing covers, from 0 to 1."""
+    unknown_fit = 0.0
+    if question.unknown:
+        text = normal(" ".join(listing.names))
+        matched = sum(_measure_word_in_text(word, text) * len(word) for word in question.unknown)
+        unknown_fit = matched / sum(map(len, question.unknown))
+    if not question.subjects:
+        return unknown_fit
+
+    unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
+    shared = len(question.subjects & listing.subjects)
+    return (shared + unknown_weight * unknown_fit) / (len(question.subjects) + unknown_weight)
+
+
+def _is_about_more(question: Reading, listing: Listing) -> bool:
+    """Return whether a listing is mainly about something else, as 菜场公厕 is to a question about the 菜场."""
+    if listing.category:
+        return bool(question.subjects) and not question.subjects & parse_listed_name(listing.category).subjects
+    return bool(listing.subjects) and not any(
+        reading.subjects <= question.subjects for reading in listing.readings if reading.subjects
+    )
+
+
+def _prefer(listings: Sequence[Listing], preferred: Sequence[Listing]) -> list[Listing]:
+    return list(preferred or listings)
+
+
+def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple[list[Listing], bool]:
+    """Return the listings that fit a question best, and whether they fit all of it."""
+    if Intent.TROUBLE in question.intents:  # 公厕太脏 does not ask the way to a toilet
+        listings = [listing for listing in listings if listing.section != Section.PLACES]
+
+    fits = [(_measure_fit(question, listing), listing) for listing in listings]
+    best_fit = max((fit for fit, _listing in fits), default=0)
+    if best_fit < LEAST_FIT or (best_fit == LEAST_FIT and not question.subjects):
+        return [], False
+
+    best = [listing for fit, listing in fits if fit == best_fit]
+    best = _prefer(best, [listing for listing in best if not _is_about_more(question, listing)])
+    if question.intents & {Intent.PHONE, Intent.HOURS}:
+        best = _prefer(best, [listing for listing in best if listing.section != Section.ERRANDS])
+        helpful = {listing.heading for listing in best if _has_what_was_asked(question, listing)}
+        best = _prefer(best, [listing for listing in best if listing.heading in helpful])
+    if question.steps:
+        same_step = [listing for listing in best if any(question.steps & name.steps for name in listing.readings)]
+        best = _prefer(best, same_step)
+
+    best.sort(key=lambda listing: not any(word in listing.title for word in question.keywords))
+    return best, best_fit == 1 and not (best[0].section == Section.ERRANDS and _is_about_more(question, best[0]))
+
+
+def _serves(listing: Listing, path: str) -> bool:
+    return path.startswith(listing.path) or listing.path.startswith(path)
+
+
+def _choose_category(question: Reading, text: str) -> str:
+    """Return the code of the category of reports whose published keywords a question has most of, or ""."""
+    scores = {
+        category.code: sum(
+            (word in text) + bool(parse_listed_name(word).subjects & question.subjects)
+            for word in category.words.split()
+        )
+        for category in get_all_categories().values()
+        if category.now
+    }
+    best = max(scores, key=lambda code: scores[code], default="")
+    return best if best and scores[best] else ""
+
+
+def _list_routed_bodies(
+    category: str, paths: Sequence[str], listings: Sequence[Listing], now: datetime
+) -> list[Listing]:
+    """Return the bodies to which reports of a category go at some places, or in an estate within them."""
+    routes = list_assignment_routes_in_force(to_local_date(now))
+    estates = {route.place_path for route in routes if route.place_path.startswith(tuple(paths))}
+    chosen = [choose_assignment_route(routes, path, category) for path in {*paths, *estates}]
+    keys = {route.unit for route in chosen if route}
+    return [listing for listing in listings if listing.section == Section.UNITS and listing.key in keys]
+
+
+def _list_by_subject(subjects: set[str], listings: Sequence[Listing]) -> list[Listing]:
+    """Return the bodies and places that are one of the subjects."""
+    question = replace(parse_everyday_words(""), subjects=frozenset(subjects))
+    return [
+        listing
+        for listing in listings
+        if listing.section in (Section.UNITS, Section.PLACES)
+        and subjects & listing.subjects
+        and not _is_about_more(question, listing)
+    ]
+
+
+def _list_whom_to_ask(
+    question: Reading, text: str, paths: Sequence[str], listings: Sequence[Listing], now: datetime
+) -> list[Listing]:
+    """Return who sees to a question's subject: by the routes of reports, by custom, or else the committee."""
+    handlers = {handler for subject in question.subjects for handler in SUBJECTS[subject].handlers}
+    responsible = _list_by_subject(handlers, listings)
+
+    # A route covers a whole category, and would send a question about gas to the waterworks.
+    if handlers <= {PROPERTY} and (category := _choose_category(question, text)):
+        responsible = list(dict.fromkeys([*_list_routed_bodies(category, paths, listings, now), *responsible]))
+
+    unserved = [path for path in paths if not any(_serves(listing, path) for listing in responsible)]
+    committees = _list_by_subject({COMMITTEE}, listings)
+    responsible += [listing for listing in committees if listing.path in map(get_community_path, unserved)]
+    return responsible or _list_by_subject({OFFICE}, listings)
+
+
+def _build_row(listing: Listing) -> AnswerRow:
+    is_local = listing.path.count("/") > 1
+    community = get_community_title(listing.path) if is_local else ""
+    return AnswerRow(listing, "" if community[:2] in listing.title else community)
+
+
+def _build_card(heading: str, detail: str, listings: Sequence[Listing], home: str) -> AnswerCard:
+    near = [listing for listing in listings if home and _serves(listing, home)]
+    ordered = [*near, *(listing for listing in listings if listing not in near)]
+    rows = [_build_row(listing) for listing in ordered[:MOST_ROWS]]
+    shown = min(len(near) or SHOWN_ROWS, SHOWN_ROWS)
+    return AnswerCard(heading, detail, rows[:shown], rows[shown:])
+
+
+def _build_cards(listings: Sequence[Listing], home: str) -> list[AnswerCard]:
+    """Return a card for each heading: those with something at home first, and errands before places."""
+    groups: dict[tuple[str, str], list[Listing]] = {}
+    for listing in sorted(listings, key=lambda row: (not _serves(row, home), list(Section).index(row.section))):
+        groups.setdefault((listing.heading, listing.detail), []).append(listing)
+    return [_build_card(heading, detail, group, home) for (heading, detail), group in groups.items()]
+
+
+def _load_listings(question: Reading, place_names: PlaceNames, viewer: Viewer, now: datetime) -> list[Listing]:
+    listings = [
+        *directory.list_bodies(place_names),
+        *directory.list_places_and_errands(place_names, now),
+        *directory.list_home_services(now),
+        *directory.list_contacts(question.subjects),
+    ]
+    switches = get_feature_switches()
+    return [
+        listing
+        for listing in listings
+        if switches.is_enabled_for(f"search.{listing.section.value}", viewer, listing.path)
+    ]
+
+
+def _has_what_was_asked(question: Reading, listing: Listing) -> bool:
+    lacks_phone = Intent.PHONE in question.intents and not listing.phone
+    lacks_hours = Intent.HOURS in question.intents and not listing.hours
+    return not (lacks_phone or lacks_hours)
+
+
+def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> Answer:
+    """Answer a question from public data; `home` is the visitor's community, unless the question names a place."""
+    place_names = PlaceNames()
+    named_place, text = place_names.split_off_place(words)
+    home = named_place or home
+    question = parse_everyday_words(text)
+
+    if not (question.subjects or question.unknown):
+        if not question.intents:
+            return Answer(question)
+        question = replace(question, subjects=frozenset([COMMITTEE]))  # 社区电话, 几点上班
+
+    listings = _load_listings(question, place_names, viewer, now)
+    if home:
+        listings = [listing for listing in listings if _serves(listing, home) or not listing.serves_own_place_only]
+
+    best, is_direct = _find_best_listings(question, listings)
+    if COMMITTEE in question.subjects and not any(_has_what_was_asked(question, listing) for listing in best):
+        best += [listing for listing in _list_by_subject({COUNTER}, listings) if _has_what_was_asked(question, listing)]
+
+    is_referral = not best
+    if best:
+        cards = _build_cards(best, home)
+        is_direct = is_direct and any(_has_what_was_asked(question, listing) for listing in best)
+    elif question.intents or question.subjects:
+        paths = [home] if home else [place.path for place in place_names.communities]
+        nearby = [listing for listing in listings if _serves(listing, home)]
+        best = _list_whom_to_ask(question, text, paths, nearby, now)
+        cards = [_build_card(_("可以问这里"), "", best, home)] if best else []
+    else:
+        return Answer(question)
+
+    is_complete = len(cards) <= MOST_CARDS and len(best) <= MOST_ROWS
+    communities = {get_community_path(listing.path) for listing in best if listing.path.count("/") > 1}
+    return Answer(
+        question,
+        cards[:MOST_CARDS],
+        is_direct,
+        is_referral,
+        frozenset(listing.section.value for listing in best if is_complete and not is_referral),
+        depends_on_community=len(communities) > 1 and not named_place,
+    )

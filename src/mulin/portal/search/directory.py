@@ -1,0 +1,270 @@
+"""The public directory from which questions are answered: bodies, places, errands, home services and contacts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import Enum
+from functools import cached_property
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.models import Contact
+from mulin.apps.care.queries.contacts import list_grid_workers_as_contacts
+from mulin.apps.nearby.models import Errand, HomeService
+from mulin.apps.nearby.queries.canteens_and_errands import list_current_facilities
+from mulin.core import gate
+from mulin.core.gate import ANONYMOUS
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.places.models import Facility, Grid, Kind, Need, Place
+from mulin.core.places.opening_hours import describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.places.walking_network import build_in_force_filter
+from mulin.core.records.days import to_local_date
+from mulin.engines.text.tokens import normal
+from mulin.portal.search.everyday_words import COMMITTEE, OFFICE, PROPERTY
+from mulin.portal.search.question import Reading, parse_listed_name
+
+_SUBJECT_OF_KIND: dict[str, str] = {
+    GroupKind.COMMITTEE: COMMITTEE,
+    GroupKind.OFFICE: OFFICE,
+    GroupKind.PROPERTY: PROPERTY,
+}
+_SUBJECT_OF_ROLE: dict[str, str] = {
+    Contact.Role.WORKER: "社工",
+    Contact.Role.GRID: "网格员",
+    Contact.Role.STAIR: "楼组长",
+}
+CONTACT_SUBJECTS = frozenset(_SUBJECT_OF_ROLE.values())
+_PLACE_SUFFIX = re.compile("(?<=..)(?:社区|小区|村)$")
+
+
+class Section(Enum):
+    """The section of the search page whose rows a listing repeats, and with which it is switched off."""
+
+    ERRANDS = "errands"
+    UNITS = "units"
+    PLACES = "places"
+    HOME_SERVICES = "coming"
+    CONTACTS = "staff"
+
+
+@dataclass(frozen=True, kw_only=True)
+class Listing:
+    """One entry of the directory: somewhere to go or somebody to ring.
+
+    Listings with the same `heading` and `detail` are shown together. `names` are what it is called and `category`
+    what it is one of, both in the words that questions are compared with.
+    """
+
+    section: Section
+    heading: str
+    title: str
+    path: str
+    names: tuple[str, ...]
+    category: str = ""
+    detail: str = ""
+    phone: str = ""
+    hours: str = ""
+    key: str = ""
+
+    @cached_property
+    def readings(self) -> list[Reading]:
+        """Return the meaning of each name and of the category."""
+        return [parse_listed_name(name) for name in (*self.names, self.category) if name]
+
+    @cached_property
+    def subjects(self) -> frozenset[str]:
+        """Return everything that the listing is about."""
+        return frozenset(subject for reading in self.readings for subject in reading.subjects)
+
+    @property
+    def serves_own_place_only(self) -> bool:
+        """Return whether it is of no use to people elsewhere, as another estate's property manager is."""
+        return self.section in (Section.UNITS, Section.CONTACTS, Section.HOME_SERVICES)
+
+    @property
+    def url(self) -> str:
+        """Return the public page that says more."""
+        if self.section in (Section.ERRANDS, Section.PLACES):
+            return reverse("nearby:facility", args=[self.key])
+        if self.section == Section.HOME_SERVICES:
+            return reverse("nearby:where")
+        codes = self.path.split("/")[1:-1]
+        return reverse("community", args=[codes[0]]) if codes else reverse("home")
+
+    @property
+    def hours_text(self) -> str:
+        """Return the hours in words; those of bodies and contacts are stored so."""
+        if self.section in (Section.UNITS, Section.CONTACTS) or not self.hours:
+            return self.hours
+        return describe_opening_hours(parse_opening_hours(self.hours))
+
+
+class PlaceNames:
+    """The names of the sub-district, its communities and their estates, as people write them in a question."""
+
+    def __init__(self) -> None:
+        rows = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES, Kind.COMPOUND, Kind.HAMLET))
+        self.places = list(rows.defer("shape").order_by("path"))
+        self.communities = [place for place in self.places if place.kind in COMMUNITIES]
+        self._short_names = {place.path: _PLACE_SUFFIX.sub("", place.name) for place in self.communities}
+
+    def _map_spellings_to_paths(self) -> dict[str, str]:
+        """Return the place of each spelling; where several share one, their community, or else none."""
+        paths: dict[str, set[str]] = {}
+        for place in self.places:
+            if place.kind == Kind.STREET:
+                continue
+            spellings = {place.name, _PLACE_SUFFIX.sub("", place.name), place.name_en}
+            if place.kind in COMMUNITIES and not parse_listed_name(place.name[:2]).subjects:
+                spellings.add(place.name[:2])
+            for spelling in filter(None, spellings):
+                paths.setdefault(normal(spelling), set()).add(place.path)
+
+        return {
+            spelling: min(sharing, key=len)
+            for spelling, sharing in paths.items()
+            if len(spelling) > 1 and len({get_community_path(path) for path in sharing}) == 1
+        }
+
+    def split_off_place(self, question: str) -> tuple[str, str]:
+        """Return the path of the place that a question names, or "", and the question without that name."""
+        text = normal(question)
+        paths = self._map_spellings_to_paths()
+        spelling = max((spelling for spelling in paths if spelling in text), key=len, default="")
+        if not spelling:
+            return "", text
+        # In 竹湾村委会 the 村 belongs to both words.
+        return paths[spelling], text.replace(f"{spelling}委", " 村委").replace(spelling, " ")
+
+    def remove_community_name(self, name: str, path: str) -> str:
+        """Return a name without its community's, so that 榆树社区服务站 is not about trees."""
+        short_name = self._short_names.get(get_community_path(path))
+        return name.replace(short_name, " ") if short_name else name
+
+
+def list_bodies(place_names: PlaceNames) -> list[Listing]:
+    """Return the organisations that the public may ring; a duty telephone stands in for a committee's own."""
+    rows = Group.objects.filter(ended_on=None).exclude(kind=GroupKind.ASSOCIATION).exclude(answers=False, phone="")
+    listings = [
+        Listing(
+            section=Section.UNITS,
+            heading=str(group.get_kind_display()) if group.kind in _SUBJECT_OF_KIND else group.title,
+            title=group.title,
+            path=group.place_path,
+            names=(place_names.remove_community_name(group.name, group.place_path), group.name_en),
+            category=_SUBJECT_OF_KIND.get(group.kind, ""),
+            phone=group.phone,
+            hours=group.hours,
+            key=str(group.uuid),
+        )
+        for group in gate.filter_visible(rows, ANONYMOUS, "search").order_by("place_path", "pk")
+    ]
+
+    for place in place_names.places:
+        if place.kind not in (Kind.STREET, *COMMUNITIES):
+            continue
+        kind = GroupKind.OFFICE if place.kind == Kind.STREET else GroupKind.COMMITTEE
+        subject = _SUBJECT_OF_KIND[kind]
+        own = [at for at, body in enumerate(listings) if (body.path, body.category) == (place.path, subject)]
+        for at in own:
+            listings[at] = replace(listings[at], phone=listings[at].phone or place.phone)
+        if place.phone and not own:
+            listings.append(
+                Listing(
+                    section=Section.UNITS,
+                    heading=str(kind.label),
+                    title=place.title,
+                    path=place.path,
+                    names=(),
+                    category=subject,
+                    phone=place.phone,
+                )
+            )
+    return listings
+
+
+def _build_place_listing(facility: Facility, need: Need | None, place_names: PlaceNames) -> Listing:
+    return Listing(
+        section=Section.PLACES,
+        heading=need.title if need else facility.title,
+        title=facility.title,
+        path=facility.place_path,
+        names=(place_names.remove_community_name(facility.name, facility.place_path), facility.name_en),
+        category=need.name if need else "",
+        phone=facility.phone,
+        hours=facility.hours,
+        key=str(facility.uuid),
+    )
+
+
+def list_places_and_errands(place_names: PlaceNames, now: datetime) -> Iterator[Listing]:
+    """Yield each facility, and each errand with the hours and telephone of the facility that does it."""
+    needs = {need.code: need for need in Need.objects.filter(build_in_force_filter(to_local_date(now)))}
+    facilities = list_current_facilities(now)
+    places = {
+        facility.pk: _build_place_listing(facility, needs.get(facility.need), place_names)
+        for facility in facilities.only("uuid", "need", "name", "name_en", "place_path", "phone", "hours").order_by(
+            "place_path", "pk"
+        )
+    }
+    yield from places.values()
+
+    for errand in Errand.objects.filter(facility__in=facilities).order_by("facility__place_path", "order", "pk"):
+        if place := places.get(errand.facility_id):
+            yield replace(
+                place,
+                section=Section.ERRANDS,
+                heading=errand.title,
+                names=(errand.name, errand.name_en, *errand.list_other_names()),
+                category="",
+                detail=_("要带：%(papers)s") % {"papers": _("、").join(errand.to_bring)} if errand.to_bring else "",
+            )
+
+
+def list_home_services(now: datetime) -> Iterator[Listing]:
+    """Yield those who come to the house."""
+    rows = HomeService.objects.filter(build_in_force_filter(to_local_date(now))).order_by("place_path", "pk")
+    for service in gate.filter_visible(rows, ANONYMOUS, "search"):
+        yield Listing(
+            section=Section.HOME_SERVICES,
+            heading=_("可以上门来的"),
+            title=service.title,
+            path=service.place_path,
+            names=(f"上门 {service.does}", service.does_en, service.name),
+            detail=" · ".join(filter(None, (service.work, service.fee))),
+            phone=service.phone,
+            hours=service.hours,
+        )
+
+
+def list_contacts(subjects: frozenset[str]) -> Sequence[Listing]:
+    """Return the public contacts in the roles that a question names; there are too many to load for every one."""
+    roles = [role for role, subject in _SUBJECT_OF_ROLE.items() if subject in subjects]
+    if not roles:
+        return []
+
+    rows = Contact.objects.filter(role__in=roles, ends_on=None).order_by("place_path", "pk")
+    contacts = list(gate.filter_visible(rows, ANONYMOUS, "search"))
+    if Contact.Role.GRID in roles:
+        contacts += list_grid_workers_as_contacts(Grid.objects.order_by("pk"))
+
+    listings = {
+        (contact.name, get_community_path(contact.place_path)): Listing(
+            section=Section.CONTACTS,
+            heading=str(contact.get_role_display()),
+            title=contact.name,
+            path=contact.place_path,
+            names=(contact.name,),
+            category=_SUBJECT_OF_ROLE[contact.role],
+            phone=contact.phone,
+            hours=contact.hours,
+        )
+        for contact in reversed(contacts)  # a stored contact has hours, so it replaces the grid's entry
+    }
+    return sorted(listings.values(), key=lambda listing: listing.path)

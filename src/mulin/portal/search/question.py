@@ -1,0 +1,162 @@
+"""Reading a resident's question: what it is about, and whether it asks for a telephone, hours or whom to turn to."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import Enum, auto
+from functools import lru_cache
+
+from mulin.engines.text.tokens import normal
+from mulin.portal.search import everyday_words
+
+
+class Intent(Enum):
+    """What a question wants to know; `TROUBLE` says that something is broken, and `HOW` is any other question."""
+
+    PHONE = auto()
+    HOURS = auto()
+    WHO = auto()
+    TROUBLE = auto()
+    HOW = auto()
+
+
+@dataclass(frozen=True)
+class Subject:
+    """Something that residents ask about, with its other `words` and the subjects of those who see to it."""
+
+    name: str
+    words: tuple[str, ...]
+    handlers: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Reading:
+    """A question or a name, reduced to its meaning.
+
+    `subjects` and `steps` are first words of the tables' lines. `unknown` are the runs of characters that no table
+    has, and `keywords` are those together with the subjects' words, as they were written.
+    """
+
+    subjects: frozenset[str]
+    steps: frozenset[str]
+    intents: frozenset[Intent]
+    unknown: tuple[str, ...]
+    keywords: tuple[str, ...]
+
+    @property
+    def is_question(self) -> bool:
+        """Return whether it asks something, and is not just a word to look up."""
+        return bool(self.intents or self.steps)
+
+
+def _parse_table(table: str, usual_handlers: tuple[str, ...] = ()) -> Iterator[Subject]:
+    for line in table.strip().splitlines():
+        words, _arrow, handlers = line.partition(">")
+        yield Subject(words.split()[0], tuple(words.split()), tuple(handlers.split()) or usual_handlers)
+
+
+SUBJECTS = {
+    subject.name: subject
+    for subject in (
+        *_parse_table(everyday_words.BODIES),
+        *_parse_table(everyday_words.PLACES, (everyday_words.COMMITTEE,)),
+        *_parse_table(everyday_words.ERRANDS, (everyday_words.COUNTER,)),
+        *_parse_table(everyday_words.TROUBLES),
+    )
+}
+_SUBJECT_OF = {word: subject.name for subject in SUBJECTS.values() for word in subject.words if "+" not in word}
+_PAIRS = [(word.split("+"), subject.name) for subject in SUBJECTS.values() for word in subject.words if "+" in word]
+_STEP_OF = {word: step.name for step in _parse_table(everyday_words.STEPS) for word in step.words}
+_INTENT_OF = {
+    word: intent
+    for intent, words in (
+        (Intent.PHONE, everyday_words.PHONE_WORDS),
+        (Intent.HOURS, everyday_words.HOURS_WORDS),
+        (Intent.WHO, everyday_words.WHO_WORDS),
+        (Intent.TROUBLE, everyday_words.TROUBLE_WORDS),
+        (Intent.HOW, everyday_words.HOW_WORDS),
+    )
+    for word in words.split()
+}
+_VOCABULARY = {*_SUBJECT_OF, *_STEP_OF, *_INTENT_OF, *everyday_words.FILLER_WORDS.split()}
+_LONGEST_WORD = max(len(word) for word in _VOCABULARY if not word.isascii())
+_RUN = re.compile(r"[a-z0-9][a-z0-9-]*|[^\Wa-z0-9_]+")
+
+
+def _find_word_at(run: str, start: int) -> str:
+    """Return the longest known word that begins at a position, or ""."""
+    lengths = range(min(_LONGEST_WORD, len(run) - start), 0, -1)
+    return next((run[start : start + length] for length in lengths if run[start : start + length] in _VOCABULARY), "")
+
+
+def _split_into_words(text: str) -> Iterator[str]:
+    """Yield a text's known words, the longest first at each position, and the runs between them."""
+    for run in _RUN.findall(text):
+        if run.isascii():
+            yield run
+            continue
+
+        unknown_from = position = 0
+        while position < len(run):
+            word = _find_word_at(run, position)
+            # In 找谁修车 the subject 修车 counts for more than a lesser word that would take its first character.
+            if (
+                len(word) > 1
+                and word not in _SUBJECT_OF
+                and _find_word_at(run, position + len(word) - 1) in _SUBJECT_OF
+            ):
+                word = ""
+            if word:
+                yield from filter(None, (run[unknown_from:position], word))
+                unknown_from = position + len(word)
+            position += len(word) or 1
+        if unknown_from < len(run):
+            yield run[unknown_from:]
+
+
+def _is_step_or_intent(word: str) -> bool:
+    return word in _STEP_OF or word in _INTENT_OF
+
+
+def _is_unknown(word: str) -> bool:
+    return word not in _VOCABULARY and len(word) > 1 and not word.isdigit()
+
+
+def parse_everyday_words(text: str) -> Reading:
+    """Reduce a question, or the name of an errand or place, to its meaning.
+
+    >>> question = parse_everyday_words("医保卡掉了怎么办")
+    >>> set(question.subjects), set(question.steps), question.keywords
+    ({'社保卡'}, {'补办'}, ('医保卡',))
+    """
+    text = normal(text)
+    words = list(_split_into_words(text))
+    keywords = [word for word in words if word in _SUBJECT_OF or _is_unknown(word)]
+
+    paired_subjects = set()
+    for parts, subject in _PAIRS:
+        if all(part in text for part in parts):
+            paired_subjects.add(subject)
+            # Together the parts mean something else than each alone: 公交卡 is not about bus stops.
+            words = [word for word in words if _is_step_or_intent(word) or not any(part in word for part in parts)]
+
+    return Reading(
+        subjects=frozenset({*paired_subjects, *(_SUBJECT_OF[word] for word in words if word in _SUBJECT_OF)}),
+        steps=frozenset(_STEP_OF[word] for word in words if word in _STEP_OF),
+        intents=frozenset(_INTENT_OF[word] for word in words if word in _INTENT_OF),
+        unknown=tuple(word for word in words if _is_unknown(word)),
+        keywords=tuple(dict.fromkeys(keywords)),
+    )
+
+
+@lru_cache(maxsize=8192)
+def parse_listed_name(name: str) -> Reading:
+    """Return the meaning of a public name; cached, because every question is compared with all of them."""
+    return parse_everyday_words(name)
+
+
+def list_subject_words(subject: str) -> list[str]:
+    """Return the single words that mean a subject."""
+    return [word for word in SUBJECTS[subject].words if "+" not in word]

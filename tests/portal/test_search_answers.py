@@ -1,0 +1,170 @@
+"""The search answers residents' questions from what the installation holds, and offers to pass on the rest."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import lxml.html
+import pytest
+from django.core.cache import cache
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.nearby.actions.errands import add_facility_errand
+from mulin.apps.nearby.models import Errand
+from mulin.apps.press.actions.articles import ArticleContent
+from mulin.apps.press.rules.blocks import Paragraph
+from mulin.apps.voice.actions.routes import add_assignment_route
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.models import Group
+from mulin.core.places.models import Facility, Place
+from mulin.core.practices.actions import switch_feature
+from mulin.core.records.days import to_local_date
+from tests.apps.press.test_articles import begun, out
+from tests.browsers import signed_in
+from tests.world import World, build
+
+ERRANDS = (
+    "退休人员待遇领取资格认证",
+    "城乡居民医疗保险缴费",
+    "医疗费用手工报销",
+    "社会保障卡补换",
+    "社会保障卡申领",
+    "敬老卡办理",
+    "居住证办理",
+    "居住情况证明",
+    "适龄儿童入学登记",
+    "最低生活保障申请",
+)
+
+
+def add_unit(place: Place, name: str, kind: str, phone: str) -> Group:
+    at_place = {"place": place, "place_path": place.path}
+    return Group.objects.create(key=name, name=name, name_key=name, kind=kind, phone=phone, answers=True, **at_place)
+
+
+@pytest.fixture
+def town(db: None) -> World:
+    cache.clear()
+    world = build()
+    Group.objects.filter(pk=world.property.pk).update(phone="0571-8800 0001")
+    Group.objects.filter(pk=world.committee.pk).update(phone="0571-8800 0002", hours="每天八点到五点")
+    add_unit(world.yx, "绿城服务有限公司", "property", "0571-8800 0003")
+    hall = Facility.objects.create(
+        name="便民中心",
+        need="service",
+        place_path=world.gh.path,
+        phone="0571-8800 0004",
+        hours="Mo-Fr 08:30-17:00",
+        starts_on=date(2020, 1, 1),
+    )
+    Errand.objects.bulk_create(Errand(facility=hall, name=name, papers="身份证") for name in ERRANDS)
+    return world
+
+
+def ask(question: str, client: Client | None = None, **more: str) -> lxml.html.HtmlElement:
+    response = (client or Client()).get("/search/", {"q": question, **more})
+    return lxml.html.fromstring(response.text).xpath("//main")[0]
+
+
+def list_headings(page: lxml.html.HtmlElement) -> list[str]:
+    return [heading.text_content() for heading in page.xpath(".//h2[starts-with(@id, 'answer-')]")]
+
+
+def list_phones(page: lxml.html.HtmlElement) -> list[str]:
+    links = page.xpath(".//article[starts-with(@aria-labelledby, 'answer-')]//a[starts-with(@href, 'tel:')]")
+    return [link.text_content().strip() for link in links]
+
+
+@pytest.mark.usefixtures("town")
+def test_an_errand_is_found_by_its_everyday_names() -> None:
+    expected = {
+        "养老金认证": ["退休人员待遇领取资格认证"],
+        "退休金怎么年审": ["退休人员待遇领取资格认证"],
+        "医保怎么交": ["城乡居民医疗保险缴费"],
+        "新农合在哪缴费": ["城乡居民医疗保险缴费"],
+        "医保卡丢了": ["社会保障卡补换"],
+        "老人坐公交怎么办卡": ["敬老卡办理"],
+        "暂住证要什么材料": ["居住证办理"],
+        "开居住证明": ["居住情况证明"],
+        "小孩上学报名": ["适龄儿童入学登记"],
+        "低保申请": ["最低生活保障申请"],
+        "身份证丢了": ["可以问这里"],
+    }
+    assert {question: list_headings(ask(question)) for question in expected} == expected
+
+    shown = ask("医保怎么交").text_content()
+    assert [fact in shown for fact in ("要带：身份证", "便民中心", "8:30", "0571-8800 0004")] == [True] * 4
+
+
+def test_a_telephone_is_that_of_her_own_community(town: World) -> None:
+    everywhere = ask("物业电话")
+    assert list_phones(everywhere) == ["0571-8800 0001", "0571-8800 0003"]
+    assert everywhere.xpath(".//select[@name='community']")
+
+    assert list_phones(ask("物业电话", community="YX")) == ["0571-8800 0003"]
+    assert list_phones(ask("桂花新村物业电话是多少？", community="YX")) == ["0571-8800 0001"]
+    assert list_phones(ask("物业电话", signed_in("gh-worker", "worker", town.gh))) == ["0571-8800 0001"]
+
+
+@pytest.mark.usefixtures("town")
+def test_hours_stand_in_the_answer() -> None:
+    for question in ("居委会几点上班", "桂花社区周六有人吗"):
+        assert "每天八点到五点" in ask(question).text_content(), question
+
+
+def test_a_duty_telephone_stands_in_for_a_committee(town: World) -> None:
+    Group.objects.filter(place=town.yx, kind="committee").update(ended_on=date(2020, 1, 1))
+    Place.objects.filter(pk=town.yx.pk).update(phone="0571-8800 0005")
+    assert list_phones(ask("居委会电话", community="YX")) == ["0571-8800 0005"]
+
+
+def test_whom_to_ask_follows_the_routes_but_not_for_gas(town: World) -> None:
+    now = timezone.now()
+    how = {"place": town.gh, "starts_on": to_local_date(now), "source": "分工", "by": town.clerk, "now": now}
+    add_assignment_route(category="shared", unit=add_unit(town.street, "市政所", "unit", "0571-8800 0006"), **how)
+    add_assignment_route(category="utilities", unit=add_unit(town.street, "水厂", "unit", "0571-8800 0007"), **how)
+    cache.clear()
+
+    assert list_phones(ask("灯坏了找谁", community="GH")) == ["0571-8800 0006", "0571-8800 0001"]
+    assert list_phones(ask("煤气费找谁", community="GH")) == ["0571-8800 0002"]
+
+
+def test_staff_give_an_errand_the_name_that_residents_use(town: World) -> None:
+    assert "惠民券申领" not in ask("菜票怎么领").text_content()
+    hall = Facility.objects.get(name="便民中心")
+    add_facility_errand(
+        facility=hall, name="惠民券申领", papers="", other_names="菜票、红本本", by=town.worker, now=timezone.now()
+    )
+    assert list_headings(ask("菜票怎么领")) == ["惠民券申领"]
+
+
+def test_only_a_published_notice_answers(town: World) -> None:
+    begun(town, ArticleContent("建筑垃圾草稿", (Paragraph("还没有定。"),), kind="notice"))
+    out(town, ArticleContent("建筑垃圾堆放点", (Paragraph("请送到北门。"),), kind="notice"))
+    shown = ask("装修垃圾放哪里").text_content()
+    assert "请送到北门。" in shown
+    assert "草稿" not in shown
+
+
+def test_errands_are_no_answer_where_the_practice_is_off(town: World) -> None:
+    switch_feature(code="nearby", place=town.street, on=False, by=SYSTEM, now=timezone.now())
+    assert "便民中心" not in ask("医保怎么交").text_content()
+
+
+@pytest.mark.usefixtures("town")
+def test_an_unanswered_question_is_carried_into_the_report_form() -> None:
+    (offer,) = ask("<鸽子>能养几只", community="YX").xpath(".//form[@action='/say/']")
+    form = lxml.html.fromstring(Client().get("/say/", dict(offer.form_values())).text)
+    assert form.xpath("//textarea[@name='words']")[0].text.strip() == "<鸽子>能养几只"
+
+
+@pytest.mark.usefixtures("town")
+def test_words_of_danger_show_whom_to_ring_first() -> None:
+    assert ask("楼道里煤气味很重").xpath("(.//a[starts-with(@href, 'tel:')])[1]/@href") == ["tel:119"]
+    assert not ask("煤气费怎么交").xpath(".//a[@href='tel:119']")
+
+
+@pytest.mark.usefixtures("town")
+def test_the_empty_page_suggests_questions() -> None:
+    assert "物业电话" in ask("").xpath(".//a/text()")
