@@ -10,6 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.models import Matter
 from mulin.core.access.absences import load_absences
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Absence, Login, RoleGrant
@@ -74,7 +75,8 @@ def open_unassigned_matter(world: World) -> str:
 def deliver_matter(world: World, *, recorder: str = WORKER, writer: str = "") -> str:
     """Leave a call-back; `writer` is the worker who types the unit's answer, if it does not itself."""
     number = opened(world, heard(world, by=get_viewer(recorder)).voice.thread.number).thread.number
-    delivered(world, number, by=get_viewer(writer) if writer else None)
+    # The hour is also the form token of `delivered`, so each matter needs its own.
+    delivered(world, number, by=get_viewer(writer) if writer else None, start=1 + Matter.objects.count())
     return number
 
 
