@@ -17,6 +17,7 @@ from mulin.apps.voice.models import Matter
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
+from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.project.create_admin import create_or_reset_admin
 from tests.core.access.sign_in_steps import code, sign_in
@@ -137,8 +138,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     administrator = {cookie["name"]: cookie["value"] for cookie in page.context.cookies()}
 
     page = windows(live_server, "m")
-    page.goto(f"{url}/say/")
-    page.get_by_label("您住在哪个社区").select_option(label="桂花社区")
+    page.goto(f"{url}/say/?community={Place.objects.get(name='桂花社区').code}")
     page.get_by_label("您想说的话").fill("门口的路灯不亮了。")
     page.get_by_label("在哪里").fill("桂花园3幢门口")
     press(page, "说好了，记下来")
@@ -172,9 +172,7 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     page.goto(f"{url}/slip/?number={number}")
     page.get_by_label("密码").fill(secret)
     press(page, "打开")
-    for field, value in (("solved", "yes"), ("heard", "yes"), ("satisfied", "4")):
-        page.locator(f"input[name={field}][value='{value}']").check()
-    press(page, "评好了")
+    press(page, "解决了")
     assert list(Matter.objects.values_list("phase", "outcome")) == [("closed", "solved")]
     assert list(checks.run_integrity_checks()) == []
     cache.clear()

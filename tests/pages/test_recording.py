@@ -67,9 +67,9 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     her.get_by_label("就在我家里").check()  # without a door, so the form comes back
     speak(her)
     her.get_by_role("button", name="说完了").click()
-    expect(her.locator("[data-state]")).to_contain_text("录好了")
+    expect(her.locator("[data-state]")).to_contain_text("录好了，还没发出。")
     assert her.locator("audio").evaluate(PLAY) is None
-    her.get_by_role("button", name="说好了，记下来").click()
+    her.get_by_role("button", name="发给社区").click()
     expect(her.locator("[data-state]")).to_contain_text("刚才的录音还在")
     assert her.locator("audio").evaluate(PLAY) is None
     her.get_by_label("就在我家里").uncheck()
@@ -97,11 +97,11 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     )
 
     her.goto(f"{phone.url}/slip/{number}/")
-    for name, value in (("solved", "yes"), ("heard", "yes"), ("satisfied", "5")):
-        her.check(f"[name={name}][value='{value}']")
+    her.get_by_role("button", name="解决了", exact=True).click()
+    her.get_by_text("录音、拍照").click()
     speak(her)
-    her.get_by_role("button", name="评好了").click()  # while it still records
-    expect(her.get_by_text("这件事算解决了")).to_be_visible()
+    her.get_by_role("button", name="发送补充").click()  # while it still records
+    expect(her.get_by_text("已发给社区，谢谢您")).to_be_visible()
     assert (Matter.objects.get().outcome, len(list_files())) == ("solved", 2)
 
     her.goto(f"{phone.url}/slip/{number}/forget/")

@@ -77,6 +77,20 @@ class MatterReopened:
 
 
 @dataclass(frozen=True)
+class MatterVerdictUndone:
+    """Event: a resident took back the evaluation that closed or reopened a matter at `decided_at`.
+
+    The matter awaits evaluation again, unless it had been `closed` before; `explained` if it cannot be done.
+    """
+
+    number: str
+    closed: bool
+    explained: bool
+    decided_at: datetime
+    at: datetime
+
+
+@dataclass(frozen=True)
 class MatterLate:
     """Event: an overdue matter was escalated one step; `to` is the uuid of the group to inform."""
 

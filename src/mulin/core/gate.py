@@ -9,7 +9,7 @@ tree of places. A permission granted for a path also holds for every place below
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from operator import attrgetter
 from typing import Any, Protocol, TypeVar
@@ -49,6 +49,10 @@ class Viewer:
     def verbs(self) -> frozenset[str]:
         """Return the permissions that the viewer holds for at least one place."""
         return frozenset(grant.verb for grant in self.grants)
+
+    def with_slips(self, slips: frozenset[str]) -> Viewer:
+        """Return a copy that holds exactly these receipts; unlike `replace`, this works on a lazy `request.viewer`."""
+        return replace(self, slips=slips)
 
     def can(self, verb: str, path: str) -> bool:
         """Return whether the viewer holds the permission at the given place path."""

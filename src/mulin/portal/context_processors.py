@@ -74,7 +74,7 @@ class _NavEntry:
 
 TABS = (
     _NavEntry("home", _("首页"), "house"),
-    _NavEntry("voice:say", pgettext_lazy("tab", "说说心里话"), "message-circle-heart", _("说说")),
+    _NavEntry("voice:say", pgettext_lazy("tab", "有事找社区"), "message-circle-heart", _("说说")),
     _NavEntry("voice:matters", _("大家的事"), "list-checks", pgettext_lazy("bar", "大家的事")),
 )
 SEARCH = _NavEntry("search", _("找一找"))

@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
@@ -70,7 +71,8 @@ def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]
     """
     since = now - RECENT
     refused = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))
-    reopened = Exists(Entry.objects.filter(thread=OuterRef("thread"), verb="reopened", at__gte=since))
+    reopenings = Entry.objects.filter(thread=OuterRef("thread"), verb="reopened", at__gte=since)
+    reopened = Exists(exclude_undone_verdicts(reopenings))
     unsolved = ~Q(outcome=Outcome.SOLVED) & (Q(outcome=Outcome.EXPLAINED) | Q(refused) | Q(reopened))
     still_open = [phase for phase in Phase if phase not in {Phase.CLOSED, Phase.MERGED}]
     rows = Matter.objects.filter(Q(phase=Phase.CLOSED, closed_at__gte=since) | Q(phase__in=still_open))

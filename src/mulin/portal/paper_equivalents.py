@@ -25,6 +25,7 @@ class OfflineEquivalent:
 OFFLINE_EQUIVALENTS = {
     "voice:say": OfflineEquivalent("voice:intake", "say"),
     "voice:judge": OfflineEquivalent("voice:judge_desk", "judge"),
+    "voice:judge_more": OfflineEquivalent("voice:judge_desk", "judge"),
     "voice:more": OfflineEquivalent("voice:hers", "own"),
     "voice:again": OfflineEquivalent("voice:hers", "own"),
     "voice:confirm": OfflineEquivalent("voice:hers", "own"),
@@ -80,6 +81,8 @@ MACHINE_ENDPOINTS = ("voice:open311", "district:offers")  # addresses that other
 EXEMPT_PAGES = {
     "voice:alike": "shows what is alike while one types; the counter's line shows it too",
     "voice:slip_door": "shows one's own page; at the counter the worker opens it by the number",
+    "voice:slip_clear": "concerns only what one's own phone remembers",
+    "voice:judge_undo": "takes back a press on one's own phone; a worker removes what she recorded at voice:unjudge",
     "access:card": "signing in with one's own card; at the counter the worker knows her",
     "voice:wechat": "signing in with one's own WeChat; at the counter a new card or receipt ends the link",
     "voice:wechat_messages": "WeChat posts here; the counter and the paper form are those of voice:say",

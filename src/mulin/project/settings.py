@@ -198,6 +198,7 @@ MIDDLEWARE = [
     "mulin.portal.unsent_files.UnsentFilesMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "mulin.core.access.viewers.ViewerMiddleware",
+    "mulin.apps.voice.views.receipt_session.ReceiptMiddleware",
     "mulin.core.access.export_log.ExportLogMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",
 ]

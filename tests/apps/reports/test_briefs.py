@@ -136,7 +136,7 @@ def test_five_figures_stand_in_sentences_and_each_part_leads_to_as_many_rows(wor
         "1 次有单位答应办，办完 1 次，办晚了 1 次。",
         "1 次评为解决了，有人评的 1 次（太少，不算比例），还在办 1 次。",
         "1 次按时答复，该答复的 2 次（太少，不算比例），一直没有答复 1 次。",
-        "1 次过半的人满意，了结后有人评的 1 次（太少，不算比例）。",
+        "1 次过半的人满意，说了满不满意的 1 次（太少，不算比例）。",
     ]
     page = page_of(one)
     for clause in (part for sentence in told for part in sentence.parts):

@@ -32,6 +32,7 @@ from mulin.apps.voice.actions import (
     reopening,
     routes,
     rules,
+    second_thoughts,
     speaker_actions,
     speaker_corrections,
     speakers,
@@ -317,6 +318,8 @@ def test_answering(s: Scene) -> None:
             "voice.judge and matter.steer or caller and voice.judge but not unit"
         ),
         evaluations.reopen_closed_matter: OWN,
+        second_thoughts.complete_own_evaluation: "speaker or slip",
+        second_thoughts.undo_own_evaluation: "speaker or slip",
     }
 )
 def test_judging(s: Scene) -> None:
@@ -337,7 +340,11 @@ def test_judging(s: Scene) -> None:
     do(evaluations.record_call_attempt, voice=Voice.objects.get(thread__number=number), declined=False, again_at=None)
     judge(voice=number, how="phone")
     do(speaker_corrections.remove_misattributed_evaluation, number=number)
-    judge(voice=number, how="card", allowed="speaker or slip", by=s.party("speaker", s.world.wang))
+    speaker = s.party("speaker", s.world.wang)
+    judge(voice=number, how="card", allowed="speaker or slip", by=speaker)
+    do(second_thoughts.undo_own_evaluation, voice=number, by=speaker)
+    judge(voice=number, how="card", satisfied=None, allowed="speaker or slip", by=speaker)
+    do(second_thoughts.complete_own_evaluation, voice=number, satisfied=5, by=speaker)
     do(intake.withdraw_voice, number=other, allowed="voice.record but not unit or recorder", by=s.secretary)
     do(evaluations.reopen_closed_matter, voice=number, text="又坏了", by=s.secretary)
 

@@ -93,7 +93,9 @@ class QuickNoteForm(BaseEntryForm):
     door = forms.CharField(label=_("门牌或位置"), required=False, max_length=60)
     heard_at = MomentField(label=_("时间"), required=False, widget=forms.HiddenInput)
     photos = PhotosField(label=_("照片"), required=False, most=MAX_PHOTOS, widget=ManyFilesInput)
-    recording = RecordingField(label=_("录音"), help_text=_("最长 60 秒。录别人的话，请先征得同意。"))
+    recording = RecordingField(
+        label=_("录音"), send_label=_("保存"), help_text=_("最长 60 秒。录别人的话，请先征得同意。")
+    )
     keep_as = forms.ChoiceField(
         label=_("保存到哪里"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
     )

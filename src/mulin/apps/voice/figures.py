@@ -10,6 +10,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.records import figures
@@ -46,10 +47,11 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
 
 def register_figures() -> None:
     heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.with_unpromised.all()
+    reopenings = exclude_undone_verdicts(Entry.objects.filter(thread__kind="matter", verb="reopened"))
     reopened = QuotableFigure(
         "reopened",
         _("没有解决、重新来过的次数"),
-        _build_row_counter(Entry.objects.filter(thread__kind="matter", verb="reopened"), "at", "thread__place_path"),
+        _build_row_counter(reopenings, "at", "thread__place_path"),
     )
     for figure in (
         QuotableFigure("heard", _("听到的民声"), _build_row_counter(heard, "heard_at", "place_path")),

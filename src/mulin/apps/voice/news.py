@@ -10,6 +10,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.publications import news
@@ -46,11 +47,13 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
         at__gt=span.since,
         at__lte=span.until,
     )
-    rows = Matter.objects.filter(thread__in=turned.values("thread")).exclude(phase=Phase.MERGED)
+    rows = Matter.objects.filter(thread__in=exclude_undone_verdicts(turned).values("thread")).exclude(
+        phase=Phase.MERGED
+    )
     matters = list(rows.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
     threads = [matter.thread_id for matter in matters]
     said: dict[int, list[Entry]] = defaultdict(list)
-    for entry in Entry.objects.filter(thread__in=threads, at__lte=span.until).order_by("seq"):
+    for entry in exclude_undone_verdicts(Entry.objects.filter(thread__in=threads, at__lte=span.until)).order_by("seq"):
         said[entry.thread_id].append(entry)
     photos: dict[int, dict[str, Attachment]] = defaultdict(dict)
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
@@ -115,7 +118,7 @@ def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -
     turns = Entry.objects.filter(
         thread__in=_list_commitments_in_period(span).values("matter__thread"), verb="reopened", at__lte=span.until
     )
-    reopened = Counter(turns.values_list("thread", flat=True))
+    reopened = Counter(exclude_undone_verdicts(turns).values_list("thread", flat=True))
     for row in rows:
         state = news_text.compute_commitment_status(
             row.due_on, _find_commitment_delivery_day(row, span.until), to_local_date(span.until)

@@ -61,7 +61,7 @@ def build_form_header_and_footer(place: Place | None = None) -> dict[str, Any]:
 
 def _build_voice_form_content() -> dict[str, Any]:
     return {
-        "title": _("说说心里话"),
+        "title": _("有事找社区"),
         "intro": [_("想说什么写什么。交给社区，当天记下来，给您一张回执；凭回执能查、能评。")],
         "fields": [
             typeset.Blank(_("您住在哪里"), 1, _("社区、几幢几室；不想写可以空着")),
@@ -85,8 +85,8 @@ def _build_evaluation_form_content(number: str) -> dict[str, Any]:
         "fields": [
             *_build_receipt_number_fill_in(number),
             typeset.Choice(_("这件事解决了吗？"), [_("解决了"), _("没有解决")]),
-            typeset.Choice(_("有人认真听您说吗？"), [_("有"), _("没有")]),
-            typeset.Choice(_("您满意吗？"), satisfied),
+            typeset.Choice(_("有人认真听您说吗？（可不填）"), [_("有"), _("没有")]),
+            typeset.Choice(_("您满意吗？（可不填）"), satisfied),
             typeset.Space(_("没有解决的话，为什么？还想说什么？"), 40, str(UNIT_READS)),
         ],
     }

@@ -163,6 +163,15 @@ def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
     )
 
 
+def _describe_evaluation(evaluation: Evaluation) -> str:
+    answers = [_("解决了") if evaluation.solved else _("没有解决")]
+    if evaluation.heard is not None:
+        answers.append(_("有人认真听") if evaluation.heard else _("没有人认真听"))
+    if evaluation.satisfied is not None:
+        answers.append(_("满意 %(n)s 分") % {"n": evaluation.satisfied})
+    return " · ".join(answers)
+
+
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     voices = list(list_person_voices(person).prefetch_related("thread__attachments"))
     what, texts = _get_text_type_labels(), group_sealed_texts_by_voice(voices)
@@ -183,13 +192,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
                 yield PersonalDataRow(text.at, what[text.verb], text.row.text, text.thread.number)
     judged = Evaluation.objects.filter(voice__in=[voice.pk for voice in voices]).select_related("matter__thread")
     for row in judged.order_by("pk"):
-        said = " · ".join(
-            [
-                _("解决了") if row.solved else _("没有解决"),
-                _("有人认真听") if row.heard else _("没有人认真听"),
-                _("满意 %(n)s 分") % {"n": row.satisfied},
-            ]
-        )
+        said = _describe_evaluation(row)
         yield PersonalDataRow(row.at, _("评议"), said, row.matter.thread.number, _explain_why_evaluation_not_erased())
     for spoken in person.spoke_for.select_related("thread").order_by("pk"):
         yield PersonalDataRow(spoken.heard_at, _("替别人说过话"), str(spoken.get_kind_display()), spoken.thread.number)

@@ -26,7 +26,17 @@ from mulin.apps.voice.desk import (
     voice_record,
 )
 from mulin.apps.voice.desk import petitions as petition_desk
-from mulin.apps.voice.views import disagreement, me_too, petitions, photos, rates, receipts, recordings, threads
+from mulin.apps.voice.views import (
+    disagreement,
+    me_too,
+    own_reports,
+    petitions,
+    photos,
+    rates,
+    receipts,
+    recordings,
+    threads,
+)
 from mulin.apps.voice.views import intake as intake_views
 from mulin.apps.voice.views.open311 import endpoints
 from mulin.apps.voice.wechat import endpoint as wechat_endpoint
@@ -53,10 +63,14 @@ urlpatterns = [
     path("t/<str:number>/large.pdf", threads.download_large_print_matter, name="large_pdf"),
     path("t/<str:number>/carry.pdf", paper_forms.download_work_order, name="carried"),
     path("slip/", receipts.enter_receipt_secret, name="slip_door"),
+    path("slip/clear/", own_reports.clear_own_report_list, name="slip_clear"),
+    path("slip/<str:number>/open/", own_reports.open_report_link, name="slip_link"),
     path("slip/<str:number>/", receipts.show_receipt_page, name="slip"),
     path("slip/<str:number>/petition/", petitions.show_own_petition, name="petition"),
     path("slip/<str:number>/petition/<int:order>.pdf", petitions.download_petition_letter, name="petition_letter"),
     path("slip/<str:number>/judge/", receipts.submit_own_evaluation, name="judge"),
+    path("slip/<str:number>/judge/more/", receipts.add_to_own_evaluation, name="judge_more"),
+    path("slip/<str:number>/judge/undo/", receipts.take_back_own_evaluation, name="judge_undo"),
     path("slip/<str:number>/mine/", me_too.claim_voice_after_card_sign_in, name="recognise"),
     path("slip/<str:number>/more/", receipts.submit_own_supplement, name="more"),
     path("slip/<str:number>/disagree/", disagreement.submit_own_disagreement, name="disagree"),

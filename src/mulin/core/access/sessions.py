@@ -142,6 +142,11 @@ def _read_last_request_time(request: HttpRequest) -> int:
     )
 
 
+def has_served_staff(request: HttpRequest) -> bool:
+    """Return whether staff have worked in this browser since it was opened, whether or not they are signed in now."""
+    return _get_last_seen_cookie_name() in request.COOKIES
+
+
 def set_last_seen_cookie(request: HttpRequest, response: HttpResponse) -> None:
     """Write the time of this request into the last-seen cookie, for logins with an idle limit."""
     if not request.session.accessed or SINCE not in request.session:

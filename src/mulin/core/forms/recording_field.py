@@ -7,12 +7,14 @@ from collections.abc import Mapping
 from typing import Any
 
 from django import forms
+from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.media import audio_lengths
 from mulin.core.records import attachments, audio
 
 MAX_REDISPLAYED_BYTES = 2 * 2**20  # bytes; a larger recording was chosen as a file, and can be chosen again
+SEND_TO_COMMUNITY = _("发给社区")
 
 
 class RecordingInput(forms.FileInput):
@@ -20,6 +22,7 @@ class RecordingInput(forms.FileInput):
 
     template_name = "django/forms/widgets/recording.html"
     kept = b""
+    send_label: str | Promise = ""
 
     def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
         """Return the bytes of a newly uploaded recording, or else of the one carried over."""
@@ -40,6 +43,7 @@ class RecordingInput(forms.FileInput):
         context["widget"] |= {
             "seconds": audio.MAX_SECONDS,
             "kept": kept,
+            "send_label": self.send_label,
             "kept_type": kept and audio_lengths.detect_audio_type(self.kept),
         }
         return context
@@ -50,10 +54,11 @@ class RecordingField(forms.FileField):
 
     widget = RecordingInput
 
-    def __init__(self, **kwargs: Any) -> None:
+    def __init__(self, *, send_label: str | Promise = SEND_TO_COMMUNITY, **kwargs: Any) -> None:
         kwargs.setdefault("label", _("不想打字，就录音"))
         kwargs.setdefault("help_text", _("最长 60 秒。只有您和社区工作人员听得到，不公开。"))
         super().__init__(required=False, **kwargs)
+        self.widget.send_label = send_label  # of the button beside a recording that is not sent yet
 
     def clean(self, data: Any, initial: Any = None) -> audio.ValidatedRecording | None:  # noqa: ARG002
         """Return the checked recording; reject a file that is too long, silent or not audio."""

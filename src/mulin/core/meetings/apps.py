@@ -28,6 +28,7 @@ class MeetingsConfig(AppConfig):
             tasks,
         )
         from mulin.core.meetings.actions.notifying import STRUCK_OFF  # noqa: PLC0415
+        from mulin.core.meetings.actions.postponing import cancel_meeting_on_verdict_undone  # noqa: PLC0415
         from mulin.core.meetings.actions.scheduling import request_meeting_on_escalation  # noqa: PLC0415
         from mulin.core.meetings.models import Attendance  # noqa: PLC0415
         from mulin.core.meetings.rooms import list_meeting_bookings  # noqa: PLC0415
@@ -49,6 +50,7 @@ class MeetingsConfig(AppConfig):
         participation.register("meetings", lambda span: came.filter(**span.build_range_lookups("came_at")))
         bookings.register("meetings", list_meeting_bookings)
         events.subscribe(events.MeetingWanted, request_meeting_on_escalation)
+        events.subscribe(events.MatterVerdictUndone, cancel_meeting_on_verdict_undone)
         appointments.register(notification_texts.MEETING_WORDING)
         kinds.register(STRUCK_OFF)
         bare_names.register("meetings", audience.find_roll_line_names)

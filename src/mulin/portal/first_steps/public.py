@@ -119,15 +119,15 @@ STEPS = (
         verbs=("survey.run",),
     ),
     FirstStep(("timebank:skills",), _("邻居会什么、愿意帮什么忙，登在这里。"), _("有事找谁"), "care:near"),
-    FirstStep(("voice:matters",), _("大家说的事，谁在办、办到哪一步，都在这里。"), _("说说心里话"), "voice:say"),
+    FirstStep(("voice:matters",), _("大家说的事，谁在办、办到哪一步，都在这里。"), _("有事找社区"), "voice:say"),
     FirstStep(
         ("voice:rates", "voice:rate_rows"),
         _("有人说了事，这里就算出答复及不及时、解决了多少。"),
-        _("说说心里话"),
+        _("有事找社区"),
         "voice:say",
     ),
     FirstStep(("register-days",), _("每天的校验码记在这里，凭它可以查台账改没改过。"), _("看公开台账"), "register"),
-    FirstStep(("notifications:mine",), _("社区告诉过您的事，都留在这里。"), _("说说心里话"), "voice:say"),
+    FirstStep(("notifications:mine",), _("社区告诉过您的事，都留在这里。"), _("有事找社区"), "voice:say"),
     FirstStep(
         ("calendar",),
         _("哪天开会、哪天有活动，按日子排在这里。"),

@@ -15,6 +15,7 @@ from mulin.apps.deliberation.rules.state import OPEN
 from mulin.core import events
 from mulin.core.events import CommitmentDelivered, MatterClosed, MatterDelivered, MatterReopened, MeetingClosing
 from mulin.core.gate import SYSTEM
+from mulin.core.notifications import retracting
 from mulin.core.refusals import Refusal
 
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
@@ -58,6 +59,19 @@ def on_matter_reopened(event: MatterReopened) -> None:
     _record_matter_event_on_resolutions(event.number, "matter_reopened", event.at)
 
 
+def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
+    """Return a matter's resolutions to where they stood before a resident's mistaken evaluation."""
+    _record_matter_event_on_resolutions(
+        event.number, "matter_verdict_undone", event.at, closed=event.closed, unfeasible=event.explained
+    )
+    covering = ResolvedMatter.objects.filter(number=event.number)
+    for number in covering.values_list("resolution__thread__number", flat=True):
+        announcements = retracting.list_notifications_created_at(number, event.decided_at)
+        retracting.retract_notifications(
+            announcements, text=f"决议 {number} 的上一条通知不算：有一位反映人点错了。", now=event.at
+        )
+
+
 def on_meeting_closing(event: MeetingClosing) -> None:
     """Refuse to close a meeting while a motion is neither voted on nor withdrawn."""
     undecided = Motion.objects.filter(meeting__thread__number=event.meeting, state__in=OPEN).order_by("pk")
@@ -72,5 +86,6 @@ def register_event_handlers() -> None:
     events.subscribe(MatterDelivered, on_matter_delivered)
     events.subscribe(MatterClosed, on_matter_closed)
     events.subscribe(MatterReopened, on_matter_reopened)
+    events.subscribe(events.MatterVerdictUndone, on_matter_verdict_undone)
     events.subscribe(MeetingClosing, on_meeting_closing)
     events.subscribe(events.SittingChanged, on_meeting_sitting_changed)

@@ -54,6 +54,7 @@ HEADINGS: dict[str, Heading] = {
     "duty_detached": (gettext_lazy("事项已不在办理中，分工单独跟进"), "split"),
     "matter_delivered": (gettext_lazy("关联事项办结"), "check"),
     "matter_closed": (gettext_lazy("关联事项结案"), "circle-check"),
+    "matter_verdict_undone": ("", "undo-2"),
     "matter_reopened": (gettext_lazy("关联事项未解决，重办"), "rotate-ccw"),
     "resolution_revoked": (pgettext_lazy("history", "撤销决议"), "circle-x"),
 }

@@ -211,6 +211,19 @@ def _build_matter_state_recorder(where: str) -> Callable[[Resolution, MeetingEnt
     return apply_matter_state
 
 
+def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Resolution:
+    """Give a matter the standing that it had before a mistaken evaluation, and recompute the resolution's."""
+    payload = entry.payload
+    require(payload["number"] in state.matters, _("决议里没有这件事。"))
+    if payload["closed"]:
+        standing = EXPLAINED if payload["unfeasible"] else "closed"
+    else:
+        standing = "" if payload["unfeasible"] else "delivered"
+
+    matters = {**state.matters, payload["number"]: standing}
+    return _advance_resolution_if_complete(replace(state, state="in_force", matters=matters))
+
+
 def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
@@ -236,6 +249,7 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "matter_delivered": _build_matter_state_recorder("delivered"),
     "matter_closed": _build_matter_state_recorder("closed"),
     "matter_reopened": _build_matter_state_recorder("reopened"),
+    "matter_verdict_undone": _apply_matter_verdict_undone,
     "resolution_revoked": _apply_resolution_revoked,
 }
 

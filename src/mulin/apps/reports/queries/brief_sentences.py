@@ -130,7 +130,7 @@ def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
             [
                 build_rate_clause(
                     RateKind.SATISFIED,
-                    _append_percentage(_("了结后有人评的 %(n)s 次") % {"n": satisfied.n}, satisfied),
+                    _append_percentage(_("说了满不满意的 %(n)s 次") % {"n": satisfied.n}, satisfied),
                     1,
                     ALL,
                 ),

@@ -69,7 +69,7 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
             "day": format_short_date(survey.closes_on)
         }
         require(door not in STAFF_CHANNELS, said)
-        raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“说说心里话”，一样有人听。"))
+        raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“有事找社区”，一样有人听。"))
 
 
 def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[rules.Values, dict[str, str]]:

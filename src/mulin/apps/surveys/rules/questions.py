@@ -275,7 +275,7 @@ def clean_free_text(raw: str) -> str:
     """Normalise a free-text answer, refusing one that is too long."""
     text = strip_unstorable_characters(raw)
     if len(text) > LONGEST_TEXT:
-        raise Refusal(_("最多写 %(n)s 个字。想说的多，可以到“说说心里话”慢慢说。") % {"n": LONGEST_TEXT})
+        raise Refusal(_("最多写 %(n)s 个字。想说的多，可以到“有事找社区”慢慢说。") % {"n": LONGEST_TEXT})
     return text
 
 

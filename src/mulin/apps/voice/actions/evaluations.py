@@ -31,13 +31,13 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n import language
 from mulin.core.notifications.actions import cancel_notifications_about
-from mulin.core.records import idempotency
+from mulin.core.records import attachments, idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.days import to_local_date
-from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.transaction import action_transaction
-from mulin.core.records.writing import write_to_register
+from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
 
 
@@ -56,7 +56,7 @@ def _require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, h
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))
     is_own_voice = gate.has_permission(by, "own", voice)
-    if how in {Evaluation.How.SLIP, Evaluation.How.CARD}:
+    if how in Evaluation.SELF_GIVEN:
         if not is_own_voice:
             raise Http404
         if how == Evaluation.How.SLIP and claims_registered_speaker_identity(voice, locked.matter):
@@ -96,12 +96,12 @@ def _check_late_evaluation_allowed(
 def record_evaluation(
     *,
     voice: str,
-    heard: bool,
     solved: bool,
-    satisfied: int,
     how: str,
     by: Viewer,
     now: datetime,
+    heard: bool | None = None,
+    satisfied: int | None = None,
     comment: str = "",
     photos: Sequence[Photo] = (),
     recording: bytes | ValidatedRecording | None = None,
@@ -109,18 +109,18 @@ def record_evaluation(
     filled_on: date | None = None,
     key: str = "",
 ) -> Matter:
-    """Record a resident's evaluation of a matter: whether they felt heard, it was solved, and how satisfied.
+    """Record a resident's evaluation of a matter: whether it was solved and, if she says so, heard and satisfied.
 
     `voice` is the voice's number and `how` an `Evaluation.How`: the speaker submits it with a receipt or card, or
     a worker records it who is neither in the unit nor the voice's recorder. `for_unit` means the speaker was told
     beforehand that the unit reads the comment. An evaluation after the window still counts, and the outcome is
     recomputed, if the speaker's own deadline has not passed or a paper form was `filled_on` a day within it.
     """
-    if not 1 <= satisfied <= 5:
+    if satisfied is not None and not 1 <= satisfied <= 5:
         raise Refusal(_("满意程度请选 1 到 5。"))
     checked_recording = recordings.validate_optional_audio_recording(recording)
     comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
-    with _voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+    with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         voice_row, matter_number = lock_voice(voice), locked.thread.number
         if locked.is_replay:
             # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
@@ -131,7 +131,7 @@ def record_evaluation(
         _require_may_evaluate(by, voice_row, locked, how)
         late_payload = _check_late_evaluation_allowed(locked, voice, how, filled_on)
         sealed, comment_ref = store_sealed_text(comment_text) if comment_text else (None, None)
-        via_worker = how not in {Evaluation.How.SLIP, Evaluation.How.CARD}
+        via_worker = how not in Evaluation.SELF_GIVEN
         # A worker who records the evaluation has spoken with the speaker, which verifies a mere follower.
         speaker_marks.update_matter_evaluator_flags(locked, judge=[voice] if via_worker else ())
         on_behalf = via_worker and voice_row.speaker is not None
@@ -178,6 +178,19 @@ def record_evaluation(
         return matter
 
 
+def delete_evaluation(evaluation: Evaluation, voice: Voice, writer: RegisterWriter) -> None:
+    """Delete an evaluation's row with its comment and files; the caller writes the entry that takes it back."""
+    comment = evaluation.comment
+    evaluation.delete()
+    files = voice.thread.attachments.filter(role__in=[EVALUATION_RECORDING, "judged"], at=evaluation.at)
+    for attachment in files.select_related("thread"):
+        attachments.delete_attachment(attachment, by=writer.by, now=writer.now)
+
+    if comment is not None and comment.shredded_at is None:
+        writer.add_entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
+        erase_sealed_text(comment, now=writer.now)
+
+
 def _get_linked_matter_number(voice_number: str) -> str:
     linked = Matter.objects.filter(links__voice__thread__number=voice_number, links__undone_at__isnull=True)
     number = linked.order_by("pk").values_list("thread__number", flat=True).first()
@@ -186,7 +199,7 @@ def _get_linked_matter_number(voice_number: str) -> str:
     return number
 
 
-def _voice_matter_transaction(
+def voice_matter_transaction(
     voice_number: str, *, by: Viewer, now: datetime, key: str
 ) -> AbstractContextManager[MatterTransaction]:
     """Lock the matter that a voice belongs to; the caller checks the permission, which is on the voice."""
@@ -280,7 +293,7 @@ def reopen_closed_matter(
     clean_text = clean_limited_text(text) or (RECORDING_PLACEHOLDER if checked_recording else "")
     if not clean_text:
         raise Refusal(_("请说一句现在是什么样。"))
-    with _voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+    with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
         voice_row, matter_number = lock_voice(voice), locked.thread.number
         if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.record", voice_row)):
             raise Http404
@@ -295,11 +308,11 @@ def reopen_closed_matter(
         if now - closed_at > timedelta(days=RECURRENCE_DAYS):
             raise Refusal(_("这件事了结已经超过 %(days)s 天，请当作新的事再说一次。") % {"days": RECURRENCE_DAYS})
         sealed, text_ref = store_sealed_text(clean_text)
-        attachments = {
+        files = {
             **store_resident_photos(voice_row.thread, photos, role="added", now=now),
             **recordings.build_recording_payload(checked_recording),
         }
-        payload = {"voice": voice, "text": text_ref, **attachments}
+        payload = {"voice": voice, "text": text_ref, **files}
         Correction.objects.create(voice=voice_row, words=sealed, at=now, by=by.ref, again=True, for_unit=for_unit)
         attention.note_later_words(
             voice_row, clean_text, recording=checked_recording is not None, urgent=urgent, now=now

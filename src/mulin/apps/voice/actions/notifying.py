@@ -15,6 +15,7 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import timeline
 from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_voices_to_evaluation_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
+from mulin.apps.voice.queries.receipt_tags import build_speaker_link
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
@@ -38,6 +39,8 @@ SILENT_EVENT_TYPES = frozenset(
     {
         "acceptance_taken_back",  # sent only to those notified of the acceptance
         "judged",
+        "judgement_completed",
+        "judgement_taken_back",  # sent only to those notified of the verdict
         "edited",
         "linked",
         "unlinked",
@@ -58,7 +61,7 @@ EVENT_TYPES_WITHOUT_DETAIL = frozenset({"opened", "settled", "recounted", "reope
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
-    .only("place_path", "speaker_name", "speaker_phone", "confidential", "thread__number", "speaker__id")
+    .only("place_path", "speaker_name", "speaker_phone", "confidential", "slip_mac", "thread__number", "speaker__id")
 )
 
 
@@ -104,6 +107,22 @@ def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee
     return list(drafts.values())
 
 
+def _map_voices_to_links(voices: Iterable[Voice]) -> dict[str, str]:
+    return {voice.thread.number: build_speaker_link(voice) for voice in voices}
+
+
+def _ask_speakers_to_evaluate(
+    matter: Matter, voices: Sequence[Voice], text: str, details: MessageDetails, now: datetime
+) -> None:
+    """Queue the request to evaluate, for each speaker with the link that opens her own list."""
+    links = _map_voices_to_links(voices)
+    messages = []
+    for draft in build_speaker_notification_drafts(voices):
+        own_details = replace(details, kind=ASSESSMENT.name, link=links[draft.number])
+        messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, own_details)))
+    notifications.save_deliverable_notifications(messages, now)
+
+
 def _list_matter_voices(matter: int) -> list[Voice]:
     """Return a matter's active reports (voices), with the columns needed to notify their authors."""
     return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
@@ -139,6 +158,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
         if now < deadline.ends and state.get_speaker_key(number) not in state.counted
     }
     voices = ACTIVE_VOICES.filter(thread__number__in=deadlines).defer(None)
+    links = _map_voices_to_links(voices)
     messages = []
     for draft in build_speaker_notification_drafts(
         voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
@@ -148,7 +168,7 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
         details = MessageDetails(
             kind=KEPT_SAY.name,
             short=ShortMessage(f"{span}您还可以评", title=matter.title),
-            link=reverse("voice:slip", args=[draft.number]),
+            link=links[draft.number],
             until=ends if was_notified else min(ends - timedelta(days=WINDOW_DAYS), now + MAX_PENDING_AGE),
         )
         text = f"“{matter.title}”：{span}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
@@ -178,10 +198,12 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
         details = _build_notification_details(announced, matter.title, link)
     speakers = build_speaker_notification_drafts(voices)
-    speaker_details = replace(details, kind=ASSESSMENT.name) if event_types & OPENS_ASSESSMENT else details
-    notifications.queue_notifications(
-        app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=speaker_details
-    )
+    if event_types & OPENS_ASSESSMENT:
+        _ask_speakers_to_evaluate(matter, voices, text, details, writer.now)
+    else:
+        notifications.queue_notifications(
+            app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=details
+        )
     speaker_people = {draft.person for draft in speakers}
     others = [
         direct_recipients.build_person_addressee(follower) for follower in followers if follower not in speaker_people
@@ -195,7 +217,7 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
     """Notify the author of a report (voice) of a new register entry on that report itself."""
     with translation.override("zh-hans"):
         text = _("您说的事：%(step)s凭回执能看全部。") % {"step": _describe_entry_for_notification(entry)}
-        details = _build_notification_details([entry], "", reverse("voice:slip", args=[voice.thread.number]))
+        details = _build_notification_details([entry], "", build_speaker_link(voice))
     number = voice.thread.number
     notifications.queue_notifications(
         app=APP,

@@ -58,6 +58,7 @@ def build_matter_round_db_values(round_state: RoundState) -> dict[str, Any]:
         "judged": round_state.judged,
         "yes": round_state.yes,
         "pleased": round_state.pleased,
+        "unrated": round_state.unrated,
         "due_month": to_month_number(to_deadline_day(round_state.answer_due)) if round_state.answer_due else 0,
         "end_month": to_month_number(to_local_date(round_state.ended_at)) if round_state.ended_at else 0,
     }
@@ -90,6 +91,8 @@ def save_matter_state(
     matter.version += 1
     matter.save(update_fields=[*changed, "description", "version"])
     save_matter_rounds(matter, (round_state for round_state in state.rounds if round_state not in saved_rounds))
+    if len(state.rounds) < len(saved_rounds):  # a reopening was undone
+        Round.objects.filter(matter=matter, number__gt=state.round).delete()
     thread: Thread = matter.thread
     writer.update_thread(
         thread,

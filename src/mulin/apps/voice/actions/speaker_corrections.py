@@ -8,11 +8,11 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.evaluations import delete_evaluation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
-from mulin.apps.voice.rules.attachment_roles import EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -22,8 +22,6 @@ from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_community_of_path, get_community_path
-from mulin.core.records import attachments
-from mulin.core.records.sealed_texts import erase_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
@@ -65,13 +63,7 @@ def _delete_evaluation(judged: Evaluation, voice: Voice, writer: RegisterWriter)
     # Otherwise any worker could make a negative evaluation disappear.
     if writer.by.ref != judged.by and not writer.by.can("matter.steer", voice.place_path):
         raise Refusal(_("这次评议不是您记的：请记的同事来改，或者请街道来改。"))
-    comment = judged.comment
-    judged.delete()
-    for row in voice.thread.attachments.filter(role=EVALUATION_RECORDING, at=judged.at).select_related("thread"):
-        attachments.delete_attachment(row, by=writer.by, now=writer.now)
-    if comment is not None and comment.shredded_at is None:
-        writer.add_entry(voice.thread, "redacted", {"sealed": [str(comment.uuid)]}, on_behalf_of="")
-        erase_sealed_text(comment, now=writer.now)
+    delete_evaluation(judged, voice, writer)
 
 
 def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:

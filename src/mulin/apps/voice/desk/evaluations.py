@@ -102,7 +102,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
         with refusal_as_form_error(form, files="photos"):
             evaluations_actions.record_evaluation(
                 voice=number,
-                heard=data["heard"] == "yes",
+                heard=data["heard"],
                 solved=data["solved"] == "yes",
                 satisfied=data["satisfied"],
                 comment=data["comment"],

@@ -128,7 +128,7 @@ def _record_evaluation_from_paper(request: Request, sheet: Sheet, form: Any, vie
     number = parse_register_number(data["number"])
     evaluations.record_evaluation(
         voice=number,
-        heard=data["heard"] == "yes",
+        heard=data["heard"],
         solved=data["solved"] == "yes",
         satisfied=data["satisfied"],
         comment=data["comment"],

@@ -16,21 +16,36 @@ from mulin.core.forms.recording_field import RecordingField
 SATISFACTION_CHOICES = [(5, _("很满意")), (4, _("满意")), (3, _("一般")), (2, _("不满意")), (1, _("很不满意"))]
 
 
+def _build_heard_field() -> forms.TypedChoiceField:
+    return forms.TypedChoiceField(
+        label=_("有人认真听您说吗？"),
+        required=False,
+        coerce=lambda answer: answer == "yes",
+        empty_value=None,
+        choices=[("yes", _("有")), ("no", _("没有"))],
+        widget=forms.RadioSelect,
+    )
+
+
+def _build_satisfaction_field() -> forms.TypedChoiceField:
+    return forms.TypedChoiceField(
+        label=_("您满意吗？"),
+        required=False,
+        coerce=int,
+        empty_value=None,
+        choices=SATISFACTION_CHOICES,
+        widget=forms.RadioSelect,
+    )
+
+
 class EvaluationForm(TokenForm):
-    """A resident's evaluation of a matter (请您评一评): solved, felt heard, satisfaction, optional comment."""
+    """A resident's evaluation of a matter (请您评一评); only whether it is solved must be answered."""
 
     solved = forms.ChoiceField(
         label=_("这件事解决了吗？"), choices=[("yes", _("解决了")), ("no", _("没有解决"))], widget=forms.RadioSelect
     )
-    heard = forms.ChoiceField(
-        label=_("有人认真听您说吗？"), choices=[("yes", _("有")), ("no", _("没有"))], widget=forms.RadioSelect
-    )
-    satisfied = forms.TypedChoiceField(
-        label=_("您满意吗？"),
-        coerce=int,
-        choices=SATISFACTION_CHOICES,
-        widget=forms.RadioSelect,
-    )
+    heard = _build_heard_field()
+    satisfied = _build_satisfaction_field()
     comment = WordsField(
         label=_("没有解决的话，为什么？还想说什么？"),
         required=False,
@@ -46,6 +61,35 @@ class EvaluationForm(TokenForm):
             self.fields["solved"].help_text = _(
                 "单位说办不了。接受这个说明，选“解决了”，台账上仍然记作没有解决；不接受，选“没有解决”。"
             )
+
+
+class AfterEvaluationForm(TokenForm):
+    """What a resident may add after her one press: words, and the questions that she has not answered."""
+
+    text = WordsField(required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_READS)
+    recording = RecordingField()
+    photos = build_resident_photos_field()
+    heard = _build_heard_field()
+    satisfied = _build_satisfaction_field()
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse an empty form, so that nobody is thanked for what was not sent."""
+        data = super().clean() or {}
+        has_answers = data.get("heard") is not None or data.get("satisfied") is not None
+        if not (self.errors or self.has_words() or has_answers):
+            self.add_error("text", _("您的评价已经记下了。要补充，请先写几个字。"))
+        return data
+
+    def has_words(self) -> bool:
+        """Return whether the cleaned form holds text, a recording or photos."""
+        return any(self.cleaned_data.get(name) for name in ("text", "recording", "photos"))
+
+    def fit_to_evaluation(self, evaluation: Evaluation) -> None:
+        """Ask what fits her answer, and nothing that she has already told."""
+        self.fields["text"].label = _("还想说点什么？") if evaluation.solved else _("哪里还没弄好？")
+        for name in ("heard", "satisfied"):
+            if getattr(evaluation, name) is not None:
+                del self.fields[name]
 
 
 class StaffEvaluationForm(EvaluationForm):

@@ -7,7 +7,6 @@ from typing import Any, Self
 
 from django import forms
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.forms.fields import (
     UNIT_READS,
@@ -83,6 +82,22 @@ class ResidentVoiceForm(TokenForm):
                 del self.fields[name]
         else:
             self.fields["community"].queryset = communities  # type: ignore[attr-defined]
+            self.fields["community"].required = not self.initial.get("community")
+            if len(communities) == 1:
+                self.fields["community"].widget = forms.HiddenInput()
+
+    @property
+    def settled_community(self) -> Place | None:
+        """Return the community that she need not choose, unless she has chosen another."""
+        community: Place | None = self.initial.get("community")
+        if "community" not in self.fields or community is None:
+            return None
+        return community if str(self["community"].value() or community.pk) == str(community.pk) else None
+
+    def clean_community(self) -> Place | None:
+        """Take the community that the page already knew if she chose none."""
+        community: Place | None = self.cleaned_data["community"] or self.initial.get("community")
+        return community
 
     def clean(self) -> dict[str, Any]:
         """Require a door number if the problem is in the speaker's home."""
@@ -94,9 +109,9 @@ class ReceiptForm(forms.Form):
 
     number = forms.CharField(label=_("编号"), max_length=40, help_text=_("回执最上面那一行，像 GH-2026-000123-4"))
     secret = forms.CharField(
-        label=pgettext_lazy("slip", "密码"),
+        label=_("查询码（密码）"),
         max_length=20,
-        help_text=_("折起来的那一半上的 8 个字，大小写都行"),
+        help_text=_("回执上的 8 个字，大小写都行"),
         widget=forms.TextInput(attrs={"autocomplete": "off", "autocapitalize": "characters"}),
     )
 

@@ -53,7 +53,7 @@ class PrintSheetsForm(forms.Form):
 
 
 class VoiceSheetForm(IntakeForm):
-    """The intake form for a voice written on the paper sheet 说说心里话; the channel is always paper."""
+    """The intake form for a voice written on the paper sheet 有事找社区; the channel is always paper."""
 
     words_public = forms.ChoiceField(label=_("原话能不能公开"), choices=YES_NO, initial="no")
     field_order = ("community", "heard_on", "door", "name", "phone", "words", "where", "at_home", "words_public")

@@ -172,7 +172,8 @@ class Commitment(models.Model):
 class Evaluation(models.Model):
     """One speaker's evaluation of one round's result; its comment is sealed, like a voice's words.
 
-    `for_unit` means the speaker knew that the unit reads the comment, without the name.
+    `for_unit` means the speaker knew that the unit reads the comment, without the name. `heard` and `satisfied` are
+    None where she left the question out; `rated_at` is set if she gave `satisfied` afterwards.
     """
 
     class How(models.TextChoices):
@@ -185,12 +186,15 @@ class Evaluation(models.Model):
         PAPER = "paper", gettext_lazy("凭纸质表格")
         MEETING = "meeting", gettext_lazy("在评议会上")
 
+    SELF_GIVEN = (How.SLIP, How.CARD)  # nobody stood between the speaker and the record
+
     matter = models.ForeignKey(Matter, on_delete=models.PROTECT, related_name="evaluations")
     voice = models.ForeignKey(Voice, on_delete=models.PROTECT, related_name="evaluations")
     round = models.PositiveSmallIntegerField()
-    heard = models.BooleanField()
+    heard = models.BooleanField(null=True)
     solved = models.BooleanField()
-    satisfied = models.PositiveSmallIntegerField()
+    satisfied = models.PositiveSmallIntegerField(null=True)
+    rated_at = models.DateTimeField(null=True)
     comment = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     for_unit = models.BooleanField(default=False)
     how = models.CharField(max_length=10, choices=How.choices)
@@ -234,6 +238,7 @@ class Round(models.Model):
     judged = models.PositiveIntegerField(default=0)
     yes = models.PositiveIntegerField(default=0)
     pleased = models.PositiveIntegerField(default=0)
+    unrated = models.PositiveIntegerField(default=0, db_default=0)  # judged, without saying how satisfied
     due_month = models.PositiveIntegerField(default=0)
     end_month = models.PositiveIntegerField(default=0)
 
@@ -244,8 +249,11 @@ class Round(models.Model):
                 fields=["due_month", "place_path", "unit", "result", "answered_at", "answer_due"], name="round_answered"
             ),
             models.Index(
-                fields=["end_month", "place_path", "unit", "result", "judged", "pleased"], name="round_judged"
+                fields=["end_month", "place_path", "unit", "result", "judged", "pleased", "unrated"],
+                name="round_judged",
             ),
             models.Index(fields=["unit", "due_month", "result", "answered_at", "answer_due"], name="round_of_unit"),
-            models.Index(fields=["unit", "end_month", "result", "judged", "pleased"], name="round_judged_of_unit"),
+            models.Index(
+                fields=["unit", "end_month", "result", "judged", "pleased", "unrated"], name="round_judged_of_unit"
+            ),
         ]

@@ -286,7 +286,7 @@ class Sheet(models.Model):
     class Form(models.TextChoices):
         """The type of a paper form: new voice, evaluation, or speaker's action."""
 
-        SAY = "say", _("说说心里话")
+        SAY = "say", _("有事找社区")
         JUDGE = "judge", _("请您评一评")
         OWN = "own", _("说过的话：补充、确认、收回")
 

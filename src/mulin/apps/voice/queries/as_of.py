@@ -30,6 +30,7 @@ from django.db.models.functions import Cast, Coalesce, Greatest
 
 from mulin.apps.voice.models import Evaluation, Matter, Round
 from mulin.apps.voice.queries.cached_counts import get_cached_count
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.state import RoundResult
@@ -50,14 +51,19 @@ def _match_ended_rounds_changed_since(until: datetime) -> Q:
     return Q(ended_at__lt=until, matter__thread__changed_at__gte=until)
 
 
-def select_past_evaluation_count(until: datetime, column: str) -> Combinable:
-    """Return an expression for a round's number of evaluations, or of satisfied ones, as of a past moment."""
-    later = Evaluation.objects.filter(matter=OuterRef("matter"), round=OuterRef("number"), at__gte=until)
-    later = later.filter(satisfied__gte=SATISFIED_THRESHOLD) if column == "pleased" else later
+def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
+    """Return an expression for how many in a round had said how satisfied they are, or that they are, at a moment."""
+    today = F("pleased") if pleased else F("judged") - F("unrated")
+    later = Evaluation.objects.filter(
+        Q(at__gte=until) | Q(rated_at__gte=until),
+        matter=OuterRef("matter"),
+        round=OuterRef("number"),
+        satisfied__gte=SATISFIED_THRESHOLD if pleased else 1,
+    )
     count = Subquery(later.order_by().values("matter").annotate(n=Count("pk")).values("n"))
     return Case(
-        When(_match_ended_rounds_changed_since(until), then=Greatest(F(column) - Coalesce(count, 0), 0)),
-        default=F(column),
+        When(_match_ended_rounds_changed_since(until), then=Greatest(today - Coalesce(count, 0), 0)),
+        default=today,
         output_field=IntegerField(),
     )
 
@@ -69,7 +75,7 @@ def select_past_round_result(until: datetime) -> Combinable:
     return Case(
         When(
             _match_ended_rounds_changed_since(until) & ~Q(result=RoundResult.MERGED) & ~Exists(followed),
-            then=_select_first_payload_value(ended.order_by("-seq"), "outcome"),
+            then=_select_first_payload_value(exclude_undone_verdicts(ended).order_by("-seq"), "outcome"),
         ),
         When(result=RoundResult.MERGED, ended_at__gte=until, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from django.core.cache import cache
 from django.db.models import Count, F, Q, QuerySet, Value
+from django.db.models.lookups import GreaterThan
 
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
@@ -61,8 +62,8 @@ def _filter_matter_rounds_for_rates(narrow: RateScope, column: str) -> QuerySet[
         rows = rows.exclude(result=RoundResult.MERGED, ended_at__lt=narrow.until)
         rows = rows.annotate(
             stood=as_of.select_past_round_result(narrow.until),
-            judged_then=as_of.select_past_evaluation_count(narrow.until, "judged"),
-            pleased_then=as_of.select_past_evaluation_count(narrow.until, "pleased"),
+            rated_then=as_of.select_past_rating_count(narrow.until, pleased=False),
+            pleased_then=as_of.select_past_rating_count(narrow.until, pleased=True),
         )
     else:
         rows = rows.exclude(result=RoundResult.MERGED)
@@ -95,13 +96,16 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
         judged, good = Q((f"{result}__in", [*map(str, JUDGED)])), Q((result, str(RoundResult.SOLVED)))
         return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(RoundResult.UNJUDGED)))}
     ended = ~Q((result, str(RoundResult.RUNNING)))
-    count, pleased = ("judged_then", F("pleased_then") * 2) if until else ("judged", F("pleased") * 2)
-    judged = Q((f"{count}__gt", 0))
+    # Whoever left the question out is neither satisfied nor dissatisfied.
+    rated = F("rated_then") if until else F("judged") - F("unrated")
+    pleased = F("pleased_then") if until else F("pleased")
+    has_ratings = Q(GreaterThan(rated, 0))
+    is_majority_pleased = Q(GreaterThan(pleased * 2, rated))
     return {
-        "all": ended & judged,
-        "good": ended & judged & Q((f"{count}__lt", pleased)),
-        "rest": ended & judged & Q((f"{count}__gte", pleased)),
-        "silent": ended & Q((count, 0)),
+        "all": ended & has_ratings,
+        "good": ended & has_ratings & is_majority_pleased,
+        "rest": ended & has_ratings & ~is_majority_pleased,
+        "silent": ended & ~has_ratings,
     }
 
 

@@ -9,6 +9,7 @@ from django.db.models import Exists, JSONField, OuterRef, QuerySet
 from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import UNIT_ANSWER_EVENT_TYPES
 from mulin.core.records.models import Entry
 
@@ -27,6 +28,8 @@ def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime
     """Return each thread's last entry of a type, unless an entry of one of the `ends` types followed it."""
     rows = Entry.objects.filter(at__lt=until) if until else Entry.objects.all()
     later = rows.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
+    if "settled" in ends:
+        later = exclude_undone_verdicts(later)
     return rows.filter(~Exists(later), verb=verb)
 
 

@@ -21,6 +21,7 @@ from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.location import describe_nearest_building
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECORDING, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.door_numbers import find_door_numbers
+from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME
 from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Kind
 from mulin.core.places.naming import name_place
@@ -162,7 +163,10 @@ def _supplement_explains_why_unsolved(row: _SupplementRow, matter: Matter) -> bo
     """Return whether a supplement says why the matter, in its current round, is not solved."""
     if row.kind == "judged":
         return not row.yes and row.round >= matter.round - 1
-    return row.yes and row.at >= matter.clock_start
+    if row.at < matter.clock_start:
+        return False
+    # 没解决 takes one press, and her reason follows as a supplement.
+    return row.yes or (matter.round > 1 and row.at - matter.clock_start < SECOND_THOUGHTS_TIME)
 
 
 def _build_voice_supplements(

@@ -13,6 +13,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils import translation
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
@@ -184,7 +185,7 @@ class _ReplyData:
 
     @staticmethod
     def read_steps(threads: Sequence[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
-        rows = Entry.objects.filter(thread__in=threads, verb__in=verbs).order_by("seq")
+        rows = exclude_undone_verdicts(Entry.objects.filter(thread__in=threads, verb__in=verbs)).order_by("seq")
         found: dict[int, list[_ReplyStep]] = defaultdict(list)
         for thread, seq, verb, actor, at, payload in rows.values_list(
             "thread", "seq", "verb", "actor", "at", "payload"

@@ -19,6 +19,7 @@ from mulin.apps.voice.queries.routes import describe_assignment_reason
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
+from mulin.apps.voice.rules.second_thoughts import find_undone_entries
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_deadline, format_short_date
@@ -264,6 +265,8 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("一位反映人评：解决了") if fact["solved"] else _("一位反映人评：没有解决"),
         "",
     ),
+    "judgement_completed": lambda _fact: (_("一位反映人补充了评价"), ""),
+    "judgement_taken_back": lambda _fact: (_("一位反映人点错了，撤回了评价"), ""),
     "settled": lambda fact: (_OUTCOMES[fact["outcome"]](), _format_evaluation_counts(fact["share"])),
     "recounted": lambda fact: (
         _("评的人有变动，重新算过。") + _OUTCOMES[fact["outcome"]](),
@@ -338,11 +341,14 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     photos = {row.sha256: row for row in public} if pictured else {}
     relayed = [line.payload["relayed"]["by"] for line in lines if "relayed" in line.payload]
     told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
+    undone = find_undone_entries(lines)
     result = []
     for row, line in zip(rows, lines, strict=True):
         if line.verb not in _DESCRIBERS or (line.verb in PRIVATE and not (private or unabridged)):
             continue
         if line.verb == "recording_converted":  # only the register says it: it is no step of the matter
+            continue
+        if row.seq in undone or line.verb == "judgement_completed":  # the register keeps them; they are no steps
             continue
         what, text = describe_voice_entry(line)
         who = told.get(line.actor) or get_resident_label(line)

@@ -12,7 +12,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules import commitments, handovers, pausing, rounds, speakers, tickets
+from mulin.apps.voice.rules import commitments, handovers, pausing, rounds, second_thoughts, speakers, tickets
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
@@ -316,6 +316,8 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "delivered": commitments.apply_commitment_delivered,
     "explained": _apply_matter_declared_unsolvable,
     "judged": _apply_evaluation,
+    second_thoughts.EVALUATION_UNDONE: second_thoughts.apply_evaluation_undone,
+    second_thoughts.EVALUATION_COMPLETED: second_thoughts.apply_evaluation_completed,
     "settled": _apply_matter_closed,
     "recounted": _apply_outcome_recounted,
     "reopened": _apply_matter_reopened,
@@ -353,6 +355,8 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         return state
     if (state is None) != (entry.verb == "opened"):
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
+    if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
+        return transition(state, entry)  # these bring their own rounds and move no clock
     after = transition(state, entry) if entry.verb == "late_told" else _apply_entry_with_hotline_deadline(state, entry)
     holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
@@ -360,6 +364,9 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     if entry.verb in UNIT_ANSWER_EVENT_TYPES and entry.actor.startswith("login:") and "resolution" not in entry.payload:
         # Whoever records a unit's answer is barred from recording its evaluation.
         after = replace(after, writers=after.writers | {entry.actor})
+    verdict = second_thoughts.track_undoable_verdict(state, entry)
+    if verdict is not after.verdict:
+        after = replace(after, verdict=verdict)
     new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
     acceptance = handovers.track_undoable_acceptance(state, after, entry)
     if (new_rounds, acceptance) == (after.rounds, after.acceptance):

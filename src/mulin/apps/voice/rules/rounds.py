@@ -28,6 +28,7 @@ def _start_matter_round(state: MatterState) -> RoundState:
 
 def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, result: RoundResult) -> RoundState:
     evaluations = before.counted.values()
+    ratings = [evaluation.satisfied for evaluation in evaluations if evaluation.satisfied is not None]
     return replace(
         last,
         ended_at=entry.at,
@@ -35,7 +36,8 @@ def _end_matter_round(last: RoundState, before: MatterState, entry: EntryData, r
         asked=len(before.speakers),
         judged=len(evaluations),
         yes=sum(evaluation.solved for evaluation in evaluations),
-        pleased=sum(evaluation.satisfied >= SATISFIED_THRESHOLD for evaluation in evaluations),
+        pleased=sum(rating >= SATISFIED_THRESHOLD for rating in ratings),
+        unrated=len(evaluations) - len(ratings),
     )
 
 

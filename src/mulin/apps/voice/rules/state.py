@@ -40,6 +40,7 @@ class RoundState:
     judged: int = 0
     yes: int = 0
     pleased: int = 0
+    unrated: int = 0  # of those judged, how many did not say whether they are satisfied
 
 
 class Phase(StrEnum):
@@ -102,11 +103,20 @@ class CommitmentState:
 
 @dataclass(frozen=True)
 class EvaluationAnswers:
-    """One resident's answers about a matter's result: felt heard, solved, and satisfaction."""
+    """One resident's answers about a matter's result: felt heard, solved, and satisfaction; None if left out."""
 
-    heard: bool
+    heard: bool | None
     solved: bool
-    satisfied: int
+    satisfied: int | None
+
+
+@dataclass(frozen=True)
+class UndoableVerdict:
+    """A closure or reopening that the authors of `voices` can still undo, with the matter's earlier state."""
+
+    at: datetime
+    voices: frozenset[str]
+    before: MatterState
 
 
 @dataclass(frozen=True)
@@ -163,6 +173,7 @@ class MatterState:
     rounds: tuple[RoundState, ...] = ()
     category: str = ""
     acceptance: UndoableAcceptance | None = None
+    verdict: UndoableVerdict | None = field(default=None, compare=False, repr=False)
     watched: bool = False  # supervised by the sub-district office (督办)
     limits: Mapping[str, datetime] = field(default_factory=dict)  # a hotline's deadlines, by voice
     unlimited: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier

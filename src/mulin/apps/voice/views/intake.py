@@ -1,4 +1,4 @@
-"""The page on which a resident submits a voice without an account (说说心里话)."""
+"""The page on which a resident submits a voice without an account (有事找社区)."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ from mulin.apps.voice.forms import ResidentVoiceForm
 from mulin.apps.voice.models import Channel, Matter, VoiceKind
 from mulin.apps.voice.queries.pre_meeting_input import build_pre_meeting_voice_key
 from mulin.apps.voice.rules.matter import LIVE
+from mulin.apps.voice.views.known_community import find_known_community
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
@@ -130,8 +131,9 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     elif facility:
         initial = {"community": find_community_of_path(facility.place_path), "where": facility.title}
     elif question := request.GET.get("question", "").replace("\x00", ""):  # the search had no answer to it
-        home = list_communities().filter(code=request.GET.get("community", "").replace("\x00", "")).first()
-        initial = {"community": home, "words": question, "kind": VoiceKind.NEED}
+        initial = {"words": question, "kind": VoiceKind.NEED}
+    if person is None and not initial.get("community"):
+        initial["community"] = find_known_community(request, list(list_communities()))
     files = request.FILES or None
     form = ResidentVoiceForm(
         request.POST or None, files, communities=list_communities(), known=person is not None, initial=initial

@@ -1,20 +1,158 @@
-"""Session storage of the receipts opened during a visit."""
+"""What a browser keeps of its receipts: a week of full access in the session, and a cookie that lasts.
+
+The session shows a resident's own words. The cookie outlives it and only lets her follow, evaluate and add to her
+reports, because whoever picks up the family's phone next has it too. Both end when the receipt is replaced.
+"""
 
 from __future__ import annotations
 
-from django.utils import timezone
+from collections.abc import Callable
+from datetime import datetime, timedelta
 
+from django.conf import settings
+from django.http import HttpResponse
+from django.utils import timezone
+from django.utils.functional import SimpleLazyObject
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.receipt_tags import compute_receipt_tag, is_tag_valid
+from mulin.core.access import sessions
+from mulin.core.access.models import Login
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
+from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request
 
 # Form tokens by receipt number. A new receipt's secret is derived from its token, so it can be shown again.
 FORM_TOKENS_SESSION_KEY = "slip-keys"
 OPENED = "slips-opened"  # session key: when each secret was made or typed
+TAGS = "slip-tags"  # session key: which issue of each receipt that was
+FULL_ACCESS_TIME = timedelta(days=7)  # long enough to read an answer, which is as private as her words
+
+COOKIE_SALT = "mulin.voice.remembered"
+COOKIE_LIFETIME = timedelta(days=400)  # the longest that browsers allow
+MAX_REMEMBERED = 40  # about 1.6 KB of a cookie's 4
+
+
+def _get_cookie_name() -> str:
+    return "__Host-reports" if settings.SESSION_COOKIE_SECURE else "reports"
+
+
+def is_signed_in_for_work(request: Request) -> bool:
+    """Return whether staff or a unit are signed in; a worker who shows her own card is a resident."""
+    if not isinstance(request.user, Login) or request.session.get(sessions.SIGN_IN_METHOD_KEY) == sessions.CARD:
+        return False
+    return request.user.kind != Login.Kind.RESIDENT
+
+
+def _is_counter_browser(request: Request) -> bool:
+    """Return whether this browser serves staff, also after their session has timed out."""
+    if is_signed_in_for_work(request):
+        return True
+    # In the demo one visitor plays every role in one browser.
+    return settings.MULIN_MODE != "demo" and sessions.has_served_staff(request)
+
+
+def _read_remembered_tags(request: Request) -> dict[str, str]:
+    """Return the tags in this browser's cookie by report number, oldest first."""
+    pending: dict[str, str] | None = getattr(request, "remembered_reports", None)
+    if pending is not None:
+        return pending
+    cookie = request.get_signed_cookie(_get_cookie_name(), default="", salt=COOKIE_SALT) or ""
+    return dict(item.split(".") for item in cookie.split("_") if item)
+
+
+def remember_report_on_phone(request: Request, number: str, tag: str) -> None:
+    """Add a report to this browser's cookie, unless it is a counter's."""
+    if _is_counter_browser(request):
+        return
+    earlier = [item for item in _read_remembered_tags(request).items() if item[0] != number]
+    request.remembered_reports = dict([*earlier, (number, tag)][-MAX_REMEMBERED:])  # type: ignore[attr-defined]
 
 
 def remember_receipt_in_session(request: Request, number: str, *, key: str = "") -> None:
-    """Let this session act as a receipt's holder; with the form token, the next page can show its secret."""
-    request.session[RECEIPTS_SESSION_KEY] = sorted({*request.session.get(RECEIPTS_SESSION_KEY, ()), number})
-    request.session[OPENED] = {**request.session.get(OPENED, {}), number: timezone.now().isoformat()}
+    """Let this browser act as a receipt's holder; with the form token, the next page can show its secret."""
+    session = request.session
+    tag = compute_receipt_tag(Voice.objects.values_list("slip_mac", flat=True).get(thread__number=number))
+    session[RECEIPTS_SESSION_KEY] = sorted({*session.get(RECEIPTS_SESSION_KEY, ()), number})
+    session[OPENED] = {**session.get(OPENED, {}), number: timezone.now().isoformat()}
+    session[TAGS] = {**session.get(TAGS, {}), number: tag}
     if key:
-        request.session[FORM_TOKENS_SESSION_KEY] = {**request.session.get(FORM_TOKENS_SESSION_KEY, {}), number: key}
+        session[FORM_TOKENS_SESSION_KEY] = {**session.get(FORM_TOKENS_SESSION_KEY, {}), number: key}
+    remember_report_on_phone(request, number, tag)
+
+
+def list_remembered_voices(request: Request) -> list[Voice]:
+    """Return the reports in this browser's cookie whose receipt or link still holds, the latest first."""
+    tags = _read_remembered_tags(request)
+    if not tags or is_signed_in_for_work(request):
+        return []
+    voices = Voice.objects.filter(thread__number__in=tags).exclude(state__in=Voice.GONE)
+    voices = voices.select_related("thread", "speaker").order_by("-pk")
+    return [voice for voice in voices if is_tag_valid(voice, tags[voice.thread.number])]
+
+
+def build_phone_viewer(request: Request) -> Viewer:
+    """Return the viewer as the holder of the reports that the phone remembers; never show her words to this one."""
+    remembered = {voice.thread.number for voice in list_remembered_voices(request)}
+    return request.viewer.with_slips(request.viewer.slips | remembered)
+
+
+def _drop_receipts_from_session(request: Request, numbers: frozenset[str]) -> None:
+    session = request.session
+    session[RECEIPTS_SESSION_KEY] = sorted(set(session.get(RECEIPTS_SESSION_KEY, ())) - numbers)
+    for name in (OPENED, TAGS, FORM_TOKENS_SESSION_KEY):
+        session[name] = {number: value for number, value in session.get(name, {}).items() if number not in numbers}
+
+
+def forget_reports_on_phone(request: Request) -> None:
+    """Remove every receipt from this browser's session and cookie; the reports themselves go on."""
+    if request.viewer.slips:
+        _drop_receipts_from_session(request, request.viewer.slips)
+    request.remembered_reports = {}  # type: ignore[attr-defined]
+
+
+def _find_lapsed_receipts(request: Request) -> frozenset[str]:
+    """Return the session's receipts that were opened too long ago, or have been replaced or voided since."""
+    oldest = timezone.now() - FULL_ACCESS_TIME
+    opened = request.session.get(OPENED, {})
+    lapsed = {number for number, moment in opened.items() if datetime.fromisoformat(moment) <= oldest}
+
+    if tags := request.session.get(TAGS):
+        macs = Voice.objects.filter(thread__number__in=tags).values_list("thread__number", "slip_mac")
+        lapsed |= {number for number, mac in macs if compute_receipt_tag(mac) != tags[number]}
+    return frozenset(lapsed)
+
+
+class ReceiptMiddleware:
+    """Middleware that takes lapsed receipts from `request.viewer` and writes the cookie of remembered reports."""
+
+    def __init__(self, get_response: Callable[[Request], HttpResponse]) -> None:
+        self.get_response = get_response
+
+    def __call__(self, request: Request) -> HttpResponse:
+        viewer = request.viewer
+
+        def load_viewer() -> Viewer:
+            lapsed = _find_lapsed_receipts(request) if viewer.slips else frozenset()
+            if not lapsed:
+                return viewer
+            _drop_receipts_from_session(request, lapsed)
+            return viewer.with_slips(viewer.slips - lapsed)
+
+        request.viewer = SimpleLazyObject(load_viewer)  # type: ignore[assignment]
+        response = self.get_response(request)
+
+        tags: dict[str, str] | None = getattr(request, "remembered_reports", None)
+        if tags:
+            response.set_signed_cookie(
+                _get_cookie_name(),
+                "_".join(f"{number}.{tag}" for number, tag in tags.items()),
+                salt=COOKIE_SALT,
+                max_age=COOKIE_LIFETIME,
+                secure=bool(settings.SESSION_COOKIE_SECURE),
+                httponly=True,
+                samesite="Lax",
+            )
+        elif tags is not None:
+            response.delete_cookie(_get_cookie_name(), samesite="Lax")
+        return response

@@ -9,27 +9,38 @@ from typing import Any
 from django.contrib import messages
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, intake, receipts, speaker_actions
+from mulin.apps.voice.actions import evaluations, intake, receipts, second_thoughts, speaker_actions
 from mulin.apps.voice.actions.linking import is_speaker_unverified
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_actions import SpeakerAction
 from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm, prefix_form_ids
+from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
 from mulin.apps.voice.matter_body import get_cached_matter_body, render_loaded_matter_body
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.paper import render_receipts_pdf
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.matters import MatterPage, build_matter_page
+from mulin.apps.voice.queries.own_reports import find_fresh_evaluation
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.voices import build_speaker_page
-from mulin.apps.voice.rules.matter import JUDGING, Outcome
+from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.me_too import build_card_sign_in_url
+from mulin.apps.voice.views.own_reports import build_verdict_forms, render_own_report_list, render_report_progress
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
-from mulin.apps.voice.views.receipt_session import FORM_TOKENS_SESSION_KEY, remember_receipt_in_session
+from mulin.apps.voice.views.receipt_session import (
+    FORM_TOKENS_SESSION_KEY,
+    build_phone_viewer,
+    is_signed_in_for_work,
+    remember_receipt_in_session,
+)
+from mulin.core import gate
 from mulin.core.access import rate_limits
+from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import upcoming
 from mulin.core.records.days import to_local_date
@@ -53,6 +64,9 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
 @declare_page_access(everybody=True)
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
     """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
+    if not gate.has_permission(request.viewer, "own", _get_viewer_and_own_voice(request, number)[1]):
+        return redirect("voice:slip", number=number)  # reopened from the browser's history, weeks later
+
     voice, secret = _get_voice_and_secret(request, number)
     viewer, matter, similar = request.viewer, None, []
     if voice.state == Voice.State.LINKED:
@@ -73,6 +87,10 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         "matter": matter,
         "alike": similar,
         "would_follow": is_speaker_unverified(voice),
+        "answer_day": to_deadline_day(voice.due_at) if voice.due_at else None,
+        "own_page": reverse("voice:slip", args=[number])
+        if is_signed_in_for_work(request)
+        else reverse("voice:slip_door"),
     }
     return render(request, "voice/said.html", context)
 
@@ -88,7 +106,12 @@ def download_new_receipt(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 def enter_receipt_secret(request: Request) -> HttpResponse:
-    """Ask for a receipt's number and secret; its QR code fills in only the number."""
+    """List her reports and ask for a receipt's secret; a QR code's number alone shows that report's progress."""
+    if request.method != "POST" and (scanned := _find_scanned_voice(request)):
+        if gate.has_permission(request.viewer, "own", scanned):
+            return redirect("voice:slip", number=scanned.thread.number)
+        return render_report_progress(request, scanned, **_build_supplement_forms({}))
+
     form = ReceiptForm(request.POST or None, initial={"number": request.GET.get("number", "")})
     status = 200
     if request.method == "POST":
@@ -97,7 +120,15 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
             number = _check_receipt_credentials(request, form)
             if number:
                 return redirect("voice:slip", number=number)
-    return render(request, "voice/slip_door.html", {"form": form}, status=status)
+    return render_own_report_list(request, form, status=status)
+
+
+def _find_scanned_voice(request: Request) -> Voice | None:
+    try:
+        number = parse_register_number(request.GET.get("number", ""))
+    except BadNumber:
+        return None
+    return Voice.objects.select_related("thread", "speaker").filter(thread__number=number).first()
 
 
 def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
@@ -117,7 +148,7 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
             return ""
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
     if voice is None or not receipts.is_receipt_secret_valid(voice, form.cleaned_data["secret"]):
-        form.add_error("secret", _("编号和密码对不上。请对照回执再看一遍；回执丢了可以到窗口补。"))
+        form.add_error("secret", _("编号和查询码对不上。请对照回执再看一遍；回执丢了可以到窗口补。"))
         return ""
     for bucket in buckets:
         # Only wrong secrets count towards the limits.
@@ -127,11 +158,29 @@ def _check_receipt_credentials(request: Request, form: ReceiptForm) -> str:
 
 
 def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Voice]:
-    viewer = request.viewer
+    """Return a report with the viewer who acts as its author, which a phone that only remembers it can do too."""
+    viewer = request.viewer if number in request.viewer.slips else build_phone_viewer(request)
     return viewer, voices.get_own_voice_or_404(viewer, number)
 
 
-def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, **forms: Any) -> HttpResponse:
+def _build_supplement_forms(submitted: dict[str, Any]) -> dict[str, Any]:
+    """Return the forms of a report's page by their names in the template, with any that was `submitted`."""
+    forms = {"judge_form": EvaluationForm(), "more_form": SupplementForm(), "again_form": SupplementForm(), **submitted}
+    forms["more_form"].set_text_label(_("要补充的话（不公开）"))
+    forms["again_form"].set_text_label(_("又出了什么问题（不公开）"))
+    for name in ("judge", "more", "again"):
+        prefix_form_ids(forms[f"{name}_form"], name)
+    return forms
+
+
+def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, **submitted: Any) -> HttpResponse:
+    forms = _build_supplement_forms(submitted)
+    if hasattr(voice, "petition"):
+        for name in ("text", "photos"):
+            forms["more_form"].fields[name].help_text = _("不公开，也不给被反映的单位看。")
+    if not gate.has_permission(request.viewer, "own", voice):
+        return render_report_progress(request, voice, status=status, **forms)
+
     now = timezone.now()
     speaker_page = build_speaker_page(voice, now=now)
     matter_page: MatterPage | None = None
@@ -142,6 +191,7 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
     elif speaker_page.matter:
         with pin_latest_register_hash(speaker_page.head):
             matter_html = get_cached_matter_body(speaker_page.matter)
+    fresh = find_fresh_evaluation(voice, now=now) if speaker_page.matter and speaker_page.live else None
     context: dict[str, Any] = {
         "own": speaker_page,
         "to_judge": matter_page.to_judge if matter_page else (),
@@ -152,20 +202,11 @@ def _render_receipt_page(request: Request, voice: Voice, *, status: int = 200, *
         "announced": upcoming.list_announced_meetings(
             {voice.thread.number, (speaker_page.matter or voice).thread.number}, today=to_local_date(now)
         ),
-        "judge_form": EvaluationForm(),
-        "more_form": SupplementForm(),
-        "again_form": SupplementForm(),
+        "verdict": build_verdict_forms(voice.thread.number, fresh, forms.get("after_form")),
         "window_days": WINDOW_DAYS,
         **forms,
     }
     context["judge_form"].add_explained_help_text(speaker_page.matter)
-    context["more_form"].set_text_label(_("要补充的话（不公开）"))
-    context["again_form"].set_text_label(_("又出了什么问题（不公开）"))
-    if hasattr(voice, "petition"):
-        for name in ("text", "photos"):
-            context["more_form"].fields[name].help_text = _("不公开，也不给被反映的单位看。")
-    for name in ("judge", "more", "again"):
-        prefix_form_ids(context[f"{name}_form"], name)
     return render(request, "voice/slip.html", context, status=status)
 
 
@@ -181,16 +222,11 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
     return Evaluation.How.CARD if by_card else Evaluation.How.SLIP
 
 
-def _describe_evaluation_effect(matter: Matter, *, solved: bool) -> str:
-    """Describe what an evaluation did to the matter; empty while other speakers are still being asked."""
-    if matter.phase in JUDGING:
-        return ""
-    if matter.outcome == Outcome.EXPLAINED:
-        return _("这件事了结了：说明了办不了的原因。")
-    if matter.outcome == Outcome.SOLVED:
-        return _("这件事算解决了。") if solved else _("多数反映人说解决了，这件事了结了。还没好，请在下面重新打开。")
-    params = {"holder": matter.holder.title}
-    return (_("说解决了的没有过半，现在由%(holder)s接着办。") if solved else _("现在由%(holder)s接着办。")) % params
+def _redirect_to_verdict(request: Request, number: str) -> HttpResponse:
+    """Lead back to the card on which she pressed, in the list or on the report's own page."""
+    if request.POST.get("back") == "list":
+        return redirect(reverse("voice:slip_door") + f"#report-{number}")
+    return redirect("voice:slip", number=number)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -201,9 +237,9 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form, files="photos"):
-            matter = evaluations.record_evaluation(
+            evaluations.record_evaluation(
                 voice=number,
-                heard=data["heard"] == "yes",
+                heard=data["heard"],
                 solved=data["solved"] == "yes",
                 satisfied=data["satisfied"],
                 comment=data["comment"],
@@ -215,13 +251,47 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
                 now=timezone.now(),
                 key=data["key"],
             )
-            solved = data["solved"] == "yes"
-            thanks = _("谢谢您，记下了：您说解决了。") if solved else _("谢谢您，记下了：您说没有解决。")
-            messages.success(request, thanks, extra_tags=f"draft-judge-{number}")
-            if effect := _describe_evaluation_effect(matter, solved=solved):
-                messages.info(request, effect)
-            return redirect("voice:slip", number=number)
+            return _redirect_to_verdict(request, number)
     return _render_receipt_page(request, voice, status=get_form_status_code(request), judge_form=form)
+
+
+@declare_page_access(everybody=True, get=False, post=True)
+def take_back_own_evaluation(request: Request, number: str) -> HttpResponse:
+    """Undo a mistaken 解决了 or 没解决, and ask again."""
+    viewer, _voice = _get_viewer_and_own_voice(request, number)
+    form = TokenForm(request.POST)
+    if form.is_valid():
+        with refusal_as_message(request):
+            second_thoughts.undo_own_evaluation(voice=number, by=viewer, now=timezone.now(), **form.cleaned_data)
+    return _redirect_to_verdict(request, number)
+
+
+@declare_page_access(everybody=True, post=True)
+def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
+    """Take what she adds after her press: words go to the community as a supplement, answers to her evaluation."""
+    viewer, voice = _get_viewer_and_own_voice(request, number)
+    form = AfterEvaluationForm(request.POST or None, request.FILES or None)
+    now = timezone.now()
+    if form.is_valid() and not (form.has_words() and reject_over_daily_limit(request, form, now=now)):
+        data = form.cleaned_data
+        with refusal_as_form_error(form, "text", files="photos"):
+            second_thoughts.complete_own_evaluation(
+                voice=number,
+                heard=data["heard"],
+                satisfied=data["satisfied"],
+                words=data["text"],
+                photos=read_uploaded_photos(data),
+                recording=data["recording"],
+                by=viewer,
+                now=now,
+                key=data["key"],
+            )
+            messages.success(request, _("已发给社区，谢谢您。"), extra_tags=f"draft-judge-{number}")
+            voice.refresh_from_db(fields=["danger"])
+            if voice.danger:
+                return redirect("voice:slip", number=number)  # that page says whom to ring
+            return _redirect_to_verdict(request, number)
+    return _render_receipt_page(request, voice, status=get_form_status_code(request), after_form=form)
 
 
 def _handle_supplement_form(
@@ -275,7 +345,8 @@ _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
 @declare_page_access(everybody=True, post=True)
 def confirm_action_on_own_voice(request: Request, number: str, what: str) -> HttpResponse:
     """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, or withdraw and erase."""
-    viewer, voice = _get_viewer_and_own_voice(request, number)
+    viewer = request.viewer  # a phone that only remembers the report must not publish or erase her words
+    voice = voices.get_own_voice_or_404(viewer, number)
     if request.method == "POST":
         now = timezone.now()
         with refusal_as_message(request):

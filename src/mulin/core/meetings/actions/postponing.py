@@ -5,7 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import datetime
 
-from mulin.core.gate import Viewer
+from django.utils.translation import gettext as _
+
+from mulin.core.events import MatterVerdictUndone
+from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import (
     LONGEST_TITLE,
     clean_long_text,
@@ -15,6 +18,7 @@ from mulin.core.meetings.actions.scheduling import (
 )
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
 from mulin.core.meetings.models import Meeting
+from mulin.core.refusals import require
 
 CONTINUATION_PREFIX = "接着议："
 
@@ -26,6 +30,18 @@ def cancel_meeting(*, number: str, reason: str, by: Viewer, now: datetime, key: 
             held.apply_entry("cancelled", {"reason": clean_long_text(reason, 2000)})
             request_follow_up_meetings(held)
     return held.meeting
+
+
+def cancel_meeting_on_verdict_undone(event: MatterVerdictUndone) -> None:
+    """Cancel the meeting that a mistaken reopening requested; refuse the undoing once it is being prepared."""
+    meeting = find_pending_meeting(event.number)
+    if meeting is None or meeting.thread.opened_at != event.decided_at:
+        return
+
+    with meeting_transaction(meeting.thread.number, by=SYSTEM, now=event.at, check_permission=False) as locked:
+        is_untouched = locked.state.starts_at is None and len(locked.state.items) == 1
+        require(is_untouched, _("这件事已经往下办了，不能重选。有话请补充，社区看得到。"))
+        locked.apply_entry("cancelled", {"reason": "反映人点错了，撤回了评价。"})
 
 
 def _is_statutory_meeting(held: MeetingTransaction) -> bool:

@@ -34,6 +34,7 @@
     const words = box.dataset, input = box.querySelector("[type=file]"), form = input.form;
     const key = box.querySelector("[data-key]"), preview = box.querySelector("[data-preview]");
     const audio = preview.querySelector("audio"), clock = key.querySelector("small");
+    const send = box.querySelector("[data-send]");
     const say = (text) => { box.querySelector("[data-state]").textContent = text; };
     const findKept = () => box.querySelector("[type=hidden]");
     let current = null, recorder = null, asking = false, working = null;
@@ -44,12 +45,13 @@
       if (audio.src) URL.revokeObjectURL(audio.src);
       if (blob) audio.src = URL.createObjectURL(blob); else audio.removeAttribute("src");
       preview.hidden = !blob;
+      send.hidden = !blob;
       key.querySelector("span").textContent = blob ? words.again : words.start;
     }
     function dropKept() { if (findKept()) findKept().remove(); }
     async function set(blob) {
       show(blob);
-      say("");
+      say(blob ? words.done : "");
       dropKept();
       input.value = "";
       if (!blob) return;
@@ -83,6 +85,7 @@
         box.classList.add("is-recording");
         audio.pause(); // or the earlier recording would be in the new one
         preview.hidden = true;
+        send.hidden = true;
         say(words.running);
         tick();
         await stopped;
@@ -117,7 +120,9 @@
       if (stream) working = record(stream).catch(fail).then((made) => { working = null; return made; });
     });
     preview.querySelector("button").addEventListener("click", () => { set(null); announce(); (able ? key : input).focus(); });
-    input.addEventListener("change", () => { dropKept(); show(input.files[0] || null); say(""); announce(); });
+    input.addEventListener("change", () => { dropKept(); show(input.files[0] || null); say(current ? words.done : ""); announce(); });
+    // Not a submit button itself: it would become the one that Enter presses in every field of the form.
+    send.addEventListener("click", () => { form.querySelector("button:not([type=button])").click(); });
     form.addEventListener("reset", () => { set(null); });
     // A hidden page's timers are slowed, so the limit would not hold; and nobody should be recorded unawares.
     document.addEventListener("visibilitychange", () => { if (document.hidden) stop(); });
@@ -133,7 +138,7 @@
 
     const kept = findKept();
     if (kept) show(new Blob([Uint8Array.from(atob(kept.value), (sign) => sign.charCodeAt(0))], { type: kept.dataset.type }));
-    else if (input.files.length) show(input.files[0]);
+    else if (input.files.length) { show(input.files[0]); say(words.done); }
     key.hidden = !able;
     input.hidden = able && !input.hasAttribute("aria-invalid"); // the summary of errors links to it
     box.recorder = { get: () => current, set };

@@ -1,0 +1,148 @@
+"""What a resident can do after her one press: take it back, or answer the other two questions."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.evaluations import delete_evaluation, voice_matter_transaction
+from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
+from mulin.apps.voice.actions.notifying import ASSESSMENT
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.actions.transition import MatterTransaction
+from mulin.apps.voice.models import Evaluation, Matter, Voice
+from mulin.apps.voice.rules.second_thoughts import (
+    EVALUATION_COMPLETED,
+    EVALUATION_UNDONE,
+    SECOND_THOUGHTS_TIME,
+    TIME_TO_CHOOSE_AGAIN,
+    VERDICT_EVENT_TYPES,
+)
+from mulin.apps.voice.rules.state import Outcome, Phase
+from mulin.core import gate
+from mulin.core.events import MatterVerdictUndone, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.notifications import retracting
+from mulin.core.records.audio import ValidatedRecording
+from mulin.core.records.models import Entry
+from mulin.core.refusals import Refusal, require
+
+PHOTO_PLACEHOLDER = "（见照片）"  # stored as the words of a supplement that is only photos
+
+
+def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:
+    """Return the latest evaluation of a report, or refuse if its author did not give it herself."""
+    require_active_voice(voice)
+    evaluations = Evaluation.objects.filter(matter=locked.matter, voice=voice).select_related("comment")
+    evaluation = evaluations.order_by("-round").first()
+    if evaluation is None:
+        raise Refusal(_("您还没有选解决了没有。"))
+
+    require(evaluation.how in Evaluation.SELF_GIVEN, _("这次评价已经不能改了。有话请补充，社区看得到。"))
+    return evaluation
+
+
+def _build_undo_payload(locked: MatterTransaction, voice: str) -> dict[str, object]:
+    """Name the entries that are taken back, so that counts and stories can leave them out."""
+    entries = Entry.objects.filter(thread=locked.thread).order_by("-seq").values_list("seq", flat=True)
+    answers = entries.filter(verb="judged", payload__contains=f'"voice":"{voice}"')
+    verdicts = entries.filter(verb__in=VERDICT_EVENT_TYPES)
+    return {
+        "voice": voice,
+        "answer_seq": answers.first(),
+        "verdict_seq": verdicts.first() if locked.state.verdict else 0,
+        "open_until": (locked.writer.now + TIME_TO_CHOOSE_AGAIN).isoformat(),
+    }
+
+
+def _retract_verdict(locked: MatterTransaction, decided_at: datetime) -> None:
+    """Stop the messages about an undone verdict, correct those already delivered, and tell the other apps."""
+    number = locked.thread.number
+    now = locked.writer.now
+    with translation.override("zh-hans"):
+        text = _("“%(title)s”：有一位反映人点错了，上一条通知不算。") % {"title": locked.matter.title}
+
+    announcements = retracting.list_notifications_created_at(number, decided_at).exclude(kind=ASSESSMENT.name)
+    retracting.retract_notifications(announcements, text=text, now=now)
+    retracting.restore_lapsed_notifications([number], decided_at)
+
+    state = locked.state
+    is_explained = state.phase is Phase.EXPLAINED or state.outcome is Outcome.EXPLAINED
+    publish_event(MatterVerdictUndone(number, state.phase is Phase.CLOSED, is_explained, decided_at, now))
+
+
+def undo_own_evaluation(*, voice: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Take back the evaluation that a resident pressed by mistake, with any closure or reopening that it caused."""
+    with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+        voice_row = lock_voice(voice)
+        gate.require_permission(by, "own", voice_row)
+        if locked.is_replay:
+            return locked.matter
+
+        evaluation = _get_own_evaluation(locked, voice_row)
+        require(now - evaluation.at < SECOND_THOUGHTS_TIME, _("这次评价已经不能改了。有话请补充，社区看得到。"))
+        verdict = locked.state.verdict
+        locked.apply_entry(EVALUATION_UNDONE, _build_undo_payload(locked, voice))
+        delete_evaluation(evaluation, voice_row, locked.writer)
+        locked.store_result(locked.thread.number)
+        matter = locked.save_and_notify()
+
+        if verdict is not None:
+            _retract_verdict(locked, verdict.at)
+        return matter
+
+
+def _record_omitted_answers(
+    locked: MatterTransaction, evaluation: Evaluation, *, heard: bool | None, satisfied: int | None
+) -> None:
+    """Fill in the questions that an evaluation left out; an answer once given stays."""
+    answers: dict[str, object] = {}
+    if heard is not None and evaluation.heard is None:
+        evaluation.heard = heard
+        answers["heard"] = heard
+    if satisfied is not None and evaluation.satisfied is None:
+        evaluation.satisfied = satisfied
+        evaluation.rated_at = locked.writer.now
+        answers["satisfied"] = satisfied
+    if not answers:
+        return
+
+    payload = {"voice": evaluation.voice.thread.number, "round": evaluation.round, **answers}
+    locked.apply_entry(EVALUATION_COMPLETED, payload)
+    evaluation.save(update_fields=["heard", "satisfied", "rated_at"])
+    locked.save_and_notify()
+
+
+def complete_own_evaluation(
+    *,
+    voice: str,
+    by: Viewer,
+    now: datetime,
+    heard: bool | None = None,
+    satisfied: int | None = None,
+    words: str = "",
+    photos: Sequence[Photo] = (),
+    recording: bytes | ValidatedRecording | None = None,
+    key: str = "",
+) -> None:
+    """Add to a resident's evaluation whether she felt heard and how satisfied she is; words become a supplement."""
+    require(satisfied is None or 1 <= satisfied <= 5, _("满意程度请选 1 到 5。"))
+    with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
+        voice_row = lock_voice(voice)
+        gate.require_permission(by, "own", voice_row)
+        if locked.is_replay:
+            return
+
+        if heard is not None or satisfied is not None:
+            evaluation = _get_own_evaluation(locked, voice_row)
+            _record_omitted_answers(locked, evaluation, heard=heard, satisfied=satisfied)
+        if words or photos or recording:
+            text = words or (PHOTO_PLACEHOLDER if recording is None else "")
+            intake.add_voice_supplement(
+                number=voice, words=text, photos=photos, recording=recording, for_unit=True, by=by, now=now
+            )
+        locked.store_result(locked.thread.number)

@@ -1,0 +1,217 @@
+"""The cards of 我反映的事. They hold only what is public and her own verdict: the phone may be the whole family's."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db.models import F, Q
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
+from mulin.apps.voice.queries.matters import build_matter_page
+from mulin.apps.voice.queries.timeline import HistoryLine
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase, compute_matter_state_from_entries
+from mulin.apps.voice.rules.rounds import UNTOLD_DAYS
+from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME, can_undo_evaluation
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.models import Person
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Attachment, Entry
+from mulin.core.records.writing import group_entries_by_thread
+
+MAX_REPORTS = 60
+MAX_QUESTIONS = 5  # each costs queries of its own; the next ones appear as she answers
+
+
+@dataclass(frozen=True)
+class FreshEvaluation:
+    """An evaluation that its author has just given, and can still add to; `may_undo` until the matter moves on."""
+
+    evaluation: Evaluation
+    may_undo: bool
+
+    @property
+    def effect(self) -> str:
+        """Tell her what her answer did to the matter."""
+        matter = self.evaluation.matter
+        solved = self.evaluation.solved
+        if matter.round > self.evaluation.round:
+            if solved:
+                return _("说解决了的没有过半，现在由%(holder)s接着办。") % {"holder": matter.holder.title}
+            return _("已告诉社区，现在由%(holder)s接着办。") % {"holder": matter.holder.title}
+        if matter.phase in JUDGING:
+            return _("记下了，谢谢您。还在等别的邻居评。")
+        if matter.outcome == Outcome.EXPLAINED:
+            return _("这件事了结了：说明了办不了的原因。")
+        return _("这件事算解决了。") if solved else _("多数反映人说解决了，这件事了结了。还没好，可以重新打开。")
+
+
+@dataclass
+class OwnReport:
+    """One card: a report, its matter, her latest evaluation and, if she is asked for one, what the unit did."""
+
+    voice: Voice
+    matter: Matter | None
+    evaluation: Evaluation | None
+    news: str
+    fresh: FreshEvaluation | None = None
+    work: HistoryLine | None = None
+    before: Attachment | None = None
+    after: Attachment | None = None
+
+    @property
+    def number(self) -> str:
+        """Return the report's register number."""
+        return self.voice.thread.number
+
+    @property
+    def title(self) -> str:
+        """Return the matter's public title, or else the day of the report."""
+        if self.matter:
+            return self.matter.title
+        return _("%(day)s反映的事") % {"day": format_short_date(to_local_date(self.voice.heard_at))}
+
+
+def _describe_voice_progress(voice: Voice, now: datetime) -> str:
+    if voice.state == Voice.State.WAITING and voice.due_at and voice.due_at > now:
+        return _("社区最迟%(day)s答复您。") % {"day": format_short_date(to_deadline_day(voice.due_at))}
+    if voice.state == Voice.State.WAITING:
+        return _("社区还没有答复，已经晚了。可以打电话问一问。")
+    if voice.state == Voice.State.ANSWERED:
+        return _("社区已经答复。")
+    return str(voice.get_state_display())
+
+
+def _describe_matter_progress(matter: Matter, now: datetime) -> str:
+    facts = {
+        "unit": matter.holder.title,
+        "day": format_short_date(to_deadline_day(matter.due_at)) if matter.due_at else "",
+    }
+    if matter.phase == Phase.CLOSED:
+        endings = {
+            Outcome.SOLVED: _("反映人说解决了，已经结案。"),
+            Outcome.EXPLAINED: _("这件事了结了：说明了办不了的原因。"),
+            Outcome.UNJUDGED: _("没收到评价，这件事先结案。没解决请告诉我们。"),
+        }
+        return endings[Outcome(matter.outcome)]
+    if matter.phase in LIVE - {Phase.MEETING} and matter.due_at and matter.due_at <= now:
+        return _("%(unit)s本该%(day)s前办，已经晚了。") % facts
+
+    sentences = {
+        Phase.ACCEPTED: _("%(unit)s已接单。"),
+        Phase.PROMISED: _("%(unit)s正在办，答应%(day)s前办好。"),
+        Phase.PLANNED: _("%(unit)s已列入计划，下一步在%(day)s前。"),
+        Phase.MEETING: _("这件事要开会商量。"),
+        Phase.DONE: _("%(unit)s说已办好，正在请反映人评。"),
+        Phase.EXPLAINED: _("%(unit)s说办不了，正在请反映人评。"),
+    }
+    return sentences.get(Phase(matter.phase), _("社区已受理，现在由%(unit)s负责。")) % facts
+
+
+def _map_voices_to_latest_evaluations(voices: Sequence[Voice]) -> dict[int, Evaluation]:
+    """Return each report's latest evaluation of the matter to which it now belongs."""
+    in_same_matter = Q(matter__links__voice=F("voice"), matter__links__undone_at=None)
+    evaluations = Evaluation.objects.filter(in_same_matter, voice__in=voices)
+    evaluations = evaluations.select_related("matter__holder", "voice__thread").order_by("pk")
+    return {evaluation.voice_id: evaluation for evaluation in evaluations}
+
+
+def _keep_fresh_evaluations(evaluations: dict[int, Evaluation], now: datetime) -> dict[int, FreshEvaluation]:
+    fresh = [
+        evaluation
+        for evaluation in evaluations.values()
+        if evaluation.how in Evaluation.SELF_GIVEN
+        and now - evaluation.at < SECOND_THOUGHTS_TIME
+        # Once the unit has finished again, the question of the new round takes its place.
+        and (evaluation.matter.round == evaluation.round or evaluation.matter.phase in LIVE)
+    ]
+    if not fresh:
+        return {}
+
+    entries = Entry.objects.filter(thread__in=[evaluation.matter.thread_id for evaluation in fresh])
+    states = {thread: compute_matter_state_from_entries(lines) for thread, lines in group_entries_by_thread(entries)}
+    by_voice = {}
+    for evaluation in fresh:
+        state = states[evaluation.matter.thread_id]
+        may_undo = state is not None and can_undo_evaluation(state, evaluation.voice.thread.number)
+        by_voice[evaluation.voice_id] = FreshEvaluation(evaluation, may_undo)
+    return by_voice
+
+
+def find_fresh_evaluation(voice: Voice, *, now: datetime) -> FreshEvaluation | None:
+    """Return the evaluation that a report's author has just given herself, or None."""
+    return _keep_fresh_evaluations(_map_voices_to_latest_evaluations([voice]), now).get(voice.pk)
+
+
+def _may_await_evaluation(report: OwnReport, now: datetime) -> bool:
+    """Return whether it is worth finding out if she is asked; who was told late is asked after the closure too."""
+    matter = report.matter
+    if matter is None or (report.evaluation and report.evaluation.round == matter.round):
+        return False
+    if matter.closed_at:
+        return matter.judged_count < matter.speaker_count and (now - matter.closed_at).days <= UNTOLD_DAYS
+    return matter.phase in JUDGING
+
+
+def _add_question(report: OwnReport, now: datetime) -> None:
+    """Put on a card what the unit says it has done, if its author is asked to evaluate that."""
+    page = build_speaker_page(report.voice, now=now)
+    if page.matter is None or not page.may_judge:
+        return
+    matter_page = build_matter_page(page.matter, now=now)
+    report.work = next((line for line in reversed(matter_page.to_judge) if line.verb != "promised"), None)
+
+    photos = [photo for line in matter_page.story for photo in line.photos if photo.content_type == "image/jpeg"]
+    latest_photos = report.work.photos if report.work else ()
+    report.before = next((photo for photo in photos if photo.role == "before"), None)
+    report.after = next((photo for photo in photos if photo in latest_photos and photo.role != "before"), None)
+
+
+def list_own_voices(viewer: Viewer) -> list[Voice]:
+    """Return the latest active reports of a viewer's card and receipts."""
+    if not (viewer.slips or viewer.person):
+        return []
+    own = Q(thread__number__in=viewer.slips)
+    if viewer.person:
+        own |= Q(speaker__in=Person.objects.filter(uuid=viewer.person))
+    voices = Voice.objects.filter(own).exclude(state__in=Voice.GONE).select_related("thread", "speaker")
+    return list(voices.order_by("-recorded_at", "-pk")[:MAX_REPORTS])
+
+
+def build_public_report(voice: Voice, *, now: datetime) -> OwnReport:
+    """Build a report's card as anybody with its number sees it."""
+    return _build_plain_reports([voice], now)[0]
+
+
+def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnReport]:
+    links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("-matter_id")
+    matters = {link.voice_id: link.matter for link in links.select_related("matter__thread", "matter__holder")}
+    reports = []
+    for voice in voices:
+        matter = matters.get(voice.pk)
+        news = _describe_matter_progress(matter, now) if matter else _describe_voice_progress(voice, now)
+        reports.append(OwnReport(voice, matter, None, news))
+    return reports
+
+
+def build_own_reports(voices: Sequence[Voice], *, now: datetime) -> list[OwnReport]:
+    """Build the cards of a resident's reports: those that want her answer or have just had it, then the rest."""
+    if not voices:
+        return []
+    reports = _build_plain_reports(voices, now)
+    evaluations = _map_voices_to_latest_evaluations(voices)
+    fresh = _keep_fresh_evaluations(evaluations, now)
+    for report in reports:
+        report.evaluation = evaluations.get(report.voice.pk)
+        report.fresh = fresh.get(report.voice.pk)
+
+    candidates = [report for report in reports if _may_await_evaluation(report, now)]
+    candidates.sort(key=lambda report: bool(report.matter and report.matter.closed_at))
+    for report in candidates[:MAX_QUESTIONS]:
+        _add_question(report, now)
+    return sorted(reports, key=lambda report: not (report.work or report.fresh))

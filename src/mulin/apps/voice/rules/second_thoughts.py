@@ -1,0 +1,90 @@
+"""State transitions that follow a resident's one press: taking it back, and answering the other two questions."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import timedelta
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
+from mulin.apps.voice.rules.state import JUDGING, MatterState, RoundState, UndoableVerdict, parse_entry_datetime
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import require
+
+EVALUATION_UNDONE = "judgement_taken_back"
+EVALUATION_COMPLETED = "judgement_completed"
+VERDICT_EVENT_TYPES = frozenset({"settled", "reopened", "recounted"})
+SECOND_THOUGHTS_TIME = timedelta(hours=24)  # how long after her press she can take it back, and is offered to add to it
+TIME_TO_CHOOSE_AGAIN = timedelta(hours=1)  # left to her even if the evaluation period has just ended
+
+
+def track_undoable_verdict(before: MatterState | None, entry: EntryData) -> UndoableVerdict | None:
+    """Return the verdict that taking back an evaluation would undo, or None once the matter has moved on."""
+    if before is None or entry.verb not in VERDICT_EVENT_TYPES:
+        return None
+
+    if before.phase in JUDGING:
+        voices = frozenset(before.judged)
+    elif len(before.counted) > before.rounds[-1].judged:
+        voices = frozenset(list(before.judged)[-1:])  # a late evaluation has changed a closed matter
+    else:
+        return None  # the problem came back, or a report left: no evaluation caused this
+    return UndoableVerdict(entry.at, voices, replace(before, verdict=None))
+
+
+def can_undo_evaluation(state: MatterState, voice: str) -> bool:
+    """Return whether a report's evaluation has decided nothing yet, or nothing has happened since it did."""
+    if state.phase in JUDGING:
+        return voice in state.judged
+    return state.verdict is not None and voice in state.verdict.voices
+
+
+def apply_evaluation_undone(state: MatterState, entry: EntryData) -> MatterState:
+    """Remove a report's evaluation, and return the matter to where it stood before any verdict that followed."""
+    voice = entry.payload["voice"]
+    require(can_undo_evaluation(state, voice), _("这件事已经往下办了，不能重选。有话请补充，社区看得到。"))
+
+    restored = state.verdict.before if state.verdict else state
+    remaining = {other: answers for other, answers in restored.judged.items() if other != voice}
+    restored = replace(restored, judged=remaining)
+    if restored.window_ends is None:
+        return restored
+    return replace(restored, window_ends=max(restored.window_ends, parse_entry_datetime(entry.payload["open_until"])))
+
+
+def _count_satisfaction(round_state: RoundState, satisfied: int) -> RoundState:
+    """Move one evaluation of an ended round from unrated to rated; a running round is counted when it ends."""
+    if not round_state.unrated:
+        return round_state
+    is_pleased = satisfied >= SATISFIED_THRESHOLD
+    return replace(round_state, unrated=round_state.unrated - 1, pleased=round_state.pleased + is_pleased)
+
+
+def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterState:
+    """Add the answers that an evaluation had left out, also to a round that it has ended."""
+    payload = entry.payload
+    voice = payload["voice"]
+    answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
+
+    if payload["round"] == state.round and voice in state.judged:
+        state = replace(state, judged={**state.judged, voice: replace(state.judged[voice], **answers)})
+    if "satisfied" in answers:
+        rounds = list(state.rounds)
+        position = payload["round"] - 1
+        rounds[position] = _count_satisfaction(rounds[position], answers["satisfied"])
+        state = replace(state, rounds=tuple(rounds))
+    if state.verdict:
+        # The answers must survive if a neighbour takes back the press that decided the matter.
+        before = state.verdict.before
+        if voice in before.judged:
+            before = replace(before, judged={**before.judged, voice: replace(before.judged[voice], **answers)})
+        state = replace(state, verdict=replace(state.verdict, before=before))
+    return state
+
+
+def find_undone_entries(entries: Sequence[EntryData]) -> set[int]:
+    """Return the register positions of the evaluations and verdicts that these entries take back."""
+    undoings = [entry.payload for entry in entries if entry.verb == EVALUATION_UNDONE]
+    return {payload[name] for payload in undoings for name in ("answer_seq", "verdict_seq")}

@@ -1,0 +1,36 @@
+"""Finding a resident's community without asking her."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from urllib.parse import urlsplit
+
+from django.urls import Resolver404, resolve
+
+from mulin.apps.voice.views.receipt_session import list_remembered_voices
+from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_path
+from mulin.core.web.pages import Request
+
+
+def _find_referring_community_code(request: Request) -> str:
+    """Return the code of the community on whose own page she pressed a link of the page frame, or ""."""
+    try:
+        page = resolve(urlsplit(request.headers.get("Referer", "")).path)
+    except (Resolver404, ValueError):
+        return ""
+    return str(page.kwargs["code"]) if page.view_name == "community" else ""
+
+
+def find_known_community(request: Request, communities: Sequence[Place]) -> Place | None:
+    """Return the only community, the one from whose page she came, or that of this phone's last report."""
+    if len(communities) == 1:
+        return communities[0]
+
+    code = request.GET.get("community") or _find_referring_community_code(request)
+    if linked := next((community for community in communities if community.code == code), None):
+        return linked
+
+    by_path = {community.path: community for community in communities}
+    paths = (get_community_path(voice.place_path) for voice in list_remembered_voices(request))
+    return next((by_path[path] for path in paths if path in by_path), None)

@@ -1,0 +1,112 @@
+"""我反映的事: the reports that this phone, card or link stands for, and one report's progress without her words."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.http import urlencode
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.forms import ReceiptForm, prefix_form_ids
+from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
+from mulin.apps.voice.matter_body import get_cached_matter_body
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries import own_reports
+from mulin.apps.voice.queries.matters import can_report_recurrence
+from mulin.apps.voice.queries.own_reports import FreshEvaluation, OwnReport
+from mulin.apps.voice.queries.receipt_tags import is_link_tag_valid
+from mulin.apps.voice.views import receipt_session
+from mulin.core import gate
+from mulin.core.forms.fields import TokenForm
+from mulin.core.web.pages import Request, declare_page_access
+
+
+@dataclass(frozen=True)
+class VerdictForms:
+    """The forms under a report: the token of its two buttons and, just after a press, what she may add."""
+
+    press: TokenForm
+    fresh: FreshEvaluation | None
+    after: AfterEvaluationForm | None
+
+
+def build_verdict_forms(
+    number: str, fresh: FreshEvaluation | None, submitted: AfterEvaluationForm | None = None
+) -> VerdictForms:
+    """Build a report's verdict forms with ids of their own, as a list shows several."""
+    press = prefix_form_ids(TokenForm(), f"press_{number}")
+    if fresh is None:
+        return VerdictForms(press, None, None)
+    after = prefix_form_ids(submitted or AfterEvaluationForm(), f"after_{number}")
+    after.fit_to_evaluation(fresh.evaluation)
+    return VerdictForms(press, fresh, after)
+
+
+def _build_card(report: OwnReport, submitted: AfterEvaluationForm | None = None) -> dict[str, object]:
+    return {"report": report, "verdict": build_verdict_forms(report.number, report.fresh, submitted)}
+
+
+def _render_uncached(request: Request, template: str, context: dict[str, Any], status: int) -> HttpResponse:
+    response = render(request, template, context, status=status)
+    # The key Back must not bring a cleared list back, or a form token that is used up.
+    response.headers["Cache-Control"] = "private, no-store"
+    return response
+
+
+def render_own_report_list(request: Request, form: ReceiptForm, *, status: int = 200) -> HttpResponse:
+    """Render the list of her reports, with the form that adds one from a paper receipt."""
+    viewer = receipt_session.build_phone_viewer(request)
+    if receipt_session.is_signed_in_for_work(request):
+        viewer = viewer.with_slips(frozenset())  # they are the receipts of those who came to the counter
+    reports = own_reports.build_own_reports(own_reports.list_own_voices(viewer), now=timezone.now())
+    context = {"cards": [_build_card(report) for report in reports], "form": form, "may_clear": bool(viewer.slips)}
+    return _render_uncached(request, "voice/slip_door.html", context, status)
+
+
+def render_report_progress(request: Request, voice: Voice, *, status: int = 200, **forms: Any) -> HttpResponse:
+    """Render a report's public progress; a phone that remembers it can also evaluate it and add to it."""
+    now = timezone.now()
+    is_own = voice.state not in Voice.GONE and gate.has_permission(
+        receipt_session.build_phone_viewer(request), "own", voice
+    )
+    if is_own:
+        report = own_reports.build_own_reports([voice], now=now)[0]
+    else:
+        report = own_reports.build_public_report(voice, now=now)
+
+    matter = report.matter
+    context = {
+        "card": _build_card(report, forms.pop("after_form", None)),
+        "is_own": is_own,
+        "may_say_again": is_own and matter is not None and can_report_recurrence(matter, now=now),
+        "body": get_cached_matter_body(matter) if matter else "",
+        "form": ReceiptForm(initial={"number": voice.thread.number}),
+        **forms,
+    }
+    return _render_uncached(request, "voice/slip_progress.html", context, status)
+
+
+@declare_page_access(everybody=True)
+def open_report_link(request: Request, number: str) -> HttpResponse:
+    """Put a report on this phone's list from the link in a message; an outdated link shows its public progress."""
+    tag = request.GET.get("t", "")
+    voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
+    if voice is not None and is_link_tag_valid(voice, tag):
+        receipt_session.remember_report_on_phone(request, number, tag)
+        if voice in receipt_session.list_remembered_voices(request):
+            return redirect(reverse("voice:slip_door") + f"#report-{number}")
+    return redirect(reverse("voice:slip_door") + "?" + urlencode({"number": number}))
+
+
+@declare_page_access(everybody=True, get=False, post=True)
+def clear_own_report_list(request: Request) -> HttpResponse:
+    """Make this phone forget its reports."""
+    receipt_session.forget_reports_on_phone(request)
+    messages.success(request, _("已从这部手机上清除。事情照常办，凭回执还能查。"))
+    return redirect("voice:slip_door")

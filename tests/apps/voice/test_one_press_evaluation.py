@@ -1,0 +1,204 @@
+"""解决了 and 没解决 in one press: what is left out stays unknown, and a mistaken press leaves nothing behind."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.voice.actions import evaluations, finishing, linking, matters, second_thoughts
+from mulin.apps.voice.models import Correction, Evaluation, Matter, Round
+from mulin.apps.voice.queries import rates
+from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.core.gate import Viewer
+from mulin.core.meetings.models import Meeting
+from mulin.core.notifications.models import Notification
+from mulin.core.records import checks
+from mulin.core.refusals import Refusal
+from mulin.portal.home_outcomes import count_recent_matter_ratings
+from tests.apps.voice.own_phone import Phone, accept, finish
+from tests.browsers import signed_in
+from tests.world import World
+
+
+def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[str]]:
+    phones = [Phone() for _ in range(speakers)]
+    numbers = [phone.report(world, phone=f"0000000052{n}") for n, phone in enumerate(phones)]
+    accept(world, numbers[0])
+    for number in numbers[1:]:
+        linking.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=timezone.now())
+    finish(world, numbers[0])
+    return [phone.open("/slip/") for phone in phones], numbers
+
+
+def as_holder(number: str) -> dict[str, object]:
+    return {"voice": number, "by": Viewer(slips=frozenset({number})), "now": timezone.now()}
+
+
+def count_satisfied(until=None) -> tuple[int, int, int]:
+    scope = rates.RateScope((Round.objects.get(number=1).end_month,), until=until)
+    rate = rates.compute_performance_rates(scope, now=timezone.now(), least=1).satisfied
+    return rate.good, rate.n, rate.silent
+
+
+def snapshot_rows() -> tuple[object, ...]:
+    matter = Matter.objects.values().get()
+    del matter["version"]
+    return matter, list(Round.objects.values()), Evaluation.objects.count()
+
+
+def test_questions_left_out_count_in_no_rate(world: World) -> None:
+    (phone,), _numbers = start_judging(world)
+    phone.press("解决了")
+
+    assert Evaluation.objects.values_list("heard", "solved", "satisfied").get() == (None, True, None)
+    assert count_satisfied() == (0, 0, 1)
+    assert "0 位满意" not in phone.open("/rates/rows/?rate=solved&part=all").text
+
+
+def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
+    phones, _numbers = start_judging(world, speakers=3)
+    phones[0].press("解决了")
+    phones[0].press("发送补充", satisfied="5")
+    phones[1].press("解决了")
+    phones[2].press("解决了")
+
+    assert count_satisfied() == (1, 1, 0)
+    assert list(checks.run_integrity_checks()) == []
+
+
+@pytest.mark.parametrize(("answer", "satisfied", "counted"), [("解决了", "4", (1, 1, 0)), ("没解决", "2", (0, 1, 0))])
+def test_later_answers_reach_the_ended_round(world: World, answer: str, satisfied: str, counted: object) -> None:
+    (phone,), _numbers = start_judging(world)
+    phone.press(answer)
+    before_answers = timezone.now()
+    phone.press("发送补充", satisfied=satisfied, heard="no")
+
+    assert Evaluation.objects.get().heard is False
+    assert count_satisfied() == counted
+    assert count_satisfied(until=before_answers) == (0, 0, 1)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> None:
+    (phone,), _numbers = start_judging(world)
+    phone.press("没解决")
+    assert "哪里还没弄好？" in phone.text
+    phone.press("发送补充", text="昨晚还在响")
+
+    assert Correction.objects.get().words.text == "昨晚还在响"
+    unit_reads = load_locations_and_supplements(Matter.objects.get(), staff=False)
+    assert (unit_reads.pressing, unit_reads.added[0].text) == (True, "昨晚还在响")
+    assert "昨晚还在响" not in phone.source
+
+
+def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
+    _phones, (number,) = start_judging(world)
+    caller = signed_in("callback", "callback", world.street)
+
+    assert caller.post(f"/desk/judge/{number}/", {"solved": "yes", "how": "phone"}).status_code == 302
+    assert Evaluation.objects.values_list("heard", "satisfied").get() == (None, None)
+    assert caller.get("/desk/calls/").status_code == 200
+
+
+@pytest.mark.parametrize(("wrong", "right", "phase"), [("解决了", "没解决", "open"), ("没解决", "解决了", "closed")])
+def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase: str) -> None:
+    (phone,), (number,) = start_judging(world)
+    rows = snapshot_rows()
+    messages = set(Notification.objects.filter(done_at=None))
+
+    phone.press(wrong)
+    phone.press("发送补充", satisfied="3")
+    phone.press("点错了，重选")
+
+    assert snapshot_rows() == rows
+    assert set(Notification.objects.filter(done_at=None)) == messages
+    assert count_recent_matter_ratings("", now=timezone.now()) == {"solved": 0, "unsolved": 0, "unjudged": 0}
+    story = Phone().open(f"/t/{number}/").text
+    assert "点错了" in story
+    assert "一位反映人评：" not in story
+    assert list(checks.run_integrity_checks()) == []
+
+    phone.press(right)
+    assert Matter.objects.get().phase == phase
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
+    (phone,), _numbers = start_judging(world)
+    phone.press("没解决")
+    Notification.objects.filter(done_at=None).update(done_at=timezone.now(), outcome="told")
+    phone.press("点错了，重选")
+
+    assert Notification.objects.filter(done_at=None, text__contains="上一条通知不算").count() == 1
+
+
+def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> None:
+    (first, second), numbers = start_judging(world, speakers=2)
+    first.press("没解决")
+    second.press("解决了")
+    second.press("发送补充", satisfied="5")
+    first.open("/slip/").press("点错了，重选")
+    assert Evaluation.objects.get().voice.thread.number == numbers[1]
+
+    first.press("解决了")
+    assert Matter.objects.get().outcome == "solved"
+    assert count_satisfied() == (1, 1, 0)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_late_evaluation_is_undone_to_not_judged(world: World, time_machine) -> None:
+    (phone,), _numbers = start_judging(world)
+    time_machine.move_to(timezone.now() + timedelta(days=20))
+    evaluations.close_evaluation_windows(now=timezone.now())
+    rows = snapshot_rows()
+
+    for answer in ("解决了", "没解决"):
+        phone.open("/slip/").press(answer)
+        assert Matter.objects.get().outcome != "unjudged"
+        phone.press("点错了，重选")
+        assert snapshot_rows() == rows
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_undoing_after_the_period_leaves_time_to_choose(world: World, time_machine) -> None:
+    _phones, (number,) = start_judging(world)
+    time_machine.move_to(Matter.objects.get().window_ends - timedelta(minutes=1))
+    evaluations.record_evaluation(solved=True, how="slip", **as_holder(number))
+    time_machine.shift(timedelta(minutes=5))
+    second_thoughts.undo_own_evaluation(**as_holder(number))
+
+    assert evaluations.close_evaluation_windows(now=timezone.now()) == 0
+
+
+def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> None:
+    (phone,), (number,) = start_judging(world)
+    for staff in (world.worker, world.clerk):
+        phone.open("/slip/").press("没解决")
+        finishing.finish_matter(
+            number=number, text="又去了", photos=[], without_photo=True, by=staff, now=timezone.now()
+        )
+    phone.open("/slip/").press("没解决")
+    assert Meeting.objects.get().state == "wanted"
+    phone.press("点错了，重选")
+
+    assert Meeting.objects.get().state == "cancelled"
+    assert (Matter.objects.get().phase, Round.objects.count()) == ("done", 3)
+    assert list(checks.run_integrity_checks()) == []
+
+
+@pytest.mark.parametrize("since", ["reassigned", "recurred", "a_day_passed"])
+def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine, since: str) -> None:
+    (phone,), (number,) = start_judging(world)
+    phone.press("没解决" if since == "reassigned" else "解决了")
+    if since == "reassigned":
+        matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=timezone.now())
+    elif since == "recurred":
+        evaluations.reopen_closed_matter(text="又响了", **as_holder(number))
+    else:
+        time_machine.move_to(timezone.now() + timedelta(hours=25))
+
+    assert "点错了，重选" not in phone.open("/slip/").text
+    with pytest.raises(Refusal, match="有话请补充"):
+        second_thoughts.undo_own_evaluation(**as_holder(number))
