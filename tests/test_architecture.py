@@ -141,6 +141,7 @@ NO_POLICY = {
     "voice.Learnt": "figures for the office; its bytes are read only by the suggestions",
     "voice.VoiceLink": "reached only from a voice or a matter, which have policies",
     "voice.Commitment": "reached only from its matter, which has a policy",
+    "voice.Assistance": "reached only from its matter, which has a policy",
     "voice.Evaluation": "reached only from its matter or voice, which have policies",
     "voice.CallRequest": "listed by the place of its matter for those who record there, and for the unit that asked",
     "voice.WeChatLink": "read only for the WeChat user, card or receipt that it names",

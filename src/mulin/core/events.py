@@ -59,6 +59,15 @@ class MatterDelivered:
 
 
 @dataclass(frozen=True)
+class DeliveryTakenBack:
+    """Event: a matter's result was taken back as a mistake; `commitments` are those that are now open."""
+
+    number: str
+    commitments: tuple[str, ...]
+    at: datetime
+
+
+@dataclass(frozen=True)
 class MatterClosed:
     """Event: a matter was closed; `outcome` is solved, explained or unjudged."""
 

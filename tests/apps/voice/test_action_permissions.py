@@ -9,10 +9,12 @@ from uuid import uuid4
 
 from mulin.apps.voice import personal_data
 from mulin.apps.voice.actions import (
+    assistance,
     attention,
     bulk,
     categories,
     commitments,
+    correcting,
     deadlines,
     emergency_phones,
     evaluations,
@@ -21,6 +23,7 @@ from mulin.apps.voice.actions import (
     intake,
     linking,
     location,
+    matter_corrections,
     matter_creation,
     matter_merging,
     matters,
@@ -38,6 +41,7 @@ from mulin.apps.voice.actions import (
     speakers,
     tickets,
     unit_actions,
+    voice_corrections,
     voiding,
 )
 from mulin.apps.voice.actions.intake import Speaker
@@ -64,6 +68,7 @@ UNCHECKED = {
     intake.record_voice: Open("anybody may speak, also without an account"),
     linking.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
     bulk.run_bulk_action: Open("it only repeats the action it is given, which checks"),
+    correcting.notify_units: Step(matter_corrections.correct_matter_urgency),
     categories.record_category_decision: Step(matters.open_matter),
     matter_creation.create_voice_links: Step(linking.link_voice_to_matter),
     photos.delete_resident_attachments: Step(intake.withdraw_voice),
@@ -388,3 +393,36 @@ def test_petitions_and_local_rules(s: Scene) -> None:
     do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
     do(categories.activate_classifier_version, version=1, by=s.steward)
+
+
+@who_may(
+    {
+        voice_corrections.correct_voice_ending: OPENER,
+        voice_corrections.correct_voice_phone: OWN,
+        voice_corrections.correct_voice_photos: OWN,
+        matter_corrections.correct_matter_urgency: OPENER,
+        matter_corrections.correct_unit_report: HOLDER,
+        matter_corrections.take_back_unit_result: HOLDER,
+        assistance.add_assisting_unit: OPENER,
+        assistance.report_assistance: "matter.open or second unit or other unit",
+        assistance.remove_assisting_unit: OPENER,
+    }
+)
+def test_correcting(s: Scene) -> None:
+    number = hear(s)
+    do = partial(s.do, number=number, reason="记错了", by=s.worker)
+    intake.answer_voice_directly(number=number, text="周三换", by=s.worker, now=s.now)
+    do(voice_corrections.correct_voice_ending, text="周四换")
+    do(voice_corrections.correct_voice_phone, phone="13800000002")
+    do(voice_corrections.correct_voice_photos, photos=[photos.Photo(photo())])
+
+    number = open_matter(s)
+    do = partial(s.do, number=number, by=s.worker)
+    do(matter_corrections.correct_matter_urgency, klass="danger", reason="漏电")
+    finishing.finish_matter(number=number, text="好了", photos=[], without_photo=True, by=s.world.unit, now=s.now)
+    do(matter_corrections.correct_unit_report, report="delivered_0", text="换好了", reason="写错了")
+    do(matter_corrections.take_back_unit_result, report="delivered_0", reason="报错了")
+
+    do(assistance.add_assisting_unit, unit=s.world.water, text="查水管")
+    do(assistance.report_assistance, unit=s.world.water, text="不漏", by=s.party("second unit", s.world.water_unit))
+    do(assistance.remove_assisting_unit, unit=s.world.water, text="办完了")

@@ -142,7 +142,7 @@ def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
                          speaker=Speaker(person=world.wang))  # fmt: skip
     number = slip.voice.thread.number
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert f"/desk/hers/{number}/who/" in worker.get(f"/desk/voice/{number}/").content.decode()
+    assert f"/desk/hers/{number}/who/" in worker.get(f"/desk/voice/{number}/?do=correct").content.decode()
     asked = worker.post(f"/desk/hers/{number}/who/", {"who": "王桂芳"})
     assert asked.status_code == 422
     assert asked.content.decode().count('type="radio" name="who_is"') == 2

@@ -81,6 +81,7 @@ _RESOLUTION: dict[str, Callable[[Fact], tuple[str, str]]] = {
     ),
     "duty_kept": lambda _fact: (_("决议的一项办完了"), ""),
     "matter_delivered": lambda fact: (_("决议的一件事办完了"), fact["number"]),
+    "delivery_taken_back": lambda fact: (_("更正：决议的一件事还没有办完"), fact["number"]),
     "matter_closed": lambda fact: (_("决议的一件事评议完了"), fact["number"]),
     "matter_verdict_undone": lambda fact: (_("一位反映人点错了，撤回了评价"), fact["number"]),
     "matter_reopened": lambda fact: (_("决议的一件事没有解决，重新打开"), fact["number"]),

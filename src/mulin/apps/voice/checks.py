@@ -30,7 +30,9 @@ def _find_matter_mismatches(matter: Matter, lines: list[EntryData]) -> Iterator[
 
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
-    every = Matter.objects.prefetch_related("holder", "rounds__unit", "commitments", speaker_marks.LINKS)
+    every = Matter.objects.prefetch_related(
+        "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.LINKS
+    )
     matters = {matter.thread_id: matter for matter in every.iterator(2000)}
     for thread, lines in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
         yield from report_thread_differences(

@@ -12,8 +12,9 @@ from django.db.models.lookups import GreaterThan
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.models import Assistance, Commitment, Matter, Voice
 from mulin.apps.voice.queries import task_bars, tickets, voices
+from mulin.apps.voice.queries.assistance import list_open_assistance
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -65,6 +66,10 @@ def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitmen
     if viewer.grants or not viewer.groups:
         return Commitment.objects.none()
     return _list_open_commitments().filter(owner__uuid__in=viewer.groups, matter__phase__in=[*LIVE])
+
+
+def _list_unit_assistance(viewer: Viewer, _now: datetime) -> QuerySet[Assistance]:
+    return list_open_assistance().filter(unit__uuid__in=viewer.groups)
 
 
 def _build_due_date_expression() -> Case:
@@ -166,6 +171,19 @@ def register_deadline_tasks() -> None:
             partial(_list_unit_matters_in_phase, Phase.ACCEPTED),
             url=of_unit,
             **matter,
+        ),
+        tasks.TaskType(
+            name="voice.assist",
+            title=_("协办并反馈"),
+            verb="",
+            rows=_list_unit_assistance,
+            day=tasks.build_last_second_expression("matter__due_at"),
+            hourly=True,
+            text="matter__title",
+            key="matter__thread__number",
+            url=partial(_build_task_url, "unit_matter", "assist_report"),
+            place="matter__place_path",
+            icon="users-round",
         ),
         tasks.TaskType(
             name="voice.unit_deliver",

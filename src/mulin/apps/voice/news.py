@@ -12,6 +12,7 @@ from django.urls import reverse
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
+from mulin.apps.voice.rules.corrections import iter_standing_entries
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
@@ -59,7 +60,8 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
         photos[photo.thread_id][photo.sha256] = photo
     for matter in matters:
-        yield _build_matter_story(matter, parse_entry_rows(said[matter.thread_id]), photos[matter.thread_id], span)
+        lines = [entry for _position, entry in iter_standing_entries(parse_entry_rows(said[matter.thread_id]))]
+        yield _build_matter_story(matter, lines, photos[matter.thread_id], span)
 
 
 def _build_matter_story(

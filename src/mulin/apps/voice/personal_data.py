@@ -21,7 +21,8 @@ from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.location import erase_voice_location
 from mulin.apps.voice.actions.photos import delete_resident_attachments
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
-from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.petition import LETTERS
 from mulin.apps.voice.wechat.links import list_person_wechat_links, list_wechat_data_rows
@@ -41,6 +42,7 @@ _VOICE_THREAD_EVENT_TYPES = (
     "corrected",
     "answered",
     "ticket_reply_saved",
+    *CORRECTION_EVENT_TYPES,
     *LETTERS,
 )  # sealed on the voice's own thread; later ones name the voice
 
@@ -136,6 +138,7 @@ def _get_text_type_labels() -> dict[str, str]:
         "answered": _("给本人的答复"),
         "ticket_reply_saved": _("给热线的回复"),
         **{verb: str(title) for verb, title in LETTERS.items()},
+        **dict.fromkeys(CORRECTION_EVENT_TYPES, _("更正记录")),
         "judged": _("评议时说的"),
         "said_again": _("又出问题时说的"),
     }
@@ -211,7 +214,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
     """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
-    photos = (row for row in voice.thread.attachments.all() if row.role in RESIDENT_PHOTO_ROLES)
+    photos = (row for row in voice.thread.attachments.all() if row.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO})
     for photo in sorted(photos, key=lambda row: row.pk):
         yield PersonalDataRow(photo.at, _("一起交来的照片"), photo.caption or photo.content_type, number)
     for row in sorted(voice.thread.attachments.all(), key=lambda row: row.pk):

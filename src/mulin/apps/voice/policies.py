@@ -114,6 +114,7 @@ def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:
         viewer.can("voice.read", row.place_path)
         or _may_answer_handover(viewer, row)
         or _may_reply_on_matter(viewer, row)
+        or bool(viewer.groups and row.assistance.filter(unit__uuid__in=viewer.groups).exists())
     )
 
 

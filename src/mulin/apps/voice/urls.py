@@ -27,6 +27,7 @@ from mulin.apps.voice.desk import (
 )
 from mulin.apps.voice.desk import petitions as petition_desk
 from mulin.apps.voice.views import (
+    corrections,
     disagreement,
     me_too,
     own_reports,
@@ -75,6 +76,8 @@ urlpatterns = [
     path("slip/<str:number>/more/", receipts.submit_own_supplement, name="more"),
     path("slip/<str:number>/disagree/", disagreement.submit_own_disagreement, name="disagree"),
     path("slip/<str:number>/again/", receipts.report_problem_recurred, name="again"),
+    path("slip/<str:number>/phone/", corrections.edit_own_phone, name="own_phone"),
+    path("slip/<str:number>/photos/", corrections.edit_own_photos, name="own_photos"),
     path("slip/<str:number>/confirm/", receipts.confirm_action_on_own_voice, {"what": "confirm"}, name="confirm"),
     path("slip/<str:number>/show/", receipts.confirm_action_on_own_voice, {"what": "show"}, name="show"),
     path("slip/<str:number>/hide/", receipts.confirm_action_on_own_voice, {"what": "hide"}, name="hide"),

@@ -9,9 +9,10 @@ from django.db.models import QuerySet
 
 from mulin.core.notifications import actions, delivery_records
 from mulin.core.notifications.actions import Addressee
-from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification
+from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Channel, Notification
 
 Outcome = Notification.Outcome
+_CONTENT_FIELDS = ("app", "number", "about", "place_path", "text", "kind", "short", "dates", "link", "stale_at", "at")
 
 
 def list_notifications_created_at(about: str, at: datetime) -> QuerySet[Notification]:
@@ -34,3 +35,28 @@ def restore_lapsed_notifications(about: Sequence[str], at: datetime) -> None:
     """Requeue the earlier notifications that were made obsolete by the action taken at a given moment."""
     stopped = Notification.objects.filter(about__in=about, at__lt=at, done_at=at, outcome=Outcome.LAPSED)
     stopped.exclude(kind__startswith=DATE_KIND_PREFIX).update(done_at=None, outcome="")
+
+
+def resend_to_corrected_phone(
+    rows: Sequence[Notification], addressee: Addressee, *, by_text_message: bool, now: datetime
+) -> list[Notification]:
+    """Queue again what went, or was to go, to a wrong telephone number; return the new messages.
+
+    What went there counts as never delivered, so no time to answer has started. Text messages use the number on
+    the roll; where the right one is another (`by_text_message` is False), a worker calls instead.
+    """
+    by_phone = [row for row in rows if row.way in {Channel.CALL, Channel.SMS}]
+    misdirected = [row for row in by_phone if row.outcome in {Outcome.TOLD, Outcome.SENT}]
+    replaced = [*misdirected, *(row for row in rows if row.done_at is None)]
+    Notification.objects.filter(pk__in=[row.pk for row in replaced]).update(done_at=now, outcome=Outcome.LAPSED)
+
+    copies = [
+        Notification(person=addressee.person, **{name: getattr(row, name) for name in _CONTENT_FIELDS})
+        for row in sorted(replaced, key=lambda row: row.pk)
+    ]
+    actions.set_notification_channels_and_times([(addressee, row) for row in copies], now)
+    for row in copies:
+        if row.way == Channel.SMS and not by_text_message:
+            row.way = Channel.CALL
+            row.ready_at = now
+    return Notification.objects.bulk_create(row for row in copies if row.way != Channel.NONE)

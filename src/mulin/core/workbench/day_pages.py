@@ -17,6 +17,7 @@ from mulin.core.records.day_corrections import CorrectableDate
 from mulin.core.workbench.action_pages import VERSION, Action
 
 CORRECT_DAY = "correct_day"
+CORRECT = "correct"  # a record with this action links to the correction of its days from there
 
 
 class DateCorrectionForm(forms.Form):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from typing import cast
 
@@ -24,7 +24,7 @@ from mulin.core.workbench.action_pages import (
     get_requested_action,
     serve_action,
 )
-from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
+from mulin.core.workbench.day_pages import CORRECT, CORRECT_DAY, build_date_correction_action
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -98,7 +98,7 @@ def serve_record(
     """
     actions, name = actions or {}, get_requested_action(request, record.default_post)
     if record.dated and (correction := build_date_correction_action(record.dated, cast("Request", request).viewer)):
-        actions = {**actions, CORRECT_DAY: correction}
+        actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
     if name or request.method == "POST":
         if name not in actions:
             raise Http404

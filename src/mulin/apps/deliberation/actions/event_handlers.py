@@ -13,9 +13,17 @@ from mulin.apps.deliberation.actions.vote_counts import on_meeting_sitting_chang
 from mulin.apps.deliberation.models import Duty, Motion, ResolvedMatter
 from mulin.apps.deliberation.rules.state import OPEN
 from mulin.core import events
-from mulin.core.events import CommitmentDelivered, MatterClosed, MatterDelivered, MatterReopened, MeetingClosing
+from mulin.core.events import (
+    CommitmentDelivered,
+    DeliveryTakenBack,
+    MatterClosed,
+    MatterDelivered,
+    MatterReopened,
+    MeetingClosing,
+)
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import retracting
+from mulin.core.notifications.models import Notification
 from mulin.core.refusals import Refusal
 
 _ACTIVE_STATES = ("in_force", "delivered", "evaluated")
@@ -45,6 +53,26 @@ def on_commitment_delivered(event: CommitmentDelivered) -> None:
 def on_matter_delivered(event: MatterDelivered) -> None:
     """Record on a matter's resolutions that all of the matter's commitments are delivered."""
     _record_matter_event_on_resolutions(event.number, "matter_delivered", event.at)
+
+
+def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
+    """Reopen the duties that a mistaken delivery had ended, and correct the news that they were done."""
+    rows = ResolvedMatter.objects.filter(number=event.number, resolution__state__in=_ACTIVE_STATES)
+    for number in rows.order_by("resolution").values_list("resolution__thread__number", flat=True):
+        with resolution_transaction(number, by=SYSTEM, now=event.at, check_permission=False) as held:
+            done = Duty.objects.filter(resolution=held.row, uuid__in=event.commitments, done_at__isnull=False)
+            done_at = {str(duty): at for duty, at in done.order_by("pk").values_list("uuid", "done_at")}
+            entries = held.writer.list_thread_entries(held.row.thread)
+            was_reopened = any(
+                entry.verb == "matter_reopened" and entry.payload["number"] == event.number for entry in entries
+            )
+            stands = "reopened" if was_reopened else ""
+            held.apply_entry("delivery_taken_back", {"number": event.number, "duties": [*done_at], "stands": stands})
+            retracting.retract_notifications(
+                Notification.objects.filter(about=number, at__in=done_at.values()),
+                text=f"更正：决议 {number} 里先前说办完的一项记错了，还在办。",
+                now=event.at,
+            )
 
 
 def on_matter_closed(event: MatterClosed) -> None:
@@ -84,6 +112,7 @@ def register_event_handlers() -> None:
     events.subscribe(events.RemarkHeard, on_remark_registered_as_voice)
     events.subscribe(CommitmentDelivered, on_commitment_delivered)
     events.subscribe(MatterDelivered, on_matter_delivered)
+    events.subscribe(DeliveryTakenBack, on_delivery_taken_back)
     events.subscribe(MatterClosed, on_matter_closed)
     events.subscribe(MatterReopened, on_matter_reopened)
     events.subscribe(events.MatterVerdictUndone, on_matter_verdict_undone)

@@ -224,6 +224,18 @@ def _apply_matter_verdict_undone(state: Resolution, entry: MeetingEntry) -> Reso
     return _advance_resolution_if_complete(replace(state, state="in_force", matters=matters))
 
 
+def _apply_delivery_taken_back(state: Resolution, said: MeetingEntry) -> Resolution:
+    """Put a matter and its duties back to work, because their delivery was reported by mistake."""
+    require(state.state in {"in_force", "delivered", "evaluated"}, _("决议还没有生效。"))
+    number = said.payload["number"]
+    duties = {
+        name: replace(duty, done=False) if name in said.payload["duties"] else duty
+        for name, duty in state.duties.items()
+    }
+    matters = {**state.matters, number: said.payload["stands"]}
+    return _advance_resolution_if_complete(replace(state, state="in_force", duties=duties, matters=matters))
+
+
 def _apply_resolution_revoked(state: Resolution, said: MeetingEntry) -> Resolution:
     require(state.state != "revoked", _("这个决议已经撤销了。"))
     require(state.state in {"passed", "posted", "in_force"}, _("已经办完的决议不能撤销。"))
@@ -250,6 +262,7 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "matter_closed": _build_matter_state_recorder("closed"),
     "matter_reopened": _build_matter_state_recorder("reopened"),
     "matter_verdict_undone": _apply_matter_verdict_undone,
+    "delivery_taken_back": _apply_delivery_taken_back,
     "resolution_revoked": _apply_resolution_revoked,
 }
 

@@ -112,11 +112,12 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
 def resume_matter_clock(*, number: str, by: Viewer, now: datetime) -> Matter:
     """Resume the paused clock of a matter."""
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
-        _resume_locked_matter_clock(locked, now)
+        resume_locked_matter_clock(locked, now)
         return locked.save_and_notify()
 
 
-def _resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
+def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None:
+    """End the pause of a matter that is already locked; the caller saves it."""
     state = locked.state
     fact: dict[str, Any] = {"due": ""}
     if state.paused_at is not None and state.paused_until is not None and now < end_of_day(state.paused_until):
@@ -150,7 +151,7 @@ def resume_expired_pauses(*, now: datetime) -> int:
         with write_to_register(by=SYSTEM, now=now) as writer:
             locked = lock_matter(writer, number)
             if locked.state.paused_until is not None and end_of_day(locked.state.paused_until) <= now:
-                _resume_locked_matter_clock(locked, now)
+                resume_locked_matter_clock(locked, now)
                 locked.save_and_notify()
                 ended += 1
     return ended

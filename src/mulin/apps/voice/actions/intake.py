@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.locking import (
 from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
+from mulin.apps.voice.queries.corrections import list_sealed_correction_texts
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
 from mulin.apps.voice.rules.text_cleaning import (
@@ -369,6 +370,7 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
             erase_voice_location(voice)
             sealed = [voice.words, *(row.words for row in voice.corrections.select_related("words"))]
             sealed += list_sealed_letter_texts(writer.list_thread_entries(voice.thread))
+            sealed += list_sealed_correction_texts(writer.list_thread_entries(voice.thread))
             writer.add_entry(voice.thread, "redacted", {"sealed": [str(row.uuid) for row in sealed]})
             for row in sealed:
                 erase_sealed_text(row, now=now)

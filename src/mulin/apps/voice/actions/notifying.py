@@ -53,11 +53,13 @@ SILENT_EVENT_TYPES = frozenset(
         "ticket_due_set",
         "split",
         "recategorised",
+        "assistance_asked",
+        "assistance_ended",
     }
 )
 
 # The detail text of these would only be the title or a count.
-EVENT_TYPES_WITHOUT_DETAIL = frozenset({"opened", "settled", "recounted", "reopened"})
+EVENT_TYPES_WITHOUT_DETAIL = frozenset({"put_right", "opened", "settled", "recounted", "reopened"})
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")

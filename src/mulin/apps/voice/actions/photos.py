@@ -10,7 +10,7 @@ from typing import Any
 from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
@@ -53,7 +53,7 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
 def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
     for row in (
-        voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES])
+        voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES, REPLACED_PHOTO])
         .select_related("thread")
         .order_by("pk")
     ):

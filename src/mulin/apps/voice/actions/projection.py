@@ -149,6 +149,9 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
         (promise.id, promise.due, promise.first, promise.wanted, promise.delivered) for promise in state.promises
     }:
         yield "承诺的条数、日子或办完的记录"
+    assisting = {str(row.unit.uuid): row.done for row in matter.assistance.all()}
+    if assisting != {unit: part.done for unit, part in state.assistants.items()}:
+        yield "协办单位"
 
 
 def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:

@@ -12,6 +12,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import unit_actions
+from mulin.apps.voice.desk.assistance import build_assistance_actions, find_assisting_unit_next_step
+from mulin.apps.voice.desk.corrections import build_matter_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.matter_actions import MatterActions
@@ -19,6 +21,7 @@ from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
+from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
@@ -37,6 +40,7 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
+from mulin.core.workbench.day_pages import CORRECT
 
 
 def _list_history_tabs(
@@ -59,9 +63,10 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
     is_staff = viewer.can("voice.read", matter.place_path)
     voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
     speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
+    corrections = history.load_correction_details(matter.thread, lines) if is_staff else None
     items = [
         *history.build_original_words_timeline(voices, staff=is_staff),
-        *history.build_entry_timeline(line for line in lines if not (is_staff and line.verb == "heard")),
+        *history.build_entry_timeline((line for line in lines if not (is_staff and line.verb == "heard")), corrections),
         *history.build_supplement_timeline(speaker_input.added, linked=is_staff),
     ]
     tabs, timeline = _list_history_tabs(history.sort_newest_first(items), request.GET.get("show", ""))
@@ -82,6 +87,7 @@ def _build_matter_context(request: Request, matter: Matter, next_step: NextStep,
         "timeline": timeline,
         "from_speakers": speaker_input,
         "promises": promises,
+        "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(pending_requests.values() or date_requests[-1:])),
         "handler": next((line.who for line in reversed(lines) if line.verb in {"opened", "asked"}), ""),
         "category": categories.get_category_name(matter.category),
@@ -137,10 +143,13 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     actions = MatterActions(request, matter, now).build_permitted_actions()
+    actions[CORRECT] = build_matter_correction_action(request, matter, now)
+    actions |= build_assistance_actions(matter, viewer, now)
     if action_name and (action_name in actions or request.method == "POST"):
         set_requested_action(request, action_name)
     follow_ups = _list_follow_up_links(matter, viewer)
     progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
+    progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
     is_staff, menu_group = url_name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(

@@ -201,7 +201,7 @@ class VoiceActions:
             pgettext("button", "当场答复"),
             self._wrap_triage_action_with_redirect(self._answer_directly),
             build_single_textarea_form(_("答复内容（不公开）"), _("反映人凭回执看得到。")),
-            note=_("答复以后这条诉求就此了结，不能撤回。"),
+            note=_("答复以后这条诉求就此了结；答错了可以更正。"),
             icon="message-circle-heart",
             frequent=True,
         )

@@ -12,6 +12,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.desk.corrections import build_voice_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.voice_actions import IN_TURN, VoiceActions
@@ -28,8 +29,9 @@ from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.day_pages import CORRECT
 
-NON_TRIAGE_ACTIONS = ("locate", "ticket", "ticket_reply")  # actions that do not end the waiting
+NON_TRIAGE_ACTIONS = (CORRECT, "locate", "ticket", "ticket_reply")  # actions that do not end the waiting
 
 
 def get_staff_voice_or_404(viewer: Viewer, number: str) -> Voice:
@@ -54,7 +56,10 @@ def _build_voice_context(viewer: Viewer, voice: Voice, matter: Matter | None, no
     answer = read_direct_answer(voice) if voice.state == Voice.State.ANSWERED else ""
     lines = [replace(line, text=answer) if line.verb == "answered" else line for line in lines]
     supplements = list_voice_supplements(voice, matter)
-    items = [*history.build_entry_timeline(lines), *history.build_supplement_timeline(supplements, linked=False)]
+    items = [
+        *history.build_entry_timeline(lines, history.load_correction_details(voice.thread, lines)),
+        *history.build_supplement_timeline(supplements, linked=False),
+    ]
     return {
         "voice": voice,
         "matter": matter,
@@ -94,7 +99,6 @@ def _list_voice_page_menu_links(viewer: Viewer, voice: Voice) -> Iterator[Link]:
     yield Link(_("代反映人补充、确认、撤回"), reverse("voice:hers", args=args), "user-round", _("整理"))
     if voice.confidential:
         return
-    yield Link(_("更正反映人"), reverse("voice:who", args=args), "pencil-line", _("整理"))
     if voice.state not in Voice.GONE:
         yield Link(_("是表扬：写成好人好事"), reverse("press:praise", args=args), "star", _("整理"))
 
@@ -125,6 +129,8 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     voice = get_staff_voice_or_404(viewer, number)
     voice_actions = VoiceActions(request, voice, now)
     actions = voice_actions.build_permitted_actions()
+    if gate.has_permission(viewer, "voice.record", voice):
+        actions[CORRECT] = build_voice_correction_action(request, voice, now)
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)
     opens_at_once = (

@@ -2,13 +2,14 @@
 
 from mulin.apps.voice.models.categories import Category, Decision, Learnt
 from mulin.apps.voice.models.emergency import EmergencyPhones
-from mulin.apps.voice.models.matters import CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
+from mulin.apps.voice.models.matters import Assistance, CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
 from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
 from mulin.apps.voice.models.voices import Channel, Correction, Posted, Sheet, Voice, VoiceKind
 from mulin.apps.voice.models.wechat import WeChatLink, WeChatMessage
 
 __all__ = [
+    "Assistance",
     "CallRequest",
     "Category",
     "Channel",

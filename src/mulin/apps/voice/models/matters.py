@@ -169,6 +169,17 @@ class Commitment(models.Model):
         return _("答应 %(first)s，改到过 %(between)s，现在 %(now)s") % told
 
 
+class Assistance(models.Model):
+    """A second unit's part in a matter (协办), for its list and tasks; what it is asked to do is in the register."""
+
+    matter = models.ForeignKey(Matter, on_delete=models.PROTECT, related_name="assistance")
+    unit = models.ForeignKey("groups.Group", on_delete=models.PROTECT, related_name="+")
+    done = models.BooleanField(default=False)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["matter", "unit"], name="assists_once")]
+
+
 class Evaluation(models.Model):
     """One speaker's evaluation of one round's result; its comment is sealed, like a voice's words.
 

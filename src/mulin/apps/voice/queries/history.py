@@ -13,12 +13,15 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.corrections import CorrectionDetails
 from mulin.apps.voice.queries.speaker_input import Supplement
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_short_date
+from mulin.core.records.models import Thread
 from mulin.core.workbench import TimelineItem
 
 
@@ -72,6 +75,10 @@ _WORDINGS = {
     "merged": EntryWording(_("合并到 %(into)s"), "merge"),
     "unmerged": EntryWording(pgettext_lazy("history", "取消合并"), "split"),
     "replied": EntryWording(icon="message-circle-heart"),
+    "put_right": EntryWording(icon="pencil-line", tone="gold"),
+    "voice_put_right": EntryWording(icon="pencil-line", tone="gold"),
+    "assistance_asked": EntryWording(icon="users-round"),
+    "assistance_ended": EntryWording(icon="minus"),
     "ticket_due_set": EntryWording(icon="clock"),
     "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
     "called": EntryWording(_("已联系反映人"), "phone"),
@@ -114,13 +121,26 @@ def _build_entry_title(line: HistoryLine, wording: EntryWording) -> str:
         return line.what
 
 
-def build_entry_timeline(lines: Iterable[HistoryLine]) -> Iterator[TimelineItem]:
-    """Yield a timeline item for each history line, and one for each document attached to it."""
+def load_correction_details(thread: Thread, lines: Iterable[HistoryLine]) -> CorrectionDetails:
+    """Load the private side of the corrections in a history; without any, nothing is queried."""
+    return CorrectionDetails(thread, [line.facts for line in lines if line.verb in CORRECTION_EVENT_TYPES])
+
+
+def build_entry_timeline(
+    lines: Iterable[HistoryLine], corrections: CorrectionDetails | None = None
+) -> Iterator[TimelineItem]:
+    """Yield a timeline item for each history line, and one for each document attached to it.
+
+    With `corrections`, which only local staff get, a correction shows its reason and the wrong version.
+    """
     for line in lines:
         wording = _choose_timeline_entry_wording(line)
         files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
         photos = [(url, one.caption or _("办理的照片")) for one, url in files if one.content_type == "image/jpeg"]
         title, text = _build_entry_title(line, wording), "" if line.verb == "opened" else line.text
+        if corrections is not None and line.verb in CORRECTION_EVENT_TYPES:
+            text = "\n".join(filter(None, [text, *corrections.describe(line.facts)]))
+            photos += corrections.list_removed_photos(line.facts)
         yield TimelineItem(line.at, title, line.who, text, icon=wording.icon, tone=wording.tone, photos=tuple(photos))
         for one, url in files:
             if one.content_type != "image/jpeg":

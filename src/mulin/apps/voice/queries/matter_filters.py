@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
 from mulin.apps.voice.queries.matters import build_state_condition
+from mulin.apps.voice.rules.corrections import MATTER_CORRECTED
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core.gate import Viewer
 from mulin.core.records.days import end_of_day, start_of_day, to_local_date
@@ -69,7 +70,8 @@ def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:
     if flag == "was_late":
         answered = Round.objects.filter(matter=OuterRef("pk"), answered_at__gte=F("answer_due"))
         delivered = Commitment.with_unpromised.filter(matter=OuterRef("pk"), delivered_at__date__gt=F("due_on"))
-        told = entries.filter(verb__in=("late_told", "missed"))
+        corrected_when_late = Q(verb=MATTER_CORRECTED, payload__contains='"missed":')
+        told = entries.filter(Q(verb__in=("late_told", "missed")) | corrected_when_late)
         return build_state_condition("late", now) | Q(Exists(answered)) | Q(Exists(delivered)) | Q(Exists(told))
     return match_matter_state(flag, now)
 

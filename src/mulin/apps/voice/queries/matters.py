@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
+from mulin.apps.voice.queries.assistance import AssistingUnit, list_assisting_units
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
 from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
@@ -237,6 +238,11 @@ class MatterPage:
     place_name: str
     today: date
     handover: str = ""  # the name of the unit that is asked to take over
+
+    @property
+    def assisting(self) -> list[AssistingUnit]:
+        """Return the units that assist on the matter."""
+        return list_assisting_units(self.matter, self.story)
 
     @property
     def recent(self) -> list[HistoryLine]:

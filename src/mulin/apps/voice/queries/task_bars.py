@@ -8,8 +8,9 @@ from __future__ import annotations
 from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
 from django.db.models.functions import Cast, Coalesce, Replace, TruncDate
 
-from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
+from mulin.apps.voice.models import Assistance, Commitment, Matter, Round, VoiceLink
 from mulin.apps.voice.queries.reminders import select_payload_value
+from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.matter import JUDGING, UNIT_ANSWER_EVENT_TYPES
 from mulin.core.access.queries import match_units_of_viewer
 from mulin.core.gate import Viewer
@@ -32,7 +33,8 @@ def match_matters_not_left_to_office(viewer: Viewer, prefix: str = "") -> Q:
 
 def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
     """Return the matters under evaluation for which the viewer recorded a unit's answer, or her unit gave one."""
-    answers = Entry.objects.filter(thread=OuterRef("thread"), verb__in=[*UNIT_ANSWER_EVENT_TYPES], actor=viewer.ref)
+    verbs = [*UNIT_ANSWER_EVENT_TYPES, ASSISTANCE_REPORTED]
+    answers = Entry.objects.filter(thread=OuterRef("thread"), verb__in=verbs, actor=viewer.ref)
     # A commitment that a meeting resolved is not the answer of whoever typed the resolution.
     is_own_work = Q(Exists(answers.exclude(payload__contains='"resolution":')))
     if viewer.groups or viewer.person:
@@ -40,6 +42,7 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
         is_own_work |= Exists(
             units.filter(
                 Q(pk=OuterRef("holder"))
+                | Exists(Assistance.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
                 | Exists(Commitment.objects.filter(owner=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
                 | Exists(
                     Round.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))).exclude(answered_at=None)

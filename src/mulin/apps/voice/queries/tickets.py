@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -14,6 +13,7 @@ from django.utils import translation
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
+from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
@@ -22,6 +22,7 @@ from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Sealed
+from mulin.core.records.writing import parse_entry_rows
 
 _VOICE_EVENT_TYPES = ("answered", "referred", "withdrawn", "petition_received", TICKET_REPLY_SAVED)
 _MATTER_EVENT_TYPES = (
@@ -185,13 +186,20 @@ class _ReplyData:
 
     @staticmethod
     def read_steps(threads: Sequence[int], verbs: Sequence[str]) -> dict[int, list[_ReplyStep]]:
-        rows = exclude_undone_verdicts(Entry.objects.filter(thread__in=threads, verb__in=verbs)).order_by("seq")
-        found: dict[int, list[_ReplyStep]] = defaultdict(list)
-        for thread, seq, verb, actor, at, payload in rows.values_list(
-            "thread", "seq", "verb", "actor", "at", "payload"
-        ):
-            found[thread].append(_ReplyStep(seq, verb, actor, to_local_date(at), json.loads(payload)))
-        return found
+        """Return each thread's steps of these types, as they stand after its corrections."""
+        wanted = {*verbs, *corrections.CORRECTION_EVENT_TYPES}
+        rows_by_thread: dict[int, list[Entry]] = defaultdict(list)
+        for row in exclude_undone_verdicts(Entry.objects.filter(thread__in=threads, verb__in=wanted)).order_by("seq"):
+            rows_by_thread[row.thread_id].append(row)
+
+        return {
+            thread: [
+                _ReplyStep(rows[position].seq, entry.verb, entry.actor, to_local_date(entry.at), entry.payload)
+                for position, entry in corrections.iter_standing_entries(parse_entry_rows(rows))
+                if entry.verb in verbs
+            ]
+            for thread, rows in rows_by_thread.items()
+        }
 
     def build_reply(self, voice: Voice) -> HotlineReply:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None

@@ -15,8 +15,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.corrections import describe_correction
 from mulin.apps.voice.queries.routes import describe_assignment_reason
-from mulin.apps.voice.rules import deadlines
+from mulin.apps.voice.rules import corrections, deadlines
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
 from mulin.apps.voice.rules.second_thoughts import find_undone_entries
@@ -107,6 +108,17 @@ def _build_unit_and_day_params(fact: dict[str, Any]) -> dict[str, str]:
     return {"unit": NAMES.translate_name(fact["to_name"]), "day": _format_iso_day(fact["due"])}
 
 
+def _describe_assistance_report(fact: dict[str, Any]) -> tuple[str, str]:
+    headline = _("%(unit)s协办的部分办完了") if fact["done"] else _("%(unit)s报告协办进展")
+    return headline % {"unit": NAMES.translate_name(fact["to_name"])}, fact["text"]
+
+
+def _describe_answer_entry(fact: dict[str, Any]) -> tuple[str, str]:
+    if "anew" in fact:
+        return _("先前的答复有误，已重新答复"), ""
+    return _("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""
+
+
 EntryDescriber = Callable[[dict[str, Any]], tuple[str, str]]
 
 _OUTCOMES: dict[str, Callable[[], str]] = {
@@ -129,7 +141,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "consented": lambda fact: (_("反映人同意公开原话"), ""),
     "consent_withdrawn": lambda fact: (_("反映人不再公开原话"), ""),
     "speaker_corrected": lambda _fact: (_("改正了这条民声是谁说的"), ""),
-    "answered": lambda fact: (_("导入以前已经答复过") if "elsewhere" in fact else _("当场作了答复"), ""),
+    "answered": _describe_answer_entry,
     "back_to_waiting": lambda fact: (
         _("反映人不同意这样处理，社区重新办理") if "disagreed" in fact else _("社区重新办理"),
         "",
@@ -155,7 +167,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "petition_extended": lambda fact: (_("出具了书面告知"), ""),
     "petition_answered": lambda fact: (_("出具了书面答复"), ""),
     "petition_served": lambda fact: (_("记下了文书的送达情况"), ""),
-    "referred": lambda fact: (_("转到别处"), fact["where"]),
+    "referred": lambda fact: (_("先前转错了，改转到别处") if "anew" in fact else _("转到别处"), fact["where"]),
     "withdrawn": lambda fact: (
         _("打字打错了，重新记成 %(number)s") % {"number": fact["anew"]}
         if "anew" in fact
@@ -284,6 +296,17 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "merged": lambda fact: (_("并入 %(number)s") % {"number": fact["into"]}, fact["reason"]),
     "unmerged": lambda fact: (_("重新分开"), fact["reason"]),
     "replied": lambda fact: (_("公开答复"), fact["text"]),
+    "put_right": describe_correction,
+    "voice_put_right": describe_correction,
+    "assistance_asked": lambda fact: (
+        _("请%(unit)s协办") % {"unit": NAMES.translate_name(fact["to_name"])},
+        fact["text"],
+    ),
+    "assistance_reported": _describe_assistance_report,
+    "assistance_ended": lambda fact: (
+        _("%(unit)s不再协办") % {"unit": NAMES.translate_name(fact["to_name"])},
+        fact["text"],
+    ),
     "call_wanted": lambda fact: (_("请窗口联系反映人"), ""),
     "called": lambda fact: (_("窗口联系过反映人了"), ""),
 }
@@ -297,6 +320,7 @@ AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
+PRIVATE |= {corrections.VOICE_CORRECTED}
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {  # the rest under its number is the story of the matter that it began
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
@@ -343,7 +367,8 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
     undone = find_undone_entries(lines)
     result = []
-    for row, line in zip(rows, lines, strict=True):
+    for position, line in corrections.iter_standing_entries(lines):
+        row = rows[position]
         if line.verb not in _DESCRIBERS or (line.verb in PRIVATE and not (private or unabridged)):
             continue
         if line.verb == "recording_converted":  # only the register says it: it is no step of the matter

@@ -7,7 +7,7 @@ from typing import Any
 
 from django.db.models import Count, F, OuterRef, Q, QuerySet, Subquery
 
-from mulin.apps.voice.models import CallRequest, Commitment, Matter
+from mulin.apps.voice.models import Assistance, CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
@@ -25,9 +25,10 @@ def list_units_by_uuid(uuids: frozenset[str]) -> list[Group]:
 
 
 def list_active_unit_matters(units: tuple[int, ...]) -> QuerySet[Matter]:
-    """Return the live matters that these units hold or on which they have an open commitment."""
+    """Return the live matters that these units hold, assist on, or have an open commitment on."""
     owed = Commitment.objects.filter(owner__in=units, delivered_at=None, dropped_at=None).values("matter")
-    return Matter.objects.filter(Q(holder__in=units) | Q(pk__in=owed), phase__in=[*LIVE])
+    assisted = Assistance.objects.filter(unit__in=units).values("matter")
+    return Matter.objects.filter(Q(holder__in=units) | Q(pk__in=owed) | Q(pk__in=assisted), phase__in=[*LIVE])
 
 
 def _list_commitments_on_others_matters(units: tuple[int, ...]) -> QuerySet[Commitment]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import uuid
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
@@ -18,10 +17,12 @@ from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Vo
 from mulin.apps.voice.queries.assessment_deadlines import find_late_evaluation_deadline
 from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
+from mulin.apps.voice.queries.corrections import read_voice_ending
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
 from mulin.apps.voice.queries.speaker_input import Supplement, list_voice_supplements
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.urgency import URGENCY_RANK, get_urgency_rank
+from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -30,7 +31,7 @@ from mulin.core.people import phone
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_place_by_address, get_community_path
-from mulin.core.records.models import Entry, Sealed
+from mulin.core.records.models import Entry
 from mulin.core.records.queries import annotate_latest_register_hash
 from mulin.core.records.writing import parse_entry_rows
 
@@ -174,17 +175,11 @@ def list_batches_with_unprinted_receipts(viewer: Viewer) -> list[UnprintedBatch]
     return [UnprintedBatch(stack, typed) for stack, typed in stacks]
 
 
-def _read_latest_sealed_text(thread_id: int, verb: str, field: str) -> str:
-    entry = Entry.objects.filter(thread_id=thread_id, verb=verb).order_by("-seq").first()
-    if entry is None:
-        return ""
-    row = Sealed.objects.filter(uuid=json.loads(entry.payload)[field]["sealed"]).first()
-    return row.text if row else ""
-
-
 def read_direct_answer(voice: Voice) -> str:
-    """Return the answer given to a voice on the spot, or "" if there was none."""
-    return _read_latest_sealed_text(voice.thread_id, "answered", "text")
+    """Return the answer given to a voice on the spot, or "" if there was none or it was taken back."""
+    rows = Entry.objects.filter(thread_id=voice.thread_id, verb__in=("answered", VOICE_CORRECTED)).order_by("seq")
+    answers = [step for step in list_steps(parse_entry_rows(rows)) if step.entry.verb == "answered"]
+    return read_voice_ending(answers[-1]) if answers and not answers[-1].undone else ""
 
 
 class UnitReply(NamedTuple):
@@ -216,6 +211,19 @@ class SpeakerPage:
     may_say_again: bool
     rung: VoiceLink | None  # what came of ringing her in this round
     head: str  # of the register when the matter was read
+
+    @property
+    def phone(self) -> str:
+        """Return the number given with the voice; one from the roll is masked, as anybody may hold the receipt."""
+        voice = self.voice
+        return (
+            voice.speaker_phone if voice.speaker_phone and not voice.confidential else phone.mask_phone(voice.telephone)
+        )
+
+    @property
+    def has_photos(self) -> bool:
+        """Return whether the speaker has sent a photo that still counts."""
+        return any(supplement.photos for supplement in self.added)
 
 
 @cache

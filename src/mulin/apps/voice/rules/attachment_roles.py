@@ -3,3 +3,4 @@
 RESIDENT_PHOTO_ROLES = ("said", "added", "judged")
 RECORDING_ROLES = ("said_aloud", "added_aloud", "judged_aloud")
 REPORT_RECORDING, ADDITION_RECORDING, EVALUATION_RECORDING = RECORDING_ROLES
+REPLACED_PHOTO = "replaced"  # a photo that its speaker or a worker removed; only local staff still see it

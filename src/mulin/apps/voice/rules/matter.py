@@ -12,7 +12,17 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules import commitments, handovers, pausing, rounds, second_thoughts, speakers, tickets
+from mulin.apps.voice.rules import (
+    assistance,
+    commitments,
+    corrections,
+    handovers,
+    pausing,
+    rounds,
+    second_thoughts,
+    speakers,
+    tickets,
+)
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
@@ -327,6 +337,10 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "urged": _apply_responsible_unit_reminded,
     "watched": _apply_supervision_started,
     "unwatched": _apply_supervision_ended,
+    corrections.MATTER_CORRECTED: corrections.apply_matter_corrected,
+    assistance.ASSISTANCE_ASKED: assistance.apply_assistance_asked,
+    assistance.ASSISTANCE_REPORTED: assistance.apply_assistance_reported,
+    assistance.ASSISTANCE_ENDED: assistance.apply_assistance_ended,
     "discussed": _keep_state_unchanged,
     "replied": _keep_state_unchanged,
     "call_wanted": _keep_state_unchanged,
@@ -357,6 +371,8 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         raise Refusal(_("这件事还没有立项。") if state is None else _("这件事已经立项了。"))
     if entry.verb in {second_thoughts.EVALUATION_UNDONE, second_thoughts.EVALUATION_COMPLETED}:
         return transition(state, entry)  # these bring their own rounds and move no clock
+    if entry.verb == corrections.MATTER_CORRECTED:  # it sets the clock and the round itself
+        return transition(state, entry)
     after = transition(state, entry) if entry.verb == "late_told" else _apply_entry_with_hotline_deadline(state, entry)
     holder_changed = state is not None and after.holder != state.holder and entry.verb != handovers.ACCEPTANCE_UNDONE
     if after.handover and (after.phase not in HANDOVER_PHASES or holder_changed):
@@ -369,9 +385,9 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         after = replace(after, verdict=verdict)
     new_rounds = rounds.update_matter_rounds_for_entry(state, after, entry)
     acceptance = handovers.track_undoable_acceptance(state, after, entry)
-    if (new_rounds, acceptance) == (after.rounds, after.acceptance):
-        return after
-    return replace(after, rounds=new_rounds, acceptance=acceptance)
+    if (new_rounds, acceptance) != (after.rounds, after.acceptance):
+        after = replace(after, rounds=new_rounds, acceptance=acceptance)
+    return corrections.track_corrections(state, after, entry)
 
 
 def compute_matter_state_from_entries(entries: Iterable[EntryData]) -> MatterState | None:

@@ -41,6 +41,7 @@ class RoundState:
     yes: int = 0
     pleased: int = 0
     unrated: int = 0  # of those judged, how many did not say whether they are satisfied
+    missed_due: datetime | None = None  # a deadline that passed unanswered before the urgency was corrected
 
 
 class Phase(StrEnum):
@@ -133,6 +134,24 @@ class UndoableAcceptance:
 
 
 @dataclass(frozen=True)
+class ReportedResult:
+    """A delivery or explanation of this round, with the commitments that it ended and the state that it replaced."""
+
+    verb: str
+    nth: int
+    commitments: frozenset[str]
+    before: MatterState
+
+
+@dataclass(frozen=True)
+class AssistanceState:
+    """The state of an assisting unit; one that is `involved` has worked on the matter and never evaluates it."""
+
+    done: bool = False
+    involved: bool = False
+
+
+@dataclass(frozen=True)
 class MatterState:
     """The state of a matter, computed by replaying all its register entries."""
 
@@ -174,6 +193,9 @@ class MatterState:
     category: str = ""
     acceptance: UndoableAcceptance | None = None
     verdict: UndoableVerdict | None = field(default=None, compare=False, repr=False)
+    results: tuple[ReportedResult, ...] = ()  # of this round, for taking one back
+    result_counts: Mapping[str, int] = field(default_factory=dict)  # by entry type, over all rounds
+    assistants: Mapping[str, AssistanceState] = field(default_factory=dict)  # by the unit's uuid
     watched: bool = False  # supervised by the sub-district office (督办)
     limits: Mapping[str, datetime] = field(default_factory=dict)  # a hotline's deadlines, by voice
     unlimited: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier

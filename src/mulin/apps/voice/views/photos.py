@@ -7,7 +7,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
-from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import mark_as_download
 from mulin.core.gate import Viewer
@@ -26,13 +26,14 @@ def _may_see_voice_photo(viewer: Viewer, voice: Voice) -> bool:
 def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
     """Serve a photo or document sent with a voice; anybody without access gets a 404."""
     viewer = request.viewer
-    row = Attachment.objects.filter(uuid=uuid, role__in=RESIDENT_PHOTO_ROLES).first()
+    row = Attachment.objects.filter(uuid=uuid, role__in=[*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO]).first()
     rows = Voice.objects.select_related("thread", "speaker", "speaker_group")
     voice = rows.filter(thread=row.thread_id).first() if row else None
     if (
         row is None
         or voice is None
         or not _may_see_voice_photo(viewer, voice)
+        or (row.role == REPLACED_PHOTO and not gate.has_permission(viewer, "voice.read", voice))
         or (data := storage.read_file(row.path)) is None
     ):
         raise Http404

@@ -1,0 +1,109 @@
+"""Actions for a second unit on a matter (协办): adding it, its report on its part, and taking it off."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import correcting
+from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
+from mulin.apps.voice.actions.photos import Photo, store_public_photos
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.models import Assistance, Matter
+from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.notifications import delivery_records, direct_recipients, retracting
+from mulin.core.notifications.models import Notification
+from mulin.core.refusals import require
+
+MAX_PART_LENGTH = 300
+
+
+def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, text: str, **facts: object) -> None:
+    """Add an entry about an assisting unit, and bring its row in line with the new state."""
+    if locked.writer.by.can("voice.read", locked.matter.place_path):  # a refusal would reveal the name to a unit
+        forbid_exposing_matter_hotline_callers(locked.matter.pk, text)
+    locked.apply_entry(verb, {"to": str(unit.uuid), "to_name": unit.name, "text": text, **facts})
+
+    part = locked.state.assistants.get(str(unit.uuid))
+    if part is None:
+        Assistance.objects.filter(matter=locked.matter, unit=unit).delete()
+    else:
+        Assistance.objects.update_or_create(matter=locked.matter, unit=unit, defaults={"done": part.done})
+
+
+def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Ask a second unit to do a part of a matter; the responsible unit and the deadline stay."""
+    part = text.strip()[:MAX_PART_LENGTH]
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
+        require(part, _("请写明请他们协办什么。"))
+        require(
+            unit.answers and unit.ended_on is None, _("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title}
+        )
+        _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
+
+        news = f"请你们协办（主办：{locked.matter.holder.name}）：{part}"
+        correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=by, now=now)
+        return locked.save_and_notify()
+
+
+def report_assistance(
+    *,
+    number: str,
+    unit: Group,
+    text: str,
+    by: Viewer,
+    now: datetime,
+    done: bool = True,
+    photos: Sequence[Photo] = (),
+    key: str = "",
+) -> Matter:
+    """Record an assisting unit's report on its part, which a worker may enter for it.
+
+    Raises
+    ------
+    BadFile
+        A photo is invalid.
+    """
+    with matter_transaction(number, "work", by=by, now=now, key=key) as locked:
+        if str(unit.uuid) not in by.groups:
+            gate.require_permission(by, "matter.open", locked.matter)
+            locked.writer.on_behalf_of = f"unit:{unit.uuid}"
+        if str(unit.uuid) not in locked.state.assistants:
+            raise Http404
+        if locked.is_replay:
+            return locked.matter
+        require(text.strip(), _("请写一句进展。"))
+
+        hashes = store_public_photos(locked.matter, photos, role="before", now=now)
+        _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
+        if str(unit.uuid) in by.groups:  # it has seen the request, so nobody needs to ring it
+            recipient = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
+            delivery_records.expire_pending_notifications(
+                Notification.objects.filter(about=number, number=recipient), now
+            )
+        return locked.save_and_notify()
+
+
+def remove_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
+    """Take an assisting unit off a matter with a public reason, and tell it so."""
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
+        require(text.strip(), _("请写明为什么不再协办。"))
+        _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
+
+        recipient = direct_recipients.build_unit_addressee(unit, locked.matter.place_path).number
+        retracting.retract_notifications(
+            Notification.objects.filter(about=number, number=recipient),
+            text=f"“{locked.matter.title}”：不再需要你们协办。",
+            now=now,
+        )
+        return locked.save_and_notify()

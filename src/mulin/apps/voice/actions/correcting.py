@@ -1,0 +1,67 @@
+"""What every correction (更正) shares: the check for a colleague's change, the sealed record, and telling again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.db.models import QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.corrections import compute_correction_version
+from mulin.apps.voice.rules.corrections import Corrected, Step
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications import direct_recipients
+from mulin.core.notifications.models import Notification
+from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import Changed, require
+
+
+def require_reason(reason: str) -> None:
+    """Refuse a correction by staff or a unit that gives no reason."""
+    require(reason.strip(), _("请写明更正原因。"))
+
+
+def require_unchanged(entries: Sequence[EntryData], based_on: str) -> None:
+    """Refuse a correction whose form was opened before somebody else's change; "" skips the check."""
+    if based_on and based_on != compute_correction_version(entries):
+        raise Changed(_("您打开这一页以后，有人改过这条记录。您写的还在，请对照最新的内容再提交一次。"))
+
+
+def build_correction_payload(
+    what: Corrected, reason: str, *, step: Step | None = None, was: str = "", right: str = ""
+) -> dict[str, Any]:
+    """Return the facts of a correction's entry; the reason and both versions are sealed, as they may name people."""
+    payload: dict[str, Any] = {"what": str(what)}
+    if step is not None:
+        payload |= {"verb": step.entry.verb, "nth": step.nth}
+
+    for name, text in (("because", clean_limited_text(reason)), ("wrong", was), ("right", right)):
+        if text:
+            payload[name] = store_sealed_text(text)[1]
+    return payload
+
+
+def list_notifications_of_step(number: str, step: Step, entries: Sequence[EntryData]) -> QuerySet[Notification]:
+    """Return the messages that told of a step, in its first wording or in a corrected one."""
+    moments = [entries[position].at for position in step.versions]
+    rows = Notification.objects.filter(about=number, at__in=moments)
+    return rows.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
+
+
+def notify_units(matter: Matter, units: Iterable[str], text: str, *, by: Viewer, now: datetime) -> None:
+    """Tell the units with these uuids of a change that they did not make themselves."""
+    others = Group.objects.filter(uuid__in=set(units) - by.groups).order_by("pk")
+    notifications.queue_notifications(
+        app=direct_recipients.APP,
+        about=matter.thread.number,
+        text=f"“{matter.title}”：{text}",
+        drafts=[direct_recipients.build_unit_addressee(unit, matter.place_path) for unit in others],
+        now=now,
+    )

@@ -1,0 +1,261 @@
+"""Correcting a matter: its urgency, and the results and progress notes that units reported."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from typing import Any
+
+from django.http import Http404
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import correcting, deadlines
+from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline_callers
+from mulin.apps.voice.actions.photos import Photo, store_public_photos
+from mulin.apps.voice.actions.projection import save_commitment_dates
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.models import Commitment, Matter, ResponseClass
+from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND
+from mulin.apps.voice.queries.corrections import map_reports_to_units, may_correct_report
+from mulin.apps.voice.queries.timeline import describe_voice_entry
+from mulin.apps.voice.rules import corrections
+from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
+from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.apps.voice.rules.state import LIVE, MatterState, Phase, parse_entry_date, parse_entry_datetime
+from mulin.core.events import DeliveryTakenBack, publish_event
+from mulin.core.gate import Viewer
+from mulin.core.notifications import delivery_records, retracting
+from mulin.core.notifications.models import Notification
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Attachment
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import Refusal, require
+
+Deadlines = tuple[datetime, dict[str, date]]  # the matter's own, and the days of the commitments that move
+
+
+def _compute_raised_deadlines(state: MatterState, due: datetime, row: ResponseClass, now: datetime) -> Deadlines:
+    """Count a more urgent class from now: a unit cannot have been late for a time that it did not know."""
+    raised = min(due, deadlines.compute_response_deadline(row, now))
+    last_day = max(to_deadline_day(raised), to_local_date(now))
+    return raised, {promise.id: last_day for promise in state.open_promises if promise.due > last_day}
+
+
+def _compute_lowered_deadlines(
+    state: MatterState, due: datetime, row: ResponseClass, last_correction: EntryData | None
+) -> Deadlines:
+    """Count a less urgent class from the matter's start; a promised day stands unless a raise had moved it."""
+    days = {}
+    lowered = due
+    if last_correction is not None and parse_entry_datetime(last_correction.payload["due"]) == due:
+        facts = last_correction.payload
+        open_ids = {promise.id for promise in state.open_promises}
+        days = {name: parse_entry_date(day) for name, day in facts["was_days"].items() if name in open_ids}
+        lowered = parse_entry_datetime(facts["was_due"])
+
+    if state.phase in {Phase.PROMISED, Phase.PLANNED}:
+        return max(due, lowered), days
+    from_start = deadlines.compute_response_deadline(row, state.clock_start) + timedelta(days=state.paused_days)
+    return max(due, from_start), {}
+
+
+def _list_working_units(state: MatterState) -> set[str]:
+    assisting = {unit for unit, part in state.assistants.items() if not part.done}
+    return {state.holder, *assisting, *(promise.owner for promise in state.open_promises)}
+
+
+def correct_matter_urgency(
+    *, number: str, klass: str, reason: str, by: Viewer, now: datetime, based_on: str = "", key: str = ""
+) -> Matter:
+    """Put a matter into another response class, recompute its deadline, and tell its units and speakers.
+
+    A deadline that had already passed stays on record, and the round stays late in the rates.
+    """
+    correcting.require_reason(reason)
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return locked.matter
+        entries = locked.writer.list_thread_entries(locked.matter.thread)
+        correcting.require_unchanged(entries, based_on)
+        require(locked.state.phase in LIVE, _("这件事不在办理中，不用更正紧急程度。"))
+
+        wrong = deadlines.get_matter_response_class(locked)
+        right = deadlines.get_response_class_on_date(klass, to_local_date(now))
+        is_raised = deadlines.compute_response_deadline(right, now) < deadlines.compute_response_deadline(wrong, now)
+        if is_raised and locked.state.paused_until is not None:
+            deadlines.resume_locked_matter_clock(locked, now)
+
+        state = locked.state
+        was_due = state.own_due or now
+        earlier = [entry for entry in entries if entry.verb == MATTER_CORRECTED and "class" in entry.payload]
+        if is_raised:
+            due, days = _compute_raised_deadlines(state, was_due, right, now)
+        else:
+            due, days = _compute_lowered_deadlines(state, was_due, right, earlier[-1] if earlier else None)
+
+        payload = correcting.build_correction_payload(Corrected.URGENCY, reason) | {
+            "was_class": wrong.code,
+            "was_class_from": wrong.starts_on.isoformat(),
+            "was_due": was_due.isoformat(),
+            "was_days": {promise.id: promise.due.isoformat() for promise in state.open_promises if promise.id in days},
+            "class": right.code,
+            "class_from": right.starts_on.isoformat(),
+            "pause_days": right.pause_days,
+            "due": due.isoformat(),
+            "days": {name: day.isoformat() for name, day in days.items()},
+        }
+        if state.limit is not None and state.limit < due:
+            payload["limit"] = state.limit.isoformat()
+        if state.due is not None and state.due <= now:
+            payload["missed"] = state.due.isoformat()
+        locked.apply_entry(MATTER_CORRECTED, payload)
+        save_commitment_dates(locked.matter, locked.state)
+
+        outdated = Notification.objects.filter(about=number, at__in=[entry.at for entry in earlier])
+        delivery_records.expire_pending_notifications(outdated, now)
+        with translation.override("zh-hans"):
+            news = describe_voice_entry(locked.new_entries[-1])[0]
+        correcting.notify_units(locked.matter, _list_working_units(locked.state), f"{news}。", by=by, now=now)
+        return locked.save_and_notify()
+
+
+def _get_correctable_report(locked: MatterTransaction, entries: Sequence[EntryData], name: str) -> Step:
+    """Return a report of the current round by name, for its own unit or a worker."""
+    reports = (step for step in corrections.list_steps(entries) if step.entry.verb in corrections.REPORT_EVENT_TYPES)
+    step = next((step for step in reports if step.name == name), None)
+    by = locked.writer.by
+    if step is None or not may_correct_report(by, locked.matter, map_reports_to_units([step])[step.name]):
+        raise Http404
+
+    is_current = step in corrections.list_current_reports(entries)
+    require(is_current, _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。"))
+    return step
+
+
+def _format_report(entry: EntryData) -> str:
+    return "\n".join(entry.payload[name] for name in ("text", "ground") if name in entry.payload)
+
+
+def _withdraw_from_public(locked: MatterTransaction, photos: Sequence[str]) -> None:
+    """Stop showing a report's wrong photos to the public; staff keep them."""
+    Attachment.objects.filter(thread=locked.matter.thread, sha256__in=photos, audience=Attachment.PUBLIC).update(
+        audience=Attachment.STAFF
+    )
+
+
+def _tell_reporting_unit(locked: MatterTransaction, step: Step, text: str) -> None:
+    unit = map_reports_to_units([step])[step.name] or locked.state.holder
+    correcting.notify_units(locked.matter, [unit], text, by=locked.writer.by, now=locked.writer.now)
+
+
+def correct_unit_report(
+    *,
+    number: str,
+    report: str,
+    text: str,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    ground: str = "",
+    remove: Collection[str] = (),
+    photos: Sequence[Photo] = (),
+    based_on: str = "",
+    key: str = "",
+) -> Matter:
+    """Replace the text or photos of a result, an explanation or a progress note, until a speaker has answered.
+
+    `report` is the step's name and `remove` has the hashes of its wrong photos. Its day and all deadlines stay.
+
+    Raises
+    ------
+    BadFile
+        A photo is invalid.
+    """
+    correcting.require_reason(reason)
+    with matter_transaction(number, "work", by=by, now=now, key=key) as locked:
+        entries = locked.writer.list_thread_entries(locked.matter.thread)
+        step = _get_correctable_report(locked, entries, report)
+        if locked.is_replay:
+            return locked.matter
+        correcting.require_unchanged(entries, based_on)
+        require(not step.undone, _("这一步已经撤回了。"))
+
+        wrong = step.entry.payload
+        right: dict[str, Any] = {"text": text.strip()}
+        if "ground" in wrong:
+            right["ground"] = ground.strip()
+        require(all(right.values()), _("请写明更正后的内容。"))
+        if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
+            forbid_exposing_matter_hotline_callers(locked.matter.pk, *right.values())
+
+        changed = [name for name, value in right.items() if value != wrong[name]]
+        removed = [name for name in wrong.get("photos", ()) if name in remove]
+        require(changed or removed or photos, _("没有改什么。"))
+        _withdraw_from_public(locked, removed)
+
+        kept = [name for name in wrong.get("photos", ()) if name not in removed]
+        role = "after" if step.entry.verb in corrections.RESULT_EVENT_TYPES else "before"
+        right = {name: right[name] for name in changed}
+        right["photos"] = kept + store_public_photos(locked.matter, photos, role=role, now=now)
+        right_entry = replace(step.entry, payload=wrong | right)
+        was = _format_report(step.entry) if changed else ""
+        payload = correcting.build_correction_payload(Corrected.REPORT, reason, step=step, was=was)
+        locked.apply_entry(MATTER_CORRECTED, payload | right | {"removed": removed})
+
+        delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
+        _tell_reporting_unit(locked, step, "社区更正了你们填报的内容，请到事项页面查看。")
+        locked.new_entries.append(right_entry)  # the speakers hear the step again, in its right wording
+        return locked.save_and_notify()
+
+
+def _restore_commitment_rows(locked: MatterTransaction) -> list[str]:
+    """Bring the round's commitment rows back in line with the state, and return the ids of those that are open."""
+    rows = locked.matter.commitments.filter(round=locked.state.round)
+    open_ids = [promise.id for promise in locked.state.open_promises]
+    rows.filter(uuid__in=open_ids).update(delivered_at=None, dropped_at=None)
+
+    unpromised = Commitment.with_unpromised.filter(matter=locked.matter, round=locked.state.round, promised_at=None)
+    unpromised.exclude(uuid__in=[promise.id for promise in locked.state.promises]).delete()
+    return open_ids
+
+
+def take_back_unit_result(
+    *, number: str, report: str, reason: str, by: Viewer, now: datetime, based_on: str = "", key: str = ""
+) -> Matter:
+    """Take back a result or an explanation that no speaker has answered; the earlier deadline runs again."""
+    correcting.require_reason(reason)
+    with matter_transaction(number, "work", by=by, now=now, key=key) as locked:
+        entries = locked.writer.list_thread_entries(locked.matter.thread)
+        step = _get_correctable_report(locked, entries, report)
+        if locked.is_replay:
+            return locked.matter
+        correcting.require_unchanged(entries, based_on)
+        if step.entry.verb not in corrections.RESULT_EVENT_TYPES:
+            raise Refusal(_("进展不能撤回，请改写内容。"))
+
+        photos = list(step.entry.payload.get("photos", ()))
+        payload = correcting.build_correction_payload(
+            Corrected.REPORT, reason, step=step, was=_format_report(step.entry)
+        )
+        locked.apply_entry(MATTER_CORRECTED, payload | {"undone": True, "removed": photos})
+        _withdraw_from_public(locked, photos)
+        publish_event(DeliveryTakenBack(number, tuple(_restore_commitment_rows(locked)), now))
+
+        # The calls about the wrong result must not count against the right one.
+        links = locked.matter.links.filter(rung_round=locked.state.round)
+        links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
+        delivery_records.expire_pending_notifications(
+            Notification.objects.filter(about=number, kind=KEPT_SAY_KIND), now
+        )
+
+        wrong_news = "“办完了”" if step.entry.verb == "delivered" else "“办不了”"
+        retracting.retract_notifications(
+            correcting.list_notifications_of_step(number, step, entries),
+            text=f"“{locked.matter.title}”：更正，先前说的{wrong_news}记错了。事情还在办，期限不变，现在不用评价。",
+            now=now,
+        )
+        _tell_reporting_unit(locked, step, f"社区撤回了你们填报的{wrong_news}，请按原期限继续办理。")
+        locked.new_entries.clear()  # whoever never heard the wrong result needs no correction
+        return locked.save_and_notify()

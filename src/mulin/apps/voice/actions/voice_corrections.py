@@ -1,0 +1,218 @@
+"""Correcting a voice: the answer or referral that ended it, its speaker's telephone, and her photos."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import correcting, notifying, speakers
+from mulin.apps.voice.actions.locking import (
+    get_represented_speaker,
+    lock_voice,
+    require_active_voice,
+    require_speaker_or_worker,
+)
+from mulin.apps.voice.actions.photos import Photo, store_resident_photos
+from mulin.apps.voice.actions.reopening import return_voice_to_waiting
+from mulin.apps.voice.actions.transition import MatterTransaction
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.assessment_deadlines import REQUEST
+from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
+from mulin.apps.voice.queries.corrections import find_voice_ending, list_voice_photos, read_voice_ending
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.apps.voice.rules import corrections
+from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO
+from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, Corrected
+from mulin.apps.voice.rules.state import JUDGING
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.notifications import delivery_records, retracting
+from mulin.core.notifications.models import Notification
+from mulin.core.parsing.phones import clean_phone_number
+from mulin.core.people.actions import update_person
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.records import idempotency
+from mulin.core.records.models import Attachment, Thread
+from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.records.writing import load_thread_entries, write_to_register
+from mulin.core.refusals import Refusal, require
+
+
+def correct_voice_ending(
+    *,
+    number: str,
+    text: str,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    back: bool = False,
+    based_on: str = "",
+    key: str = "",
+) -> Voice:
+    """Replace a voice's answer or referral with `text`; with `back`, the voice waits to be handled again.
+
+    The speaker is always told, because she usually heard the wrong answer on the spot.
+    """
+    correcting.require_reason(reason)
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        gate.require_permission(by, "matter.open", voice)
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return voice
+        entries = writer.list_thread_entries(voice.thread)
+        correcting.require_unchanged(entries, based_on)
+        step = find_voice_ending(voice, entries)
+        if step is None:
+            raise Refusal(_("这条诉求现在没有可以更正的答复或转办。"))
+
+        is_answer = step.entry.verb == "answered"
+        was = read_voice_ending(step)
+        right = clean_limited_text(text)
+        require(back or right, _("请写明更正后的内容。"))
+        require(back or right != was, _("没有改什么。"))
+
+        what = Corrected.ANSWER if is_answer else Corrected.REFERRAL
+        payload = correcting.build_correction_payload(what, reason, step=step, was=was) | {"undone": True}
+        correction = writer.add_entry(voice.thread, VOICE_CORRECTED, payload | ({"back": True} if back else {}))
+        delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
+        if back:
+            return_voice_to_waiting(writer, voice, payload={})
+            notifying.notify_voice_speaker(voice, correction, writer)
+            return voice
+
+        facts: dict[str, Any] = {"text": store_sealed_text(right)[1]} if is_answer else {"where": right}
+        ending = writer.add_entry(voice.thread, step.entry.verb, facts | {"anew": True})
+        writer.update_thread(voice.thread)
+        notifying.notify_voice_speaker(voice, ending, writer)
+    return voice
+
+
+def _require_reason_of_staff(by: Viewer, voice: Voice, reason: str) -> None:
+    require_speaker_or_worker(by, voice)
+    require_active_voice(voice)
+    if not gate.has_permission(by, "own", voice):
+        correcting.require_reason(reason)
+
+
+def _forbid_redirecting_own_evaluation(by: Viewer, voice: Voice, locked: MatterTransaction | None) -> None:
+    """Refuse to let whoever did the work send the follow-up call about it to another number."""
+    if locked is None or locked.state.phase not in JUDGING or gate.has_permission(by, "own", voice):
+        return
+    if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
+        raise Refusal(_("正在回访这件事，参与办理的人不能改反映人的电话。请本人凭回执修改，或请街道更正。"))
+
+
+def _list_messages_for_new_phone(voice: Voice) -> list[Notification]:
+    """Return the messages to a voice's speaker, leaving out those about steps that were corrected since."""
+    rows = list(Notification.objects.filter(app=notifying.APP, number=voice.thread.number).order_by("pk"))
+    outdated = set()
+    for thread in Thread.objects.filter(number__in={row.about for row in rows}):
+        entries = load_thread_entries(thread)
+        for step in corrections.list_steps(entries):
+            outdated |= {(thread.number, entries[position].at) for position in step.versions[:-1]}
+    return [row for row in rows if row.done_at is None or (row.about, row.at) not in outdated]
+
+
+def correct_voice_phone(
+    *,
+    number: str,
+    phone: str,
+    by: Viewer,
+    now: datetime,
+    reason: str = "",
+    on_roll: bool = False,
+    based_on: str = "",
+    key: str = "",
+) -> Voice:
+    """Change the number at which a voice's speaker is reached, and tell her again what went to the wrong one.
+
+    The speaker herself gives no reason. `on_roll` corrects the number in her resident record too.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        locked_matter = speakers.lock_matter_of_voice(writer, number)
+        voice = lock_voice(number)
+        _require_reason_of_staff(by, voice, reason)
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return voice
+        correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
+        require(voice.words.shredded_at is None, _("这条诉求的个人信息已经删除，不能再留电话。"))
+        _forbid_redirecting_own_evaluation(by, voice, locked_matter)
+
+        was = voice.telephone
+        right = clean_phone_number(phone)
+        require(right, _("请填写正确的电话。"))
+        require(extract_phone_digits(right) != extract_phone_digits(was), _("现在记的就是这个电话。"))
+
+        person = voice.speaker
+        if on_roll and person is not None:
+            person = update_person(
+                person=person, name=person.name, birth_year=person.birth_year, phone=right, by=by, now=now
+            )
+            voice.speaker = person
+        is_on_roll = person is not None and extract_phone_digits(person.phone) == extract_phone_digits(right)
+        voice.speaker_phone = "" if is_on_roll else right
+        voice.save(update_fields=["speaker_phone"])
+
+        payload = correcting.build_correction_payload(Corrected.PHONE, reason, was=was, right=right)
+        writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
+        voice.links.update(rung_round=None, tries=None, rung_at=None, ring_at=None, declined_at=None)
+        _tell_again_at_new_phone(voice, by_text_message=is_on_roll, now=now)
+        speakers.refresh_matter_evaluators([voice], writer)
+    return voice
+
+
+def _tell_again_at_new_phone(voice: Voice, *, by_text_message: bool, now: datetime) -> None:
+    (addressee,) = notifying.build_speaker_notification_drafts([voice])
+    messages = _list_messages_for_new_phone(voice)
+    queued = retracting.resend_to_corrected_phone(messages, addressee, by_text_message=by_text_message, now=now)
+    if build_speaker_page(voice, now=now).may_judge:
+        return
+
+    for row in queued:
+        row.text = row.text.replace(REQUEST, "")
+        if "news" in row.short:
+            row.short["news"] = row.short["news"].replace(REQUEST, "")
+    Notification.objects.bulk_update(queued, ["text", "short"])
+
+
+def correct_voice_photos(
+    *,
+    number: str,
+    by: Viewer,
+    now: datetime,
+    remove: Collection[str] = (),
+    photos: Sequence[Photo] = (),
+    reason: str = "",
+    based_on: str = "",
+    key: str = "",
+) -> Voice:
+    """Remove a speaker's photos by their uuids, and add the right ones; only local staff still see the removed.
+
+    Raises
+    ------
+    BadFile
+        A photo is invalid.
+    """
+    with write_to_register(by=by, now=now) as writer:
+        voice = lock_voice(number)
+        _require_reason_of_staff(by, voice, reason)
+        if idempotency.claim_form_token(key, now=now) is not None:
+            return voice
+        correcting.require_unchanged(writer.list_thread_entries(voice.thread), based_on)
+        require(voice.words.shredded_at is None, _("这条诉求的个人信息已经删除，不能再加照片。"))
+
+        wrong = [row for row in list_voice_photos(voice) if str(row.uuid) in remove]
+        require(wrong or photos, _("请勾选要拿掉的照片，或者选一张新的。"))
+        Attachment.objects.filter(pk__in=[row.pk for row in wrong]).update(
+            role=REPLACED_PHOTO, audience=Attachment.WORDS
+        )
+
+        payload = correcting.build_correction_payload(Corrected.PHOTOS, reason)
+        payload["removed"] = [row.sha256 for row in wrong]
+        payload |= store_resident_photos(voice.thread, photos, role="said", now=now)
+        writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
+    return voice

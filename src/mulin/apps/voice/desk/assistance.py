@@ -1,0 +1,92 @@
+"""The actions on a matter's page for assisting units (协办)."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import assistance
+from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.desk.matter_progress import NextStep
+from mulin.apps.voice.forms.corrections import AssistanceReportForm, AssistingUnitForm
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.assistance import list_matter_assistance, list_open_assistance
+from mulin.apps.voice.rules.state import JUDGING, LIVE
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.workbench import Action
+
+REPORT = "assist_report"
+
+
+def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> dict[str, Action]:
+    """Return the actions for assisting units: a worker has all three, an assisting unit only its report."""
+    arguments: dict[str, Any] = {"number": matter.thread.number, "by": viewer, "now": now}
+    is_worker = viewer.can("matter.open", matter.place_path)
+    is_running = matter.phase in LIVE | JUDGING
+    rows = [row for row in list_matter_assistance(matter) if is_worker or str(row.unit.uuid) in viewer.groups]
+    units = [row.unit for row in rows]
+
+    def build_adding_form(*sent: Any) -> AssistingUnitForm:
+        busy = {matter.holder, *(row.unit for row in rows if not row.done)}
+        free = [unit for unit in list_units_for_place(matter.place_path) if unit not in busy]
+        return AssistingUnitForm(*sent, units=free, label=_("请他们办什么（公开）"))
+
+    def build_report_form(*sent: Any) -> AssistanceReportForm:
+        form = AssistanceReportForm(*sent, units=units, label=_("协办情况（公开）"))
+        if len(units) == 1 and not is_worker:
+            form.fields["unit"].widget = forms.HiddenInput()
+        return form
+
+    def save_report(form: AssistanceReportForm) -> None:
+        assistance.report_assistance(
+            **arguments, **form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}
+        )
+
+    actions = {}
+    if rows or is_worker:
+        actions[REPORT] = Action(
+            _("反馈协办情况"),
+            save_report,
+            build_report_form,
+            offered=is_running and bool(rows),
+            note=_("文字和照片公开。整件事仍由主办单位办结。"),
+            icon="pencil-line",
+            group=_("代单位录入") if is_worker else _("办理"),
+        )
+    if is_worker:
+        actions["assist"] = Action(
+            _("增加协办单位"),
+            lambda form: assistance.add_assisting_unit(**arguments, **form.cleaned_data),
+            build_adding_form,
+            offered=matter.phase in LIVE,
+            note=_("主办单位和办理时限不变。协办单位会收到通知，在自己的页面上反馈；可以随时取消。"),
+            icon="users-round",
+            group=_("跟进"),
+        )
+        actions["unassist"] = Action(
+            _("取消协办"),
+            lambda form: assistance.remove_assisting_unit(**arguments, **form.cleaned_data),
+            partial(AssistingUnitForm, units=units, label=_("原因（公开）")),
+            offered=is_running and bool(rows),
+            note=_("已经通知过的协办单位会再收到一次通知。"),
+            icon="minus",
+            group=_("跟进"),
+        )
+    return actions
+
+
+def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mapping[str, Action]) -> NextStep | None:
+    """Return the next step of a viewer whose unit has a part to do and does not answer for the matter, or None."""
+    if REPORT not in actions or not actions[REPORT].offered or gate.has_permission(viewer, "answer", matter):
+        return None
+    if not list_open_assistance().filter(matter=matter, unit__uuid__in=viewer.groups).exists():
+        return None
+    text = _("本单位协办，%(unit)s主办。办好以后，请反馈协办情况。") % {"unit": matter.holder.title}
+    return NextStep(text, REPORT, mine=True)

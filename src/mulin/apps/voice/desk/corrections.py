@@ -1,0 +1,262 @@
+"""The action 更正 on a voice's or matter's page: one page, with a tab and a form for each part that can be wrong."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+
+from mulin.apps.voice.actions import matter_corrections, voice_corrections
+from mulin.apps.voice.actions.photos import read_uploaded_photos
+from mulin.apps.voice.forms import corrections as forms
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries import corrections as queries
+from mulin.apps.voice.queries.response_classes import list_response_class_choices
+from mulin.apps.voice.rules import corrections as rules
+from mulin.apps.voice.rules.corrections import Corrected, Step
+from mulin.apps.voice.rules.state import LIVE
+from mulin.core import gate
+from mulin.core.i18n.language import format_short_date
+from mulin.core.people.access_log import log_person_access
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Attachment
+from mulin.core.records.writing import EntryData, load_thread_entries
+from mulin.core.refusals import Changed
+from mulin.core.web.pages import Request
+from mulin.core.workbench import Action, Link
+from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.day_pages import CORRECT, CORRECT_DAY, build_date_correction_action
+
+MAX_SPEAKER_LINKS = 3
+
+
+@dataclass(frozen=True)
+class Part:
+    """One part of a record that can be corrected; `form` takes the sent data and its `initial` values."""
+
+    name: str
+    label: str
+    form: Callable[..., forms.CorrectionForm]
+    run: Callable[[Any], object]
+    note: str
+    values: Mapping[str, object]
+    offered: bool = True
+
+
+def _build_menu_entry(*, offered: bool) -> Action:
+    """Return 更正 as a record's menu shows it; what can be corrected is read only when the action is opened."""
+    return Action(_("更正"), _refuse_missing_part, offered=offered, icon="pencil-line", group=_("跟进"), frequent=True)
+
+
+def _refuse_missing_part(_form: object) -> None:
+    raise Changed(_("要更正的内容已经有了变动，请回到记录页查看最新情况。"))
+
+
+def _build_correction_action(
+    request: Request, parts: Sequence[Part], entries: Sequence[EntryData], links: Sequence[Link]
+) -> Action:
+    """Return the action for the requested part, or else for the first one that can be corrected."""
+    offered = [part for part in parts if part.offered]
+    name = request.POST.get("part") or request.GET.get("part", "")
+    # A form that was sent stays with its own part, so that the action can say what has changed meanwhile.
+    is_sent = request.method == "POST" and bool(name)
+    part = next((part for part in (parts if is_sent else offered) if part.name == name), None)
+    if part is None and offered and not is_sent:
+        part = offered[0]
+
+    tabs = [(Link(other.label, f"?do={CORRECT}&part={other.name}"), other is part) for other in offered]
+    tabs += [(link, False) for link in links]
+    initial = {**part.values, "part": part.name} if part else {}
+    initial["based_on"] = queries.compute_correction_version(entries)
+
+    def build_form(*sent: Any) -> forms.CorrectionForm:
+        form = part.form(*sent, initial=initial) if part else forms.CorrectionForm(*sent, asks_reason=False)
+        form.tabs = tabs
+        if "text" in initial and form.is_bound and form["based_on"].value() != initial["based_on"]:
+            form.fields["text"].help_text = _("现在记的是：%(text)s") % {"text": initial["text"]}
+        return form
+
+    action = replace(_build_menu_entry(offered=bool(tabs)), form=build_form, intro="voice/correction_tabs.html")
+    if part is None:
+        return replace(action, buttons="voice/correction_choice.html")
+    return replace(action, run=part.run, note=part.note, button=_("确认更正"), success=_("已更正。"))
+
+
+def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
+    def correct_urgency(form: forms.CorrectionForm) -> None:
+        matter_corrections.correct_matter_urgency(
+            klass=form.cleaned_data["klass"], **form.get_shared_arguments(), **arguments
+        )
+
+    return Part(
+        Corrected.URGENCY,
+        _("紧急程度"),
+        partial(forms.UrgencyCorrectionForm, classes=list_response_class_choices(to_local_date(arguments["now"]))),
+        correct_urgency,
+        _("调高的从现在起算，调低的从登记时起算；已经发生的逾期仍然保留。会通知承办单位和反映人。"),
+        {"klass": matter.klass},
+        offered=matter.phase in LIVE,
+    )
+
+
+def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: dict[str, Any]) -> Part:
+    def correct_report(form: forms.CorrectionForm) -> None:
+        data = form.cleaned_data
+        shared = {"report": step.name, **form.get_shared_arguments(), **arguments}
+        if data.get("how") == forms.TAKE_BACK:
+            matter_corrections.take_back_unit_result(**shared)
+            return
+        matter_corrections.correct_unit_report(
+            text=data["text"],
+            ground=data.get("ground", ""),
+            remove=data.get("remove", ()),
+            photos=read_uploaded_photos(data),
+            **shared,
+        )
+
+    facts = step.entry.payload
+    kinds = {"delivered": pgettext("history", "办结"), "explained": _("无法办理")}
+    kind = kinds.get(step.entry.verb, pgettext("history", "反馈进展"))
+    return Part(
+        step.name,
+        f"{kind} · {format_short_date(to_local_date(step.entry.at))}",
+        partial(
+            forms.ReportCorrectionForm,
+            is_result=step.entry.verb in rules.RESULT_EVENT_TYPES,
+            photos=[photos[name] for name in facts.get("photos", ()) if name in photos],
+        ),
+        correct_report,
+        _("反映人评价以前可以更正。原来的内容不再公开，社区仍可查看；收到过通知的人会再收到一次。"),
+        {name: facts[name] for name in ("text", "ground") if name in facts},
+        offered=not step.undone,
+    )
+
+
+def _list_speaker_links(matter: Matter) -> Iterator[Link]:
+    voices = Voice.objects.filter(links__matter=matter, links__undone_at=None).exclude(state__in=Voice.GONE)
+    for voice in voices.select_related("thread", "speaker", "speaker_group").order_by("pk")[:MAX_SPEAKER_LINKS]:
+        url = reverse("voice:voice_desk", args=[voice.thread.number], query={"do": CORRECT})
+        yield Link(_("电话、照片（%(name)s）") % {"name": voice.speaker_label}, url)
+
+
+def build_matter_correction_action(request: Request, matter: Matter, now: datetime) -> Action:
+    """Return 更正 for a matter: workers correct its urgency and any unit's report, a unit its own reports."""
+    viewer = request.viewer
+    is_worker = viewer.can("matter.open", matter.place_path)
+    is_open = not rules.find_obstacle_to_correcting_report(matter.phase, matter.outcome, judged=matter.judged_count > 0)
+    if get_requested_action(request) != CORRECT:
+        has_reports = matter.thread.entries.filter(verb__in=rules.REPORT_EVENT_TYPES).exists
+        return _build_menu_entry(offered=is_worker or (is_open and has_reports()))
+
+    arguments = {"number": matter.thread.number, "by": viewer, "now": now}
+    entries = load_thread_entries(matter.thread)
+    reports = rules.list_current_reports(entries)
+    units = queries.map_reports_to_units(reports)
+    photos = {row.sha256: row for row in matter.thread.attachments.filter(audience=Attachment.PUBLIC)}
+
+    parts = [_build_urgency_part(matter, arguments)] if is_worker else []
+    for step in reports:
+        if queries.may_correct_report(viewer, matter, units[step.name]):
+            part = _build_report_part(step, photos, arguments)
+            parts.append(replace(part, offered=part.offered and is_open))
+
+    links = list(_list_speaker_links(matter)) if viewer.can("voice.record", matter.place_path) else []
+    return _build_correction_action(request, parts, entries, links)
+
+
+def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: dict[str, Any]) -> Part:
+    def correct_ending(form: forms.CorrectionForm) -> None:
+        data = form.cleaned_data
+        voice_corrections.correct_voice_ending(
+            text=data["text"], back=data["how"] == forms.TAKE_BACK, **form.get_shared_arguments(), **arguments
+        )
+
+    step = queries.find_voice_ending(voice, entries)
+    is_answer = voice.state != Voice.State.REFERRED
+    return Part(
+        "ending",
+        _("答复内容") if is_answer else _("转办去向"),
+        partial(forms.EndingCorrectionForm, is_answer=is_answer),
+        correct_ending,
+        _("原来的内容只有社区看得到。反映人会收到更正通知。"),
+        {"text": queries.read_voice_ending(step) if step else ""},
+        offered=step is not None,
+    )
+
+
+def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dict[str, Any]) -> Part:
+    viewer = arguments["by"]
+    may_edit_roll = voice.speaker is not None and gate.has_permission(viewer, "people.edit", voice.speaker)
+
+    def build_form(*sent: Any, initial: dict[str, Any]) -> forms.CorrectionForm:
+        form = forms.PhoneCorrectionForm(*sent, may_edit_roll=may_edit_roll, initial=initial)
+        if voice.confidential or not voice.telephone or not gate.has_permission(viewer, "voice.judge", voice):
+            return form
+
+        subject = voice.speaker.uuid if voice.speaker else voice.uuid
+        log_person_access([subject], field="phone", purpose=voice.thread.number, viewer=viewer, now=arguments["now"])
+        form.fields["phone"].help_text = _("现在记的是 %(phone)s。") % {"phone": voice.telephone}
+        if former := queries.list_former_phones(voice, entries):
+            form.fields["phone"].help_text += _("以前记过：%(phones)s。") % {"phones": _("、").join(former)}
+        return form
+
+    def correct_phone(form: forms.CorrectionForm) -> None:
+        data = form.cleaned_data
+        voice_corrections.correct_voice_phone(
+            phone=data["phone"], on_roll=data.get("on_roll", False), **form.get_shared_arguments(), **arguments
+        )
+
+    return Part(
+        Corrected.PHONE,
+        _("电话"),
+        build_form,
+        correct_phone,
+        _("以后的通知和回访改用新号码；已经发到原号码的，会再通知一次。"),
+        {"on_roll": not voice.speaker_phone},
+    )
+
+
+def _build_photos_part(voice: Voice, arguments: dict[str, Any]) -> Part:
+    def correct_photos(form: forms.CorrectionForm) -> None:
+        data = form.cleaned_data
+        voice_corrections.correct_voice_photos(
+            remove=data.get("remove", ()), photos=read_uploaded_photos(data), **form.get_shared_arguments(), **arguments
+        )
+
+    return Part(
+        Corrected.PHOTOS,
+        _("照片"),
+        partial(forms.PhotoCorrectionForm, photos=queries.list_voice_photos(voice)),
+        correct_photos,
+        _("拿掉的照片只有社区看得到，办事的单位看不到了。"),
+        {},
+    )
+
+
+def build_voice_correction_action(request: Request, voice: Voice, now: datetime) -> Action:
+    """Return 更正 for a voice: its answer or referral, telephone, photos, speaker and day."""
+    viewer = request.viewer
+    if get_requested_action(request) != CORRECT:
+        return _build_menu_entry(offered=voice.state != Voice.State.MISTAKE)
+
+    arguments = {"number": voice.thread.number, "by": viewer, "now": now}
+    entries = load_thread_entries(voice.thread)
+    parts = [_build_ending_part(voice, entries, arguments)] if gate.has_permission(viewer, "matter.open", voice) else []
+
+    is_active = voice.state not in Voice.GONE and voice.words.shredded_at is None
+    personal_parts = (_build_phone_part(voice, entries, arguments), _build_photos_part(voice, arguments))
+    parts += [replace(part, offered=is_active) for part in personal_parts]
+
+    links = []
+    if is_active and not voice.confidential:
+        links.append(Link(pgettext("field", "反映人"), reverse("voice:who", args=[voice.thread.number])))
+    date_correction = build_date_correction_action(voice, viewer)
+    if date_correction is not None and date_correction.offered:
+        links.append(Link(_("日期"), f"?do={CORRECT_DAY}"))
+    return _build_correction_action(request, parts, entries, links)

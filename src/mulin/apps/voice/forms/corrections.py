@@ -1,0 +1,149 @@
+"""Forms for corrections (更正) and for assisting units (协办)."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.actions.assistance import MAX_PART_LENGTH
+from mulin.apps.voice.forms.fields import PhotosField, UnitField, WordsField, build_resident_photos_field
+from mulin.core.forms.fields import PhoneField, TickedKeysField, TokenForm
+from mulin.core.groups.models import Group
+from mulin.core.records.models import Attachment
+
+REPLACE, TAKE_BACK = "replace", "back"
+
+
+class CorrectionForm(TokenForm):
+    """The base of every correction: the right values first, then the reason, which a speaker is not asked for."""
+
+    tabs: Sequence[object] = ()  # the record's other correctable parts, shown above the form
+
+    part = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
+    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+
+    def __init__(self, *sent: Any, asks_reason: bool = True, **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        if asks_reason:
+            self.fields["reason"] = forms.CharField(label=_("更正原因（不公开）"), max_length=200)
+
+    def get_shared_arguments(self) -> dict[str, str]:
+        """Return what every correcting action takes from its form."""
+        return {name: self.cleaned_data.get(name, "") for name in ("reason", "based_on", "key")}
+
+    def offer_photos(self, photos: Sequence[tuple[str, Attachment]], page: str) -> None:
+        """Offer these photos for removal, each under its value and shown as served by the named page."""
+        if not photos:
+            del self.fields["remove"]
+            return
+        choices = [(value, _render_photo_label(row, page, order)) for order, (value, row) in enumerate(photos, 1)]
+        self.fields["remove"].choices = choices  # type: ignore[attr-defined]
+
+
+def _render_photo_label(row: Attachment, page: str, order: int) -> str:
+    if not row.width:
+        return gettext("第 %(n)s 个：单据（PDF）") % {"n": order}
+    name = gettext("第 %(n)s 张") % {"n": order}
+    return format_html('<span class="thumbs"><img src="{}" alt=""></span>{}', reverse(page, args=[row.uuid]), name)
+
+
+def _build_manner_field(take_back_label: Any) -> forms.ChoiceField:
+    choices = [(REPLACE, _("改成下面的内容")), (TAKE_BACK, take_back_label)]
+    return forms.ChoiceField(label=_("怎么更正"), choices=choices, initial=REPLACE, widget=forms.RadioSelect)
+
+
+class UrgencyCorrectionForm(CorrectionForm):
+    """A form for a matter's right response class."""
+
+    klass = forms.ChoiceField(label=_("紧急程度"), widget=forms.RadioSelect)
+
+    def __init__(self, *sent: Any, classes: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        self.fields["klass"].choices = classes  # type: ignore[attr-defined]
+
+
+class EndingCorrectionForm(CorrectionForm):
+    """A form that replaces a voice's answer or referral, or puts the voice back to waiting."""
+
+    how = _build_manner_field(_("不该这样了结，退回待受理"))
+    text = WordsField(required=False)
+
+    def __init__(self, *sent: Any, is_answer: bool, **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        if is_answer:
+            self.fields["text"].label = _("答复内容（不公开）")
+        else:
+            self.fields["text"].label = _("转到哪里、找谁")
+            self.fields["text"].help_text = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
+
+
+class ReportCorrectionForm(CorrectionForm):
+    """A form that replaces the text and photos of a unit's report or, for a result, takes it back."""
+
+    how = _build_manner_field(_("报错了，撤回，按原期限继续办理"))
+    text = forms.CharField(
+        label=_("正确的内容（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 3}), max_length=2000
+    )
+    ground = forms.CharField(label=_("依据（公开）"), required=False, max_length=500)
+    remove = TickedKeysField(label=_("要拿掉的照片"), required=False)
+    photos = PhotosField(label=_("补上的照片（公开）"), required=False)
+
+    def __init__(self, *sent: Any, is_result: bool, photos: Sequence[Attachment], **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        self.offer_photos([(row.sha256, row) for row in photos], "photo")
+        if not is_result:
+            del self.fields["how"]
+        del self.fields["photos" if "ground" in self.initial else "ground"]
+
+
+class PhoneCorrectionForm(CorrectionForm):
+    """A form for the number at which a speaker is reached."""
+
+    phone = PhoneField(label=_("正确的电话"), required=True)
+    on_roll = forms.BooleanField(label=_("居民档案里的电话也改成这个"), required=False)
+
+    def __init__(self, *sent: Any, may_edit_roll: bool = False, **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        if not may_edit_roll:
+            del self.fields["on_roll"]
+
+
+class PhotoCorrectionForm(CorrectionForm):
+    """A form that removes a speaker's wrong photos and adds the right ones."""
+
+    remove = TickedKeysField(label=_("要拿掉的照片"), required=False)
+    photos = build_resident_photos_field()
+
+    def __init__(self, *sent: Any, photos: Sequence[Attachment], **kwargs: Any) -> None:
+        super().__init__(*sent, **kwargs)
+        self.offer_photos([(str(row.uuid), row) for row in photos], "voice:her_photo")
+        self.fields["photos"].label = _("补上的照片（最多三张）")
+
+
+class AssistingUnitForm(TokenForm):
+    """A form that names an assisting unit, with a text; the only possible unit is chosen beforehand."""
+
+    unit = UnitField(empty=_("请选一家"))
+    text = forms.CharField(max_length=MAX_PART_LENGTH)
+
+    def __init__(self, *sent: Any, units: Sequence[Group], label: str) -> None:
+        super().__init__(*sent)
+        self.fields["unit"].set_unit_choices(units)  # type: ignore[attr-defined]
+        self.fields["unit"].label = _("协办单位")
+        self.fields["text"].label = label
+        if len(units) == 1:
+            self.initial["unit"] = str(units[0].uuid)
+
+
+class AssistanceReportForm(AssistingUnitForm):
+    """A form in which an assisting unit reports on its part."""
+
+    text = forms.CharField(widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
+    photos = PhotosField(label=_("照片（公开，可以多张）"), required=False)
+    done = forms.BooleanField(label=_("协办的部分已经办完"), required=False, initial=True)

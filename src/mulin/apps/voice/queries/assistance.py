@@ -1,0 +1,47 @@
+"""Queries for the units that assist on a matter (协办)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from django.db.models import F, QuerySet
+
+from mulin.apps.voice.models import Assistance, Matter
+from mulin.apps.voice.queries.timeline import HistoryLine
+from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
+from mulin.apps.voice.rules.state import LIVE
+from mulin.core.groups.queries import NAMES
+
+
+class AssistingUnit(NamedTuple):
+    """An assisting unit as a matter's page shows it."""
+
+    uuid: str
+    title: str
+    part: str
+    done: bool = False
+
+
+def list_matter_assistance(matter: Matter) -> list[Assistance]:
+    """Return the rows of a matter's assisting units, in the order in which they were added."""
+    return list(Assistance.objects.filter(matter=matter).select_related("unit").order_by("pk"))
+
+
+def list_open_assistance() -> QuerySet[Assistance]:
+    """Return the unfinished parts of running matters, except those of a unit that has become responsible."""
+    return Assistance.objects.filter(done=False, matter__phase__in=[*LIVE]).exclude(unit=F("matter__holder"))
+
+
+def list_assisting_units(matter: Matter, lines: Iterable[HistoryLine]) -> list[AssistingUnit]:
+    """Return a matter's assisting units from its history, which its pages have loaded already."""
+    units: dict[str, AssistingUnit] = {}
+    for line in lines:
+        unit = line.facts.get("to", "")
+        if line.verb == ASSISTANCE_ASKED:
+            units[unit] = AssistingUnit(unit, NAMES.translate_name(line.facts["to_name"]), line.text)
+        elif line.verb == ASSISTANCE_REPORTED:
+            units[unit] = units[unit]._replace(done=line.facts["done"])
+        elif line.verb == ASSISTANCE_ENDED:
+            del units[unit]
+    return [unit for unit in units.values() if unit.uuid != str(matter.holder.uuid)]

@@ -1,0 +1,158 @@
+"""Queries for corrections: what can be corrected and by whom, and how a correction reads."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.urls import reverse
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.response_classes import get_response_class_name, list_response_class_versions
+from mulin.apps.voice.rules import corrections
+from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES, Corrected, Step
+from mulin.core.access.models import Login
+from mulin.core.gate import Viewer
+from mulin.core.i18n.language import format_deadline
+from mulin.core.people.phone import mask_phone
+from mulin.core.records.models import Attachment, Sealed, Thread
+from mulin.core.records.writing import EntryData
+
+ENDING_EVENT_TYPES: dict[str, str] = {Voice.State.ANSWERED: "answered", Voice.State.REFERRED: "referred"}
+SEALED_FACTS = ("because", "wrong", "right")
+_VERSIONED_EVENT_TYPES = {*CORRECTION_EVENT_TYPES, *ENDING_EVENT_TYPES.values(), *corrections.RESULT_EVENT_TYPES}
+
+
+def compute_correction_version(entries: Sequence[EntryData]) -> str:
+    """Return a mark of a thread's correctable state, which a form sends back to detect a colleague's change."""
+    return str(sum(entry.verb in _VERSIONED_EVENT_TYPES for entry in entries))
+
+
+def find_voice_ending(voice: Voice, entries: Sequence[EntryData]) -> Step | None:
+    """Return the answer or referral with which a voice stands ended; a formal complaint has neither."""
+    if voice.state not in ENDING_EVENT_TYPES or hasattr(voice, "petition") or voice.words.shredded_at:
+        return None
+    steps = (step for step in corrections.list_steps(entries)[::-1] if not step.undone)
+    return next((step for step in steps if step.entry.verb == ENDING_EVENT_TYPES[voice.state]), None)
+
+
+def read_voice_ending(step: Step) -> str:
+    """Return the text of an answer, or where a referral leads."""
+    facts = step.entry.payload
+    if "where" in facts:
+        return str(facts["where"])
+    return Sealed.objects.filter(uuid=facts["text"]["sealed"]).values_list("text", flat=True).first() or ""
+
+
+def list_voice_photos(voice: Voice) -> list[Attachment]:
+    """Return the photos and documents that a voice's speaker sent and that still count, oldest first."""
+    return list(Attachment.objects.filter(thread=voice.thread_id, role__in=RESIDENT_PHOTO_ROLES).order_by("pk"))
+
+
+def list_sealed_correction_texts(entries: Iterable[EntryData]) -> list[Sealed]:
+    """Return the sealed reasons and versions of a thread's corrections."""
+    facts = [entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES]
+    names = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
+    return list(Sealed.objects.filter(uuid__in=names, shredded_at=None).order_by("pk"))
+
+
+def map_reports_to_units(steps: Sequence[Step]) -> dict[str, str]:
+    """Return, by the step's name, the uuid of the unit that made each report or for which it was recorded."""
+    logins = {step.entry.actor.removeprefix("login:") for step in steps if step.entry.actor.startswith("login:")}
+    rows = Login.objects.filter(uuid__in=logins).values_list("uuid", "group__uuid")
+    units_by_actor = {f"login:{login}": str(unit or "") for login, unit in rows}
+
+    units = {}
+    for step in steps:
+        if step.entry.on_behalf_of.startswith("unit:"):
+            units[step.name] = step.entry.on_behalf_of.removeprefix("unit:")
+        else:
+            units[step.name] = units_by_actor.get(step.entry.actor, "")
+    return units
+
+
+def may_correct_report(viewer: Viewer, matter: Matter, unit: str) -> bool:
+    """Return whether the viewer belongs to the unit whose report it is, or is a worker of the matter's place."""
+    return unit in viewer.groups or viewer.can("matter.open", matter.place_path)
+
+
+def _get_class_name(code: str, starts_on: str) -> str:
+    versions = (row for row in list_response_class_versions() if row.starts_on.isoformat() == starts_on)
+    return next((get_response_class_name(row) for row in versions if row.code == code), code)
+
+
+def _describe_urgency_correction(fact: dict[str, Any]) -> tuple[str, str]:
+    headline = _("紧急程度更正为“%(name)s”，期限是 %(due)s") % {
+        "name": _get_class_name(fact["class"], fact["class_from"]),
+        "due": format_deadline(datetime.fromisoformat(fact.get("limit", fact["due"]))),
+    }
+    detail = _("原来是“%(name)s”，期限是 %(due)s。") % {
+        "name": _get_class_name(fact["was_class"], fact["was_class_from"]),
+        "due": format_deadline(datetime.fromisoformat(fact.get("missed", fact["was_due"]))),
+    }
+    if "missed" in fact:
+        detail += "\n" + _("更正以前已经逾期，逾期记录保留。")
+    return headline, detail
+
+
+def describe_correction(fact: dict[str, Any]) -> tuple[str, str]:
+    """Return the public headline and detail of a correction; neither has its reason or the wrong text."""
+    what = fact["what"]
+    if what == Corrected.URGENCY:
+        return _describe_urgency_correction(fact)
+    if "back" in fact:
+        return _("更正：先前的处理有误，社区重新办理"), ""
+    if what == Corrected.REPORT and "undone" in fact:
+        if fact["verb"] == "delivered":
+            return _("更正：撤回“办完了”，按原期限接着办"), ""
+        return _("更正：撤回“办不了”，按原期限接着办"), ""
+
+    headlines: dict[str, str] = {
+        Corrected.ANSWER: _("更正了答复"),
+        Corrected.REFERRAL: _("更正了转办去向"),
+        Corrected.PHONE: _("更正了联系电话"),
+        Corrected.PHOTOS: _("更正了反映人的照片"),
+        Corrected.REPORT: _("更正了办理情况"),
+    }
+    return headlines[what], "\n".join(fact[name] for name in ("text", "ground") if name in fact)
+
+
+class CorrectionDetails:
+    """The reasons, wrong versions and removed photos of a thread's corrections, for local staff only."""
+
+    def __init__(self, thread: Thread, facts: Sequence[dict[str, Any]]) -> None:
+        names = [fact[name]["sealed"] for fact in facts for name in SEALED_FACTS if name in fact]
+        self.texts = {str(row.uuid): row.text for row in Sealed.objects.filter(uuid__in=names)}
+        hashes = [name for fact in facts for name in fact.get("removed", ())]
+        self.photos = {row.sha256: row for row in Attachment.objects.filter(thread=thread, sha256__in=hashes)}
+
+    def read(self, fact: dict[str, Any], name: str) -> str:
+        """Return one sealed text of a correction; "" if it has none or it was erased."""
+        return self.texts.get(fact[name]["sealed"], "") if name in fact else ""
+
+    def describe(self, fact: dict[str, Any]) -> Iterator[str]:
+        """Yield a line for the reason and for each version; a telephone is masked, as reading one is logged."""
+        labels = {"because": _("原因：%(text)s"), "wrong": _("更正前：%(text)s"), "right": _("更正后：%(text)s")}
+        for name, label in labels.items():
+            text = self.read(fact, name)
+            if fact["what"] == Corrected.PHONE and name != "because":
+                text = mask_phone(text)
+            if text:
+                yield label % {"text": text}
+
+    def list_removed_photos(self, fact: dict[str, Any]) -> Iterator[tuple[str, str]]:
+        """Yield the address and description of each photo that a correction removed and that is still kept."""
+        for row in (self.photos[name] for name in fact.get("removed", ()) if name in self.photos):
+            page = "voice:her_photo" if row.role == REPLACED_PHOTO else "photo"
+            yield reverse(page, args=[row.uuid]), _("更正前的照片")
+
+
+def list_former_phones(voice: Voice, entries: Iterable[EntryData]) -> list[str]:
+    """Return the numbers that corrections of a voice replaced, oldest first; the caller logs the access."""
+    corrected = (entry.payload for entry in entries if entry.verb in CORRECTION_EVENT_TYPES)
+    facts = [fact for fact in corrected if fact["what"] == Corrected.PHONE]
+    details = CorrectionDetails(voice.thread, facts)
+    return [phone for fact in facts if (phone := details.read(fact, "wrong"))]

@@ -1,0 +1,236 @@
+"""Corrections (更正) of a voice or matter: what they do to a matter's state, and how a history reads with them.
+
+Entries never change. A correction is a further entry that names the wrong step by its type and by how many entries
+of that type came before it, as a corrected day does. Its reason and the wrong version are sealed texts.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from enum import StrEnum
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.rules import tickets
+from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
+from mulin.apps.voice.rules.second_thoughts import EVALUATION_UNDONE
+from mulin.apps.voice.rules.state import (
+    JUDGING,
+    LIVE,
+    MatterState,
+    Outcome,
+    Phase,
+    ReportedResult,
+    parse_entry_date,
+    parse_entry_datetime,
+)
+from mulin.core.records.writing import EntryData
+from mulin.core.refusals import Refusal, require
+
+MATTER_CORRECTED = "put_right"
+VOICE_CORRECTED = "voice_put_right"
+CORRECTION_EVENT_TYPES = (MATTER_CORRECTED, VOICE_CORRECTED)
+RESULT_EVENT_TYPES = frozenset({"delivered", "explained"})
+REPORT_EVENT_TYPES = RESULT_EVENT_TYPES | {"progress", ASSISTANCE_REPORTED}
+REPLACEABLE_FACTS = ("text", "ground", "photos")
+
+
+class Corrected(StrEnum):
+    """The part of a voice or matter that a correction puts right."""
+
+    ANSWER = "answer"
+    REFERRAL = "referral"
+    PHONE = "phone"
+    PHOTOS = "photos"
+    URGENCY = "urgency"
+    REPORT = "report"  # a unit's result, explanation or progress note
+
+
+class Step(NamedTuple):
+    """An entry as it reads after its corrections.
+
+    `nth` counts the earlier entries of its type. `versions` are the positions in the thread of the entry itself and
+    of each correction of it; the last one holds the wording in force.
+    """
+
+    entry: EntryData
+    nth: int
+    versions: tuple[int, ...]
+    undone: bool = False
+
+    @property
+    def name(self) -> str:
+        """Return the step's name in a form, such as "delivered_0"."""
+        return f"{self.entry.verb}_{self.nth}"
+
+
+def list_steps(entries: Sequence[EntryData]) -> list[Step]:
+    """Return a step for each entry of a thread, with the corrected texts and photos in place of the wrong ones."""
+    counts = Counter[str]()
+    steps: dict[tuple[str, int], Step] = {}
+    for position, entry in enumerate(entries):
+        nth = counts[entry.verb]
+        counts[entry.verb] += 1
+        steps[entry.verb, nth] = Step(entry, nth, (position,))
+        if entry.verb not in CORRECTION_EVENT_TYPES:
+            continue
+        target = (entry.payload.get("verb", ""), entry.payload.get("nth", 0))
+        if target not in steps:  # it corrects no step, or one of a type that the caller left out
+            continue
+
+        wrong = steps[target]
+        right_facts = {name: entry.payload[name] for name in REPLACEABLE_FACTS if name in entry.payload}
+        right_entry = replace(wrong.entry, payload=wrong.entry.payload | right_facts)
+        steps[target] = Step(right_entry, wrong.nth, (*wrong.versions, position), "undone" in entry.payload)
+
+        other_facts = {name: value for name, value in entry.payload.items() if name not in right_facts}
+        steps[entry.verb, nth] = Step(replace(entry, payload=other_facts), nth, (position,))
+    return list(steps.values())
+
+
+def iter_standing_entries(entries: Sequence[EntryData]) -> Iterator[tuple[int, EntryData]]:
+    """Yield the corrected entries that were not taken back, each with the position of the entry that words it."""
+    for step in list_steps(entries):
+        if not step.undone:
+            yield step.versions[-1], step.entry
+
+
+def list_current_reports(entries: Sequence[EntryData]) -> list[Step]:
+    """Return the results and progress notes of a matter's current round, newest first."""
+    reports: list[Step] = []
+    previous_round: list[Step] = []
+    for step in list_steps(entries):
+        if step.entry.verb == "reopened":
+            previous_round = reports
+            reports = []
+        elif step.entry.verb == EVALUATION_UNDONE and not reports:  # the reopening was undone with it
+            reports = previous_round
+        elif step.entry.verb in REPORT_EVENT_TYPES:
+            reports.append(step)
+    return reports[::-1]
+
+
+def track_corrections(before: MatterState | None, after: MatterState, entry: EntryData) -> MatterState:
+    """Remember what a reported result replaced, and hold a round to a deadline that it missed before a correction."""
+    if before is not None and entry.verb in RESULT_EVENT_TYPES:
+        commitments = frozenset(
+            promise.id for promise in after.promises if promise.delivered and promise not in before.promises
+        )
+        nth = before.result_counts.get(entry.verb, 0)
+        result = ReportedResult(entry.verb, nth, commitments, replace(before, results=()))
+        counts = {**before.result_counts, entry.verb: nth + 1}
+        after = replace(after, results=(*before.results, result), result_counts=counts)
+    elif entry.verb == "reopened":
+        after = replace(after, results=())
+
+    *earlier, current = after.rounds
+    if current.missed_due is None or current.answer_due == current.missed_due:
+        return after
+    return replace(after, rounds=(*earlier, replace(current, answer_due=current.missed_due)))
+
+
+def find_obstacle_to_correcting_report(phase: str, outcome: str, *, judged: bool) -> str:
+    """Return why a matter's results can no longer be corrected, or "" while no speaker has answered."""
+    if phase == Phase.MERGED:
+        return _("这件事已经并入另一件，请先取消合并。")
+    if judged or outcome not in {Outcome.NONE, Outcome.UNJUDGED}:
+        return _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。")
+    return ""
+
+
+def _resume_handling(state: MatterState, before: MatterState) -> MatterState:
+    """Return a finished matter to the phase, clock and round that it had before its last result."""
+    return replace(
+        state,
+        phase=before.phase,
+        due=before.own_due,
+        unlimited=None,
+        told=before.told,
+        proposal=before.proposal,
+        milestone=before.milestone,
+        handover=before.handover,
+        paused_at=before.paused_at,
+        paused_until=before.paused_until,
+        unpaused_due=before.unpaused_due,
+        watched=state.watched and before.watched,
+        window_ends=None,
+        outcome=Outcome.NONE,
+        closed_at=None,
+        rounds=before.rounds,
+    )
+
+
+def _apply_result_taken_back(state: MatterState, entry: EntryData) -> MatterState:
+    target = (entry.payload["verb"], entry.payload["nth"])
+    result = next((result for result in state.results if (result.verb, result.nth) == target), None)
+    if result is None:
+        raise Refusal(_("没有可以撤回的了：已经撤回过，或者后来又有了新的一步。"))
+
+    last = state.results[-1]
+    is_finished = state.phase in JUDGING | {Phase.CLOSED}
+    require(result is last or last.verb == "delivered", _("请先撤回后来的“无法办理”。"))
+    if is_finished:
+        state = _resume_handling(state, last.before)
+
+    # Work that was finished without a commitment leaves nothing behind.
+    promised = {promise.id for promise in result.before.promises}
+    promises = tuple(
+        replace(promise, delivered=False) if promise.id in result.commitments else promise
+        for promise in state.promises
+        if promise.id in promised or promise.id not in result.commitments
+    )
+    state = replace(state, promises=promises, results=tuple(other for other in state.results if other is not result))
+    if not state.open_promises:
+        return replace(state, phase=Phase.ACCEPTED) if state.phase is Phase.PROMISED else state
+    if is_finished and result is last:
+        return state
+    return replace(state, phase=Phase.PROMISED, due=state.nearest, milestone="")
+
+
+def _apply_urgency_corrected(state: MatterState, entry: EntryData) -> MatterState:
+    payload = entry.payload
+    require(state.phase in LIVE, _("这件事不在办理中，不用更正紧急程度。"))
+    require(payload["class"] != state.klass, _("现在记的就是这个紧急程度。"))
+
+    days = {name: parse_entry_date(day) for name, day in payload["days"].items()}
+    promises = tuple(
+        promise.with_due_date(days[promise.id]) if promise.id in days else promise for promise in state.promises
+    )
+    due = parse_entry_datetime(payload["due"])
+    shift = due - (state.due or due)
+
+    *earlier, current = state.rounds
+    if current.answered_at is None:
+        missed_due = current.missed_due or (current.answer_due if "missed" in payload else None)
+        current = replace(current, missed_due=missed_due, answer_due=missed_due or min(due, state.limit or due))
+
+    return replace(
+        state,
+        klass=payload["class"],
+        klass_from=parse_entry_date(payload["class_from"]),
+        pause_limit=payload["pause_days"],
+        promises=promises,
+        due=due,
+        unpaused_due=state.unpaused_due + shift if state.unpaused_due else None,
+        told=state.told if min(due, state.limit or due) <= entry.at else 0,
+        rounds=(*earlier, current),
+    )
+
+
+def apply_matter_corrected(state: MatterState, entry: EntryData) -> MatterState:
+    """Return a matter's state after a correction; a hotline's earlier deadline still rules afterwards."""
+    state = replace(state, verdict=None)  # the matter has moved on, so no evaluation can be taken back over it
+    uncapped = tickets.restore_matter_own_deadline(state) or state
+    if entry.payload["what"] == Corrected.URGENCY:
+        return tickets.cap_with_hotline_deadline(None, _apply_urgency_corrected(uncapped, entry))
+
+    obstacle = find_obstacle_to_correcting_report(state.phase, state.outcome, judged=bool(state.counted))
+    require(not obstacle, obstacle)
+    if "undone" not in entry.payload:
+        return state
+
+    require(not state.judged, _("反映人已经评价，不能再更正。有话要说，请用“答复反映人”。"))
+    return tickets.cap_with_hotline_deadline(None, _apply_result_taken_back(uncapped, entry))

@@ -1,0 +1,129 @@
+"""The page 更正 of a voice or matter, the resident's own corrections, and the pages of an assisting unit."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Matter, Voice
+from mulin.core.access.models import Look
+from mulin.core.records.models import Attachment
+from tests.apps.voice.test_corrections import finish, open_matter, record_report
+from tests.browsers import signed_in
+from tests.world import NOON, World, photo
+
+
+def as_worker(world: World, name: str = "gh-worker") -> Client:
+    return signed_in(name, "worker", world.gh)
+
+
+def read_hidden_fields(page: str) -> dict[str, str]:
+    return dict(re.findall(r'<input type="hidden" name="(do|part|based_on|key|unit)" value="([^"]*)"', page))
+
+
+def send(client: Client, url: str, **typed: object) -> str:
+    response = client.post(url, read_hidden_fields(client.get(url).text) | typed, follow=True)
+    assert response.status_code == 200, re.findall(r'class="errorlist.*?</ul>', response.text)
+    return response.text
+
+
+def test_a_worker_finds_the_urgency_under_one_entry(world: World) -> None:
+    url = f"/desk/matter/{open_matter(world)}/"
+    worker = as_worker(world)
+    assert f'href="{url}?do=correct"' in worker.get(url).text
+
+    page = send(worker, f"{url}?do=correct", klass="danger", reason="瓷砖要掉了")
+    assert Matter.objects.get().klass == "danger"
+    assert "原因：瓷砖要掉了" in page
+
+
+def test_only_staff_read_the_wrong_result_and_the_reason(world: World, client: Client) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    unit_page = send(
+        signed_in("unit-gh-property", None, world.gh),
+        f"/unit/matter/{number}/?do=correct",
+        how="replace",
+        text="灯换好了",
+        reason="抄串了行",
+    )
+
+    staff_page = as_worker(world).get(f"/desk/matter/{number}/").text
+    assert "更正前：水管修好了" in staff_page
+    assert "原因：抄串了行" in staff_page
+    assert "抄串了行" not in unit_page
+    for url in (f"/t/{number}/", f"/register/?number={number}", f"/api/v1/matters/{number}", "/api/v1/register"):
+        response = client.get(url)
+        assert response.status_code == 200, url
+        assert not re.search("水管修好了|抄串了行", response.text), url
+
+
+def test_a_stale_form_keeps_its_text_and_is_refused(world: World) -> None:
+    number = record_report(world)
+    intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
+    url = f"/desk/voice/{number}/?do=correct"
+    colleague = as_worker(world, "gh-colleague")
+    stale = read_hidden_fields(colleague.get(url).text)
+    page = send(as_worker(world), url, how="replace", text="周四", reason="看错了")
+    assert "更正前：周三" in page
+
+    response = colleague.post(url, stale | {"how": "replace", "text": "周五", "reason": "也看错了"})
+    assert response.status_code in {409, 422}
+    assert all(text in response.text for text in ("有人改过", "周五", "现在记的是：周四"))
+
+
+def test_the_former_phone_is_shown_to_staff_and_the_look_is_logged(world: World) -> None:
+    url = f"/desk/voice/{record_report(world)}/?do=correct&part=phone"
+    worker = as_worker(world)
+    assert "更正前：138****0001" in send(worker, url, phone="13800000002", reason="听错了")
+
+    looks = Look.objects.count()
+    assert "以前记过：13800000001" in worker.get(url).text
+    assert Look.objects.count() == looks + 1
+
+
+@pytest.fixture
+def resident(world: World, client: Client) -> Client:
+    sent = {"words": "灯坏了", "community": world.gh.pk, "kind": "complaint", "phone": "13800000001", "key": "k"}
+    client.post("/say/", sent | {"photos": SimpleUploadedFile("a.jpg", photo())})
+    return client
+
+
+def test_she_changes_her_phone_from_her_receipt(resident: Client) -> None:
+    number = Voice.objects.get().thread.number
+    url = f"/slip/{number}/phone/"
+    assert url in resident.get(f"/said/{number}/").text
+    assert url in resident.get(f"/slip/{number}/").text
+    assert "原因" not in resident.get(url).text
+
+    send(resident, url, phone="13800000002")
+    assert Voice.objects.get().telephone == "13800000002"
+    assert Client().get(url).status_code == 404
+
+
+def test_her_removed_photo_is_served_only_to_staff(world: World, resident: Client) -> None:
+    url = f"/slip/{Voice.objects.get().thread.number}/"
+    wrong = Attachment.objects.get().uuid
+    assert f"{url}photos/" in resident.get(url).text
+    assert str(wrong) not in send(resident, f"{url}photos/", remove=str(wrong))
+
+    assert resident.get(f"/say/photo/{wrong}/").status_code == 404
+    assert as_worker(world).get(f"/say/photo/{wrong}/").status_code == 200
+
+
+def test_an_assisting_unit_reports_from_its_own_page(world: World, client: Client) -> None:
+    number = open_matter(world, photos=(Photo(photo()),))
+    water = signed_in("unit-water", None, world.street)
+    assert water.get(f"/unit/matter/{number}/").status_code == 404
+
+    send(as_worker(world), f"/desk/matter/{number}/?do=assist", unit=str(world.water.uuid), text="查水管")
+    assert number in water.get("/unit/").text
+    assert "本单位协办" in water.get(f"/unit/matter/{number}/").text
+
+    send(water, f"/unit/matter/{number}/?do=assist_report", text="水管不漏", done="on")
+    assert re.search(r"协办单位</dt>\s*<dd>\s*自来水营业所\s*<span[^>]*>已办完", client.get(f"/t/{number}/").text)

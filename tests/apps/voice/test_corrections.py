@@ -1,0 +1,340 @@
+"""Corrections of a voice or matter: the right version counts, the wrong one stays with staff, people are told again."""
+
+from __future__ import annotations
+
+import re
+from datetime import date, timedelta
+
+import pytest
+from django.http import Http404
+from django.test import Client
+
+from mulin.apps.voice.actions import (
+    assistance,
+    deadlines,
+    evaluations,
+    finishing,
+    intake,
+    matter_corrections,
+    matters,
+    unit_actions,
+    voice_corrections,
+)
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Channel, Commitment, Matter, Round, Voice
+from mulin.apps.voice.queries.call_list import list_speakers_to_call
+from mulin.apps.voice.queries.matter_filters import match_matter_flag
+from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.apps.voice.queries.timeline import build_thread_history
+from mulin.apps.voice.queries.unit import list_unit_matters
+from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core.gate import Viewer
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications.models import Notification
+from mulin.core.records import checks, tasks
+from mulin.core.records.days import end_of_day
+from mulin.core.records.models import Attachment, Entry, Sealed
+from mulin.core.refusals import Changed, Refusal
+from tests.world import NOON, World, later, photo
+
+SEVEN_DAYS = end_of_day(date(2026, 3, 9))
+
+
+def record_report(world: World, photos: tuple[Photo, ...] = ()) -> str:
+    speaker = Speaker(name="周阿姨", phone="13800000001")
+    receipt = intake.record_voice(
+        words="楼道灯坏了",
+        channel=Channel.COUNTER,
+        place=world.gh,
+        speaker=speaker,
+        photos=photos,
+        by=world.worker,
+        now=NOON,
+    )
+    return receipt.voice.thread.number
+
+
+def open_matter(world: World, klass: str = "ordinary", photos: tuple[Photo, ...] = ()) -> str:
+    number = record_report(world, photos)
+    wording = {"title": "灯坏了", "description": "楼道", "category": "other"}
+    matters.open_matter(number=number, klass=klass, ask=world.property, by=world.worker, now=NOON, **wording)
+    return number
+
+
+def finish(world: World, number: str, hours: int = 1) -> None:
+    finishing.finish_matter(
+        number=number, text="水管修好了", photos=[Photo(photo())], by=world.unit, now=later(hours=hours)
+    )
+
+
+def ring_speaker(world: World, number: str, hours: float) -> None:
+    notifications.record_contact_attempt(numbers=[number], reached=True, by=world.worker, now=later(hours=hours))
+
+
+def read_pending(recipient: str) -> str:
+    rows = Notification.objects.filter(done_at=None, number__startswith=recipient).order_by("pk")
+    return "".join(rows.values_list("text", flat=True))
+
+
+def read_public_history() -> str:
+    return "".join(line.what + line.text for line in build_thread_history(Matter.objects.get().thread))
+
+
+def read_register() -> str:
+    return "".join(Entry.objects.values_list("payload", flat=True))
+
+
+def assert_verifies() -> None:
+    assert not list(checks.run_integrity_checks())
+
+
+def test_a_replaced_answer_is_what_she_reads(world: World) -> None:
+    number = record_report(world)
+    intake.answer_voice_directly(number=number, text="周三来办", by=world.worker, now=later(hours=1))
+    voice = voice_corrections.correct_voice_ending(
+        number=number, text="周四来办", reason="看错了日历", by=world.colleague, now=later(hours=2)
+    )
+
+    assert build_speaker_page(voice, now=later(hours=2)).answer == "周四来办"
+    assert read_pending(number) == "您说的事：先前的答复有误，已重新答复。凭回执能看全部。"
+    assert not re.search("周三|周四|日历", read_register())
+    assert_verifies()
+
+
+def test_a_wrong_referral_goes_back_to_waiting(world: World) -> None:
+    number = record_report(world)
+    intake.refer_voice_elsewhere(number=number, where="供电所", by=world.worker, now=later(hours=1))
+    voice = voice_corrections.correct_voice_ending(
+        number=number, text="", back=True, reason="是物业的灯", by=world.worker, now=later(hours=2)
+    )
+
+    assert voice.state == "waiting"
+    assert read_pending(number) == "您说的事：更正：先前的处理有误，社区重新办理。凭回执能看全部。"
+    assert "供电所" not in "".join(line.text for line in build_speaker_page(voice, now=later(hours=2)).story)
+    assert_verifies()
+
+
+def test_an_answer_that_was_taken_back_leaves_her_receipt(world: World) -> None:
+    number = record_report(world)
+    intake.answer_voice_directly(number=number, text="周三来办", by=world.worker, now=later(hours=1))
+    voice = voice_corrections.correct_voice_ending(
+        number=number, text="", back=True, reason="答错了人", by=world.worker, now=later(hours=2)
+    )
+    assert build_speaker_page(voice, now=later(hours=2)).answer == ""
+
+
+def test_the_second_of_two_corrections_from_one_version_is_refused(world: World) -> None:
+    number = record_report(world)
+    intake.answer_voice_directly(number=number, text="周三", by=world.worker, now=NOON)
+    shared = {"number": number, "reason": "错了", "based_on": "1", "now": later(hours=1)}
+    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **shared)
+    voice_corrections.correct_voice_ending(text="周四", by=world.worker, key="once", **shared)
+
+    with pytest.raises(Changed):
+        voice_corrections.correct_voice_ending(text="周五", by=world.colleague, **shared)
+    assert Entry.objects.filter(verb="voice_put_right").count() == 1
+
+
+def test_staff_must_give_a_reason(world: World) -> None:
+    with pytest.raises(Refusal, match="更正原因"):
+        voice_corrections.correct_voice_phone(
+            number=record_report(world), phone="13800000002", by=world.worker, now=NOON
+        )
+
+
+@pytest.mark.parametrize("heard", [False, True])
+def test_a_result_taken_back_restores_the_deadline(world: World, *, heard: bool) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    if heard:
+        ring_speaker(world, number, 2)
+    matter = matter_corrections.take_back_unit_result(
+        number=number, report="delivered_0", reason="报到了别的事上", by=world.unit, now=later(days=3)
+    )
+
+    assert (matter.phase, matter.due_at, matter.window_ends) == ("asked", SEVEN_DAYS, None)
+    assert Round.objects.values_list("answered_at", "answer_due").get() == (None, SEVEN_DAYS)
+    assert not Commitment.with_unpromised.exists()
+    assert not list_speakers_to_call(world.callback, now=later(days=3))
+    assert not Attachment.objects.filter(audience="public").exists()
+    assert "水管" not in read_pending(number) + read_public_history()
+    assert ("记错了" in read_pending(number)) == heard
+    assert_verifies()
+
+
+def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) -> None:
+    number = open_matter(world)
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
+    for nth in range(2):
+        finish(world, number, hours=2 * nth + 1)
+        matter = matter_corrections.take_back_unit_result(
+            number=number, report=f"delivered_{nth}", reason="报错", by=world.worker, now=later(hours=2 * nth + 2)
+        )
+        assert (matter.phase, matter.due_at) == ("promised", end_of_day(date(2026, 3, 5)))
+        assert Commitment.objects.get().delivered_at is None
+    assert "社区撤回了" in read_pending("u")
+    assert_verifies()
+
+
+def test_cannot_be_done_taken_back_revives_commitment_and_pause(world: World) -> None:
+    number = open_matter(world)
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
+    deadlines.pause_matter_clock(
+        number=number, reason="material", until=date(2026, 3, 11), text="", by=world.worker, now=NOON
+    )
+    unit_actions.explain_why_matter_unsolvable(
+        number=number, text="没钱", ground="预算", by=world.unit, now=later(hours=1)
+    )
+    matter_corrections.take_back_unit_result(
+        number=number, report="explained_0", reason="点错了", by=world.unit, now=later(hours=2)
+    )
+
+    assert Commitment.objects.get().dropped_at is None
+    matter = deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=1))
+    assert matter.due_at == end_of_day(date(2026, 3, 6))
+    assert_verifies()
+
+
+def test_a_verdict_cannot_be_escaped(world: World) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    evaluations.record_evaluation(
+        voice=number,
+        heard=True,
+        solved=False,
+        satisfied=1,
+        how="slip",
+        by=Viewer(slips=frozenset({number})),
+        now=later(hours=2),
+    )
+    with pytest.raises(Refusal, match="已经评价"):
+        matter_corrections.take_back_unit_result(
+            number=number, report="delivered_0", reason="报错", by=world.worker, now=later(hours=3)
+        )
+
+
+def test_a_corrected_result_replaces_text_and_photo(world: World, client: Client) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    wrong = Attachment.objects.get()
+    matter_corrections.correct_unit_report(
+        number=number,
+        report="delivered_0",
+        text="灯换好了",
+        remove=[wrong.sha256],
+        photos=[Photo(photo("red"))],
+        reason="贴错了",
+        by=world.unit,
+        now=later(hours=2),
+    )
+
+    page = client.get(f"/t/{number}/").text
+    assert "灯换好了" in page
+    assert "更正了办理情况" in page
+    assert not re.search("水管|贴错了", page + read_pending(number))
+    assert "请反映人评一评。灯换好了" in read_pending(number)
+    assert client.get(re.findall(r'<img src="(/photo[^"]+)"', page)[0]).status_code == 200
+    assert client.get(f"/photo/{wrong.uuid}/").status_code == 404
+    assert_verifies()
+
+
+def test_raised_urgency_counts_from_now_and_brings_the_promise_forward(world: World) -> None:
+    number = open_matter(world)
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 20), by=world.unit, now=NOON)
+    matter = matter_corrections.correct_matter_urgency(
+        number=number, klass="danger", reason="漏电", by=world.worker, now=later(days=1)
+    )
+
+    assert (matter.klass, matter.due_at) == ("danger", later(days=1, hours=2))
+    assert Commitment.objects.get().due_on == date(2026, 3, 3)
+    assert "有危险" in read_pending("u")
+    assert "有危险" in read_pending(number)
+
+    matter = matter_corrections.correct_matter_urgency(
+        number=number, klass="ordinary", reason="点错了", by=world.worker, now=later(days=1, minutes=1)
+    )
+    assert matter.due_at == end_of_day(date(2026, 3, 20))
+    assert "有危险" not in read_pending("")
+    assert_verifies()
+
+
+@pytest.mark.parametrize(("hours", "was_late"), [(1, False), (3, True)])
+def test_lowered_urgency_keeps_having_been_late(world: World, hours: int, *, was_late: bool) -> None:
+    number = open_matter(world, "danger")
+    matter = matter_corrections.correct_matter_urgency(
+        number=number, klass="ordinary", reason="只是灯", by=world.worker, now=later(hours=hours)
+    )
+    assert matter.due_at == SEVEN_DAYS
+
+    finish(world, number, hours=4)
+    assert Round.objects.get().answer_due == (NOON + timedelta(hours=2) if was_late else SEVEN_DAYS)
+    assert Matter.objects.filter(match_matter_flag("was_late", world.worker, later(hours=5))).exists() == was_late
+    assert ("已经逾期" in read_public_history()) == was_late
+    assert_verifies()
+
+
+def test_what_went_to_the_wrong_phone_is_sent_again(world: World) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    ring_speaker(world, number, 2)
+    assert read_pending(number) == ""
+
+    slip = Viewer(slips=frozenset({number}))
+    voice = voice_corrections.correct_voice_phone(number=number, phone="13800000002", by=slip, now=later(hours=3))
+    assert voice.telephone == "13800000002"
+    assert read_pending(number).count("请反映人评一评") == 1
+    assert not Notification.objects.filter(outcome="told").exists()
+    assert "1380000000" not in read_register()
+
+    intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=4))
+    assert not Sealed.objects.filter(text__contains="1380000000").exists()
+    assert_verifies()
+
+
+def test_her_replaced_photo_is_kept_from_the_unit_until_erased(world: World) -> None:
+    number = open_matter(world, photos=(Photo(photo()),))
+    wrong = Attachment.objects.get()
+    slip = Viewer(slips=frozenset({number}))
+    voice_corrections.correct_voice_photos(
+        number=number, remove=[str(wrong.uuid)], photos=[Photo(photo("red"))], by=slip, now=later(hours=1)
+    )
+
+    added = load_locations_and_supplements(Matter.objects.get(), staff=False).added
+    assert [row.uuid for supplement in added for row in supplement.photos] == [Attachment.objects.latest("pk").uuid]
+    assert Voice.objects.get().state == "linked"
+
+    intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=2))
+    assert not Attachment.objects.exists()
+
+
+def list_task_names(viewer: Viewer) -> list[str]:
+    return [task.kind.name for task in tasks.list_open_tasks(viewer, now=later(days=7))]
+
+
+def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: World) -> None:
+    number = open_matter(world)
+    shared = {"number": number, "unit": world.water, "now": later(hours=1)}
+    assistance.add_assisting_unit(text="查水管", by=world.worker, **shared)
+    assert "请你们协办" in read_pending("u")
+    assert list_task_names(world.water_unit) == ["voice.assist"]
+    assert list_unit_matters((world.water.pk,)).count() == 1
+    with pytest.raises(Http404):
+        finishing.finish_matter(number=number, text="好了", photos=[Photo(photo())], by=world.water_unit, now=NOON)
+
+    matter = assistance.report_assistance(text="水管不漏", by=world.water_unit, **shared)
+    assert (matter.phase, matter.holder, matter.due_at) == ("asked", world.property, SEVEN_DAYS)
+    assert list_task_names(world.water_unit) == []
+    assert "自来水营业所协办的部分办完了水管不漏" in read_public_history()
+    assert_verifies()
+
+
+def test_a_second_unit_taken_off_loses_the_matter(world: World) -> None:
+    number = open_matter(world)
+    shared = {"number": number, "unit": world.water, "by": world.worker, "now": later(hours=1)}
+    assistance.add_assisting_unit(text="查水管", **shared)
+    assistance.remove_assisting_unit(text="选错了", **shared)
+
+    assert read_pending("u") == ""
+    assert not list_unit_matters((world.water.pk,)).exists()
+    assert_verifies()
