@@ -80,7 +80,7 @@ _ADVICE = {
         (FIRE_BRIGADE, POWER_COMPANY, AMBULANCE),
     ),
     Danger.ATTACK: DangerAdvice(
-        _("先到安全的地方，马上报警"), _("不方便说话，可以发短信到 12110。"), (POLICE, AMBULANCE)
+        _("先到安全的地方，马上报警"), _("不要上前硬拦。不方便说话，请别人替您报警。"), (POLICE, AMBULANCE)
     ),
     Danger.SELF_HARM: DangerAdvice(
         _("有生命危险，请马上打电话"),

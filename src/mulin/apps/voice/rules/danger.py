@@ -39,6 +39,8 @@ def _standardise(text: str) -> str:
 
 
 def _is_denied(clause_before: str, sign: str) -> bool:
+    if _has(clause_before, "(?<!有)没有?(?:闻到|发现|看到).{0,4}$"):
+        return True
     if _has(clause_before, f"(?<!有)(?<!是){words.DENIAL}$") or _has(sign, words.DENIAL_INSIDE):
         return True
     return _has(clause_before[-20:], words.ENGLISH_DENIAL)
@@ -60,11 +62,12 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     """Return whether a sign is the subject of a lecture, a film, a claim or a general question."""
     clause_before = before.rpartition(",")[2]
     clause = clause_before + sign + after.partition(",")[0]
-    has_happened = "了" in sign + after[:1] or _is_present(clause_before[-4:] + sign + after)
+    is_asked_how = _has(after, "^了?(?:[应]?该怎|怎么[报处急自逃])") or _has(clause_before, "教")
+    has_happened = ("了" in sign + after[:1] and not is_asked_how) or _is_present(clause_before[-4:] + sign + after)
     if _has(clause, words.TALK, words.ENGLISH_TALK):
         return not _has(clause_before[-6:] + after, "突然|真的|快来|救命")
     if _has(before + after, words.TALK, words.ENGLISH_TALK):
-        return not has_happened or _has(before, "演[练习]|模拟|电影|电视|新闻")
+        return not has_happened or (_has(before, "演[练习]|模拟|电影|电视|新闻") and not _has(clause, "真的|突然"))
     is_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
     return is_question and not has_happened and not _has(clause, "我家|家里有|一股|很[重浓大]")
 
@@ -76,7 +79,7 @@ def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
     if settled and not _has(following[: settled.start()][-6:], "[请快望求能没未要]|什么时候|帮忙"):
         return not _has(following[settled.end() :], "又|还是|还在|还有|仍|again|still")
 
-    if _has(before[-20:], "[谢感]谢|多亏") and not _is_present(before[-8:] + sign + after):
+    if _has(before[-20:], "[谢感]谢|多亏|虚惊") and not _is_present(before[-8:] + sign + after):
         return True
 
     past_markers = list(_compile(words.PAST, words.ENGLISH_PAST).finditer(before))

@@ -1,0 +1,62 @@
+"""The detector of dangers, on made-up messages."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from mulin.apps.voice.rules.danger import detect_danger
+
+SAMPLES = Path(__file__).parent / "danger_samples"
+
+
+def read_sample(name: str) -> tuple[list[str], list[str]]:
+    """Return a sample's dangers and its look-alikes."""
+    dangers: list[str] = []
+    look_alikes: list[str] = []
+    section = dangers
+    for line in (SAMPLES / name).read_text("utf-8").splitlines():
+        if line.startswith("["):
+            section = look_alikes if line == "[none]" else dangers
+        elif not line.startswith("#"):
+            section.append(line)
+    return dangers, look_alikes
+
+
+@pytest.mark.parametrize(("name", "missed_percent", "false_percent"), [("tuning.txt", 2, 2), ("fresh.txt", 15, 15)])
+def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: int, false_percent: int) -> None:
+    dangers, look_alikes = read_sample(name)
+    missed = [text for text in dangers if not detect_danger(text)]
+    false_alarms = [text for text in look_alikes if detect_danger(text)]
+    assert 100 * len(missed) <= missed_percent * len(dangers), missed
+    assert 100 * len(false_alarms) <= false_percent * len(look_alikes), false_alarms
+
+
+@pytest.mark.parametrize(
+    ("text", "kind"),
+    [
+        ("樓道裡有很濃的瓦斯味", "gas"),
+        ("厨房着火了，还有煤气味", "gas"),
+        ("车棚里电瓶车烧起来了", "fire"),
+        ("路灯杆摸着麻手", "electric"),
+        ("楼下有人拿着菜刀追人", "attack"),
+        ("楼顶有人要跳楼", "self_harm"),
+        ("有小孩掉河里了", "water"),
+        ("We are stuck in the lift", "trapped"),
+        ("我爸突然晕到了", "collapsed"),
+        ("孩子放学以后不见了", "missing"),
+        ("房梁快要掉下来了", "falling"),
+        ("救命啊", "stated"),
+        ("活动中心起火了", "fire"),
+        ("今天墙塌了", "falling"),
+        ("老人呼吸困难", "collapsed"),
+        ("", None),
+    ],
+)
+def test_kind_of_danger(text: str, kind: str | None) -> None:
+    assert detect_danger(text) == kind
+
+
+def test_danger_at_the_end_of_a_long_message_about_a_lecture() -> None:
+    assert detect_danger("去年的消防讲座很好，希望再办。" * 300 + "楼道里有煤气味") == "gas"

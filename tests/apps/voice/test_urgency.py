@@ -1,0 +1,297 @@
+"""Urgent reports, unheard recordings and later words, from the resident's press to the worker's."""
+
+from __future__ import annotations
+
+import json
+from datetime import UTC, datetime, timedelta
+from pathlib import Path
+from typing import Any
+from uuid import uuid4
+
+import pytest
+from django.test import Client
+from django.utils import timezone
+from pytest_django.fixtures import SettingsWrapper
+
+from mulin.apps.voice.actions import alarms, attention, evaluations, finishing, intake, linking, location, matters
+from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.personal_data import erase_voice
+from mulin.apps.voice.queries import routes, voices
+from mulin.core.access.actions.tasks import claim_or_release_tasks
+from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.jobs.models import Job
+from mulin.core.records import tasks
+from mulin.project import message_import
+from tests import sounds
+from tests.apps.voice.intake_channels import DOORS, Door, OfficialAccount, Program
+from tests.browsers import signed_in
+from tests.world import NOON, World
+
+GAS = "12幢楼道里煤气味很重，快来人"
+BEAM = "房梁快要掉下来了"
+LAMP = "楼道灯坏了"
+
+
+def record(world: World, words: str, **options: Any) -> str:
+    options = {"now": timezone.now(), "channel": "web", **options}
+    return intake.record_voice(by=Viewer(), words=words, place=world.gh, **options).voice.thread.number
+
+
+def add_words(number: str, words: str, **options: Any) -> None:
+    holder = Viewer(slips=frozenset({number}))
+    intake.add_voice_supplement(number=number, words=words, by=holder, now=timezone.now(), **options)
+
+
+def accept(world: World, number: str, klass: str = "ordinary") -> None:
+    wording = {"title": "楼道", "description": "楼道", "category": "shared", "klass": klass}
+    matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **wording)
+
+
+def finish(world: World, number: str) -> None:
+    accept(world, number)
+    finishing.finish_matter(number=number, text="修好了", without_photo=True, by=world.unit, now=timezone.now())
+
+
+def judge(number: str, comment: str) -> None:
+    answers: dict[str, Any] = {"heard": True, "solved": True, "satisfied": 5, "how": "slip", "comment": comment}
+    evaluations.record_evaluation(voice=number, by=Viewer(slips=frozenset({number})), now=timezone.now(), **answers)
+
+
+def list_tasks(viewer: Viewer) -> list[str]:
+    open_tasks = tasks.list_open_tasks(viewer, now=timezone.now())
+    return [task.kind.name for task in open_tasks if task.kind.name.startswith("voice.")]
+
+
+def say_online(world: World, browser: Client, words: str, **fields: str) -> tuple[str, str]:
+    """Send the residents' form; return the number and the page that follows."""
+    form = {"community": world.gh.pk, "kind": "complaint", "key": uuid4().hex, "words": words, **fields}
+    page = browser.post("/say/", form, follow=True)
+    return Voice.objects.latest("pk").thread.number, page.text
+
+
+@pytest.fixture
+def worker(world: World) -> Client:
+    return signed_in("gh-worker", "worker", world.gh)
+
+
+@pytest.fixture
+def outbox(world: World, settings: SettingsWrapper, tmp_path: Path) -> Path:
+    settings.MULIN_SMS = "file"
+    settings.HOME = tmp_path
+    EmergencyPhones.objects.create(place=world.street, duty="13800000001", secretary="13800000002")
+    return tmp_path / "outbox" / "sms"
+
+
+def send_alarms(outbox: Path, now: datetime) -> list[tuple[str, str]]:
+    run_jobs(now)
+    messages = [json.loads(path.read_text("utf-8")) for path in outbox.glob("*.json")]
+    return sorted((message["to"], message["text"]) for message in messages)
+
+
+@pytest.mark.parametrize("door_type", DOORS, ids=lambda door_type: door_type.__name__)
+def test_every_channel_raises_a_danger(world: World, tmp_path: Path, door_type: type[Door]) -> None:
+    answer = door_type(world, tmp_path).say(GAS)
+    voice = Voice.objects.get()
+    assert (voice.danger, voice.escalates_at is not None) == ("gas", True)
+    if door_type in {OfficialAccount, Program}:
+        assert "先到室外，再打电话：打消防 119" in answer.said
+
+
+def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Client) -> None:
+    lamp = record(world, LAMP)
+    recording = record(world, "", recording=sounds.wav())
+    gas = record(world, GAS)
+
+    assert [row.thread.number for row in worker.get("/desk/voices/").context["page"]] == [gas, recording, lamp]
+    assert list_tasks(world.worker) == ["voice.danger", "voice.unheard", "voice.waiting"]
+    assert voices.find_next_waiting_voice_number(Voice.objects.get(danger="gas"), world.worker) == recording
+
+    form = worker.get(f"/desk/voice/{gas}/?do=open").context["form"]
+    assert (form["klass"].value(), form["category"].value()) == ("danger", "utilities")
+
+    accept(world, gas, "danger")
+    assert "voice.danger" not in list_tasks(world.worker)
+
+
+@pytest.mark.parametrize(
+    ("words", "expected"), [(GAS, "燃气服务站"), ("整幢楼停电了", "街道办事处"), ("水管漏水", "自来水营业所")]
+)
+def test_gas_and_power_are_not_proposed_to_the_waterworks(world: World, words: str, expected: str) -> None:
+    gas_company = Group.objects.create(key="gas", kind=GroupKind.UNIT, name="燃气服务站", place=world.street)
+    add_assignment_route(
+        place=world.street, category="utilities", unit=world.water, starts_on=NOON.date(), source="分工", by=world.clerk, now=NOON
+    )
+    units = [world.office, world.water, gas_company]
+    proposed = routes.suggest_responsible_units("BG/GH/", ["utilities"], units=units, day=NOON.date(), words=words)
+    assert proposed["utilities"].unit.name == expected
+
+
+def test_receipt_begins_with_whom_to_ring(world: World) -> None:
+    _number, page = say_online(world, Client(), GAS)
+    assert 'danger__first" href="tel:119"' in page
+    assert "这里不是报警和急救平台，请不要等社区回复。" in page
+
+    office = signed_in("office-1", "office", world.street)
+    assert office.post("/desk/emergency-phones/", {"gas_BG": "0571-88001234"}).status_code == 302
+    assert 'danger__first" href="tel:0571-88001234"' in say_online(world, Client(), GAS)[1]
+    assert "danger__first" not in say_online(world, Client(), LAMP)[1]
+
+
+def test_resident_says_that_it_is_urgent(world: World) -> None:
+    _number, page = say_online(world, Client(), LAMP, urgent="on")
+    assert 'danger__first" href="tel:110"' in page
+    assert list_tasks(world.worker) == ["voice.danger"]
+
+
+def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
+    form = {"community": "BG/GH/", "heard_on": timezone.localdate(), "channel": "phone", "key": uuid4().hex}
+    assert "先到室外，再打电话：打消防 119" in worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
+
+
+def test_lowered_report_is_raised_by_a_worker_or_by_new_danger(world: World, worker: Client) -> None:
+    number = record(world, GAS)
+    add_words(number, "没事了，是误会")
+    assert Voice.objects.get().danger == "gas"
+
+    worker.post(f"/desk/attend/{number}/", {"step": "lower"})
+    assert Voice.objects.get().danger == ""
+    worker.post(f"/desk/attend/{number}/", {"step": "raise"})
+    assert Voice.objects.get().danger == "gas"
+
+    worker.post(f"/desk/attend/{number}/", {"step": "lower"})
+    add_words(number, "谢谢")
+    assert Voice.objects.get().danger == ""
+    add_words(number, BEAM)
+    assert Voice.objects.get().danger == "falling"
+
+
+def test_duty_worker_is_told_at_night_and_the_secretary_after_fifteen_minutes(world: World, outbox: Path) -> None:
+    night = datetime(2026, 3, 2, 18, 0, tzinfo=UTC)
+    number = record(world, GAS, now=night)
+    to_duty = ("13800000001", f"桂花新村社区紧急诉求（燃气）：请立即打开待办处置。（{number}）")
+    assert send_alarms(outbox, night) == [to_duty]
+
+    counts = [alarms.escalate_untaken_dangers(now=night + timedelta(minutes=minutes)) for minutes in (14, 15, 16)]
+    assert counts == [0, 1, 0]
+    to_secretary = ("13800000002", f"桂花新村社区紧急诉求（燃气）：15分钟无人接手，请立即安排。（{number}）")
+    assert send_alarms(outbox, night + timedelta(minutes=16)) == [to_duty, to_secretary]
+    assert (list_tasks(world.worker), list_tasks(world.clerk)) == (["voice.danger"], ["voice.danger_untaken"])
+
+
+def test_claimed_or_attended_danger_is_not_escalated(world: World, worker: Client) -> None:
+    claimed = record(world, GAS)
+    attended = record(world, BEAM)
+    claim_or_release_tasks(tokens=[f"voice.danger {claimed}"], taking=True, by=world.worker, now=timezone.now())
+    worker.post(f"/desk/attend/{attended}/", {"step": "attend"})
+    assert alarms.escalate_untaken_dangers(now=timezone.now() + timedelta(hours=1)) == 0
+
+
+def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, worker: Client) -> None:
+    assert "不会发提醒消息，只在待办里显示" in worker.get(f"/desk/voice/{record(world, GAS)}/").text
+
+
+def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:
+    number = record(world, GAS)
+    location.transfer_voice_to_community(number=number, community=world.yx, text="", by=world.worker, now=timezone.now())
+    assert Job.objects.filter(kind=alarms.JOB).count() == 2
+    assert (list_tasks(world.worker), list_tasks(world.stranger)) == ([], ["voice.danger"])
+
+
+def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
+    record(world, GAS, has_ended=True)
+    record(world, BEAM, heard_at=timezone.now() - timedelta(days=4))
+    assert list(Voice.objects.order_by("pk").values_list("danger", flat=True)) == ["", "falling"]
+    assert not Job.objects.filter(kind=alarms.JOB).exists()
+
+
+def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Client) -> None:
+    number = record(world, "", recording=sounds.wav())
+    refused = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
+    assert "有录音还没有人听" in refused.text
+
+    accept(world, number)
+    assert list_tasks(world.worker) == ["voice.unheard"]
+    worker.get(f"/say/recording/{Voice.objects.get().find_recording()}/")
+    assert list_tasks(world.worker) == []
+
+
+@pytest.mark.parametrize("state", ["waiting", "answered", "referred", "running", "closed"])
+@pytest.mark.parametrize(
+    ("words", "task", "step"), [("你们到底来不来", "voice.later_words", "handled"), (BEAM, "voice.danger", "attend")]
+)
+def test_later_words_are_a_task_until_dealt_with(
+    world: World, worker: Client, state: str, words: str, task: str, step: str
+) -> None:
+    number = record(world, LAMP)
+    if state == "answered":
+        intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
+    elif state == "referred":
+        intake.refer_voice_elsewhere(number=number, where="法院", by=world.worker, now=timezone.now())
+    elif state == "running":
+        accept(world, number)
+    elif state == "closed":
+        finish(world, number)
+        judge(number, "")
+
+    add_words(number, words)
+    assert [row.text for row in tasks.list_open_tasks(world.worker, now=timezone.now(), only=task)] == [words]
+    worker.post(f"/desk/attend/{number}/", {"step": step, "seen": "1"})
+    assert set(list_tasks(world.worker)) <= {"voice.waiting"}
+
+
+def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
+    number = record(world, LAMP)
+    finish(world, number)
+    judge(number, "灯好了，扶手还松着")
+    assert list_tasks(world.worker) == ["voice.later_words"]
+
+    evaluations.reopen_closed_matter(voice=number, text=GAS, by=world.worker, now=timezone.now())
+    assert list_tasks(world.worker)[0] == "voice.danger"
+
+
+@pytest.mark.parametrize(
+    ("address", "form"),
+    [("/desk/attend/{}/", {"step": "lower"}), ("/desk/voice/{}/", {"do": "answer", "text": "请找物业", "key": "k" * 32})],
+)
+def test_words_added_while_the_page_was_open_are_not_swept_away(
+    world: World, worker: Client, address: str, form: dict[str, str]
+) -> None:
+    number = record(world, LAMP)
+    assert 'name="seen" value="0"' in worker.get(f"/desk/voice/{number}/?do=answer").text.partition("split__side")[0]
+    add_words(number, BEAM)
+    assert "刚刚又补充了内容" in worker.post(address.format(number), {**form, "seen": "0"}, follow=True).text
+    assert list_tasks(world.worker) == ["voice.danger"]
+
+
+def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> None:
+    matter = record(world, LAMP)
+    accept(world, matter)
+    linking.link_voice_to_matter(voice=record(world, GAS), matter=matter, by=world.worker, now=timezone.now())
+    assert list_tasks(world.worker) == ["voice.danger"]
+
+
+@pytest.mark.parametrize("is_referred", [False, True])
+def test_one_press_sends_an_answer_back(world: World, is_referred: bool) -> None:
+    resident = Client()
+    number, _page = say_online(world, resident, LAMP)
+    if is_referred:
+        intake.refer_voice_elsewhere(number=number, where="法院", by=world.worker, now=timezone.now())
+    else:
+        intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
+    address = f"/slip/{number}/disagree/"
+    assert address in resident.get(f"/slip/{number}/").text
+    assert Client().post(address).status_code == 404
+
+    resident.post(address)
+    resident.post(address)
+    assert list_tasks(world.worker) == ["voice.waiting"]
+    assert Voice.objects.get().thread.entries.filter(verb="back_to_waiting").count() == 1
+
+
+def test_erasure_removes_the_kind_of_danger_and_its_task(world: World) -> None:
+    record(world, "隔壁男的在打老婆")
+    erase_voice(Voice.objects.get(), by=SYSTEM, now=timezone.now())
+    assert Voice.objects.get().danger == ""
+    assert "voice.danger" not in list_tasks(world.worker)
