@@ -11,19 +11,18 @@ from uuid import uuid4
 import pytest
 from django.test import Client
 from django.utils import timezone
-from pytest_django.fixtures import SettingsWrapper
 
-from mulin.apps.voice.actions import alarms, attention, evaluations, finishing, intake, linking, location, matters
+from mulin.apps.voice.actions import alarms, evaluations, finishing, intake, linking, location, matters
+from mulin.apps.voice.actions.routes import add_assignment_route
 from mulin.apps.voice.models import EmergencyPhones, Voice
 from mulin.apps.voice.personal_data import erase_voice
 from mulin.apps.voice.queries import routes, voices
 from mulin.core.access.actions.tasks import claim_or_release_tasks
-from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.jobs.models import Job
+from mulin.core.jobs.running import run_next_job
 from mulin.core.records import tasks
-from mulin.project import message_import
 from tests import sounds
 from tests.apps.voice.intake_channels import DOORS, Door, OfficialAccount, Program
 from tests.browsers import signed_in
@@ -51,7 +50,9 @@ def accept(world: World, number: str, klass: str = "ordinary") -> None:
 
 def finish(world: World, number: str) -> None:
     accept(world, number)
-    finishing.finish_matter(number=number, text="修好了", without_photo=True, by=world.unit, now=timezone.now())
+    finishing.finish_matter(
+        number=number, text="修好了", photos=[], without_photo=True, by=world.unit, now=timezone.now()
+    )
 
 
 def judge(number: str, comment: str) -> None:
@@ -71,13 +72,18 @@ def say_online(world: World, browser: Client, words: str, **fields: str) -> tupl
     return Voice.objects.latest("pk").thread.number, page.text
 
 
+@pytest.fixture(autouse=True)
+def _own_files(settings: Any, tmp_path: Path) -> None:
+    settings.MEDIA_ROOT = tmp_path / "files"
+
+
 @pytest.fixture
 def worker(world: World) -> Client:
     return signed_in("gh-worker", "worker", world.gh)
 
 
 @pytest.fixture
-def outbox(world: World, settings: SettingsWrapper, tmp_path: Path) -> Path:
+def outbox(world: World, settings: Any, tmp_path: Path) -> Path:
     settings.MULIN_SMS = "file"
     settings.HOME = tmp_path
     EmergencyPhones.objects.create(place=world.street, duty="13800000001", secretary="13800000002")
@@ -85,7 +91,8 @@ def outbox(world: World, settings: SettingsWrapper, tmp_path: Path) -> Path:
 
 
 def send_alarms(outbox: Path, now: datetime) -> list[tuple[str, str]]:
-    run_jobs(now)
+    while job := run_next_job(lambda: now):
+        assert job.state == "done", job.failure
     messages = [json.loads(path.read_text("utf-8")) for path in outbox.glob("*.json")]
     return sorted((message["to"], message["text"]) for message in messages)
 
@@ -121,7 +128,13 @@ def test_gas_stands_first_and_is_proposed_as_a_danger(world: World, worker: Clie
 def test_gas_and_power_are_not_proposed_to_the_waterworks(world: World, words: str, expected: str) -> None:
     gas_company = Group.objects.create(key="gas", kind=GroupKind.UNIT, name="燃气服务站", place=world.street)
     add_assignment_route(
-        place=world.street, category="utilities", unit=world.water, starts_on=NOON.date(), source="分工", by=world.clerk, now=NOON
+        place=world.street,
+        category="utilities",
+        unit=world.water,
+        starts_on=NOON.date(),
+        source="分工",
+        by=world.clerk,
+        now=NOON,
     )
     units = [world.office, world.water, gas_company]
     proposed = routes.suggest_responsible_units("BG/GH/", ["utilities"], units=units, day=NOON.date(), words=words)
@@ -148,6 +161,13 @@ def test_resident_says_that_it_is_urgent(world: World) -> None:
 def test_worker_who_types_it_is_told_what_to_say(worker: Client) -> None:
     form = {"community": "BG/GH/", "heard_on": timezone.localdate(), "channel": "phone", "key": uuid4().hex}
     assert "先到室外，再打电话：打消防 119" in worker.post("/desk/say/", {**form, "words": GAS}, follow=True).text
+
+
+def test_private_note_of_a_danger_says_that_nobody_else_sees_it(worker: Client) -> None:
+    note = {"uuid": uuid4(), "text": GAS, "community": "BG/GH/", "heard_at": f"{timezone.localtime():%Y-%m-%dT%H:%M}"}
+    page = worker.post("/desk/diary/", note, follow=True).text
+    assert "没有登记为诉求，不会有人收到提醒。闻到燃气味，先到室外" in page
+    assert not Voice.objects.exists()
 
 
 def test_lowered_report_is_raised_by_a_worker_or_by_new_danger(world: World, worker: Client) -> None:
@@ -194,7 +214,9 @@ def test_page_says_that_no_message_goes_out_without_a_gateway(world: World, work
 
 def test_other_community_is_alarmed_when_it_gets_the_report(world: World) -> None:
     number = record(world, GAS)
-    location.transfer_voice_to_community(number=number, community=world.yx, text="", by=world.worker, now=timezone.now())
+    location.transfer_voice_to_community(
+        number=number, community=world.yx, text="", by=world.worker, now=timezone.now()
+    )
     assert Job.objects.filter(kind=alarms.JOB).count() == 2
     assert (list_tasks(world.worker), list_tasks(world.stranger)) == ([], ["voice.danger"])
 
@@ -222,7 +244,7 @@ def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Clie
     ("words", "task", "step"), [("你们到底来不来", "voice.later_words", "handled"), (BEAM, "voice.danger", "attend")]
 )
 def test_later_words_are_a_task_until_dealt_with(
-    world: World, worker: Client, state: str, words: str, task: str, step: str
+    world: World, worker: Client, *, state: str, words: str, task: str, step: str
 ) -> None:
     number = record(world, LAMP)
     if state == "answered":
@@ -253,7 +275,10 @@ def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("address", "form"),
-    [("/desk/attend/{}/", {"step": "lower"}), ("/desk/voice/{}/", {"do": "answer", "text": "请找物业", "key": "k" * 32})],
+    [
+        ("/desk/attend/{}/", {"step": "lower"}),
+        ("/desk/voice/{}/", {"do": "answer", "text": "请找物业", "key": "k" * 32}),
+    ],
 )
 def test_words_added_while_the_page_was_open_are_not_swept_away(
     world: World, worker: Client, address: str, form: dict[str, str]
@@ -273,7 +298,7 @@ def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> No
 
 
 @pytest.mark.parametrize("is_referred", [False, True])
-def test_one_press_sends_an_answer_back(world: World, is_referred: bool) -> None:
+def test_one_press_sends_an_answer_back(world: World, *, is_referred: bool) -> None:
     resident = Client()
     number, _page = say_online(world, resident, LAMP)
     if is_referred:

@@ -20,6 +20,7 @@ from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules.questions import BUDGET
+from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
 from mulin.core.access import rate_limits
@@ -129,6 +130,9 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
             if voice:
                 remember_receipt_in_session(request, voice, key=answers.build_receipt_token(data["key"]))
                 return redirect("voice:said", number=voice)
+            free_words = "\n".join(kept.words.values_list("text", flat=True))
+            if warning := describe_unreported_danger(free_words, kept.place_path):
+                messages.warning(request, warning)
             return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}
     return render(request, "surveys/answer.html", context, status=get_form_status_code(request))

@@ -36,6 +36,7 @@ from mulin.project.demo import (
     walking_network,
     year,
 )
+from mulin.project.demo.attention import settle_old_attention_marks
 from mulin.project.demo.context import DemoContext
 from mulin.project.demo.seeded_random import use_seeded_urandom
 from mulin.project.django_setup import preload_slow_libraries
@@ -164,6 +165,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
         now = start_of_day(options.today) + year.MORNING
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
+        settle_old_attention_marks(now)
         grids.seed_grids_and_saved_lists(stage, now)
         sheets.seed_form_templates(stage, now)
         idempotency.claim_form_token(BUILT_KEY, now=now)

@@ -24,6 +24,7 @@ from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
+from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records.days import to_local_date
@@ -124,6 +125,8 @@ def list_diary_entries(request: Request) -> HttpResponse:
         with refusal_as_form_error(form):
             actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
             messages.success(request, _("已存入日记，只有您自己看得到。"))
+            if warning := describe_unreported_danger(form.cleaned_data["text"], form.cleaned_data["community"].path):
+                messages.warning(request, warning)
             return redirect("diary:diary")
     today, bound = to_local_date(now), list_diary_volumes(viewer)
     years = sorted({today.year, *(book.year for book in bound)}, reverse=True)

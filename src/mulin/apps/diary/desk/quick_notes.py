@@ -19,6 +19,7 @@ from mulin.apps.diary.desk.entries import get_default_community_path
 from mulin.apps.diary.desk.offline_sync import build_form_error_response, get_offline_draft_owner_id
 from mulin.apps.diary.forms import QuickNoteForm
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
+from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger, find_current_danger_advice
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
@@ -55,10 +56,15 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         recording=data["recording"],
     )
     if data["keep_as"] == QuickNoteForm.REPORT:
-        number = actions.save_note_as_voice(note=note, by=by, now=now).thread.number
-        return _("已登记为诉求，编号 %(number)s。") % {"number": number}, reverse("voice:voice_desk", args=[number])
+        voice = actions.save_note_as_voice(note=note, by=by, now=now)
+        number = voice.thread.number
+        message = _("已登记为诉求，编号 %(number)s。") % {"number": number}
+        if advice := find_current_danger_advice(voice, now):
+            message += advice.sentence
+        return message, reverse("voice:voice_desk", args=[number])
     entry = actions.save_diary_entry(note=note, by=by, now=now)
-    return _("已存入日记，只有您自己看得到。"), reverse("diary:entry", args=[entry.uuid])
+    warning = describe_unreported_danger(entry.text, entry.place_path)
+    return _("已存入日记，只有您自己看得到。") + warning, reverse("diary:entry", args=[entry.uuid])
 
 
 @declare_page_access(verb="voice.record", post=True)

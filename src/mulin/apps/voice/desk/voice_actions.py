@@ -14,7 +14,8 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.voice.actions import intake, linking, location, matters
+from mulin.apps.voice.actions import attention, intake, linking, location, matters
+from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
@@ -117,6 +118,7 @@ class VoiceActions:
         """Wrap an action that handles a waiting report and returns a success message and a redirect URL."""
 
         def run_and_redirect(form: Any) -> str:
+            attention.require_nothing_added_since(self.voice, read_seen_additions(self.request))
             try:
                 message, url = step(form.cleaned_data)
             except Http404 as missing:
@@ -195,7 +197,9 @@ class VoiceActions:
         return _("已转给%(place)s，编号和时限不变。") % {"place": data["community"].title}, reverse("voice:pile")
 
     def _build_triage_actions(self) -> dict[str, Action]:
-        triage_action = partial(Action, offered=self.waits, success="", group=_("其他处理方式"))
+        triage_action = partial(
+            Action, offered=self.waits, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
+        )
         refer_readers = _("反映人凭回执看得到。会写进公开台账，不要写反映人的名字和门牌。")
         answer = triage_action(
             pgettext("button", "当场答复"),

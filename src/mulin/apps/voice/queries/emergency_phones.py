@@ -11,6 +11,7 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import EmergencyPhones, Voice
+from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.danger_words import Danger
 from mulin.core.access.models import RoleGrant
 from mulin.core.i18n.language import to_local_time
@@ -142,6 +143,14 @@ def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | No
         or voice.evaluations.filter(at__gte=since, solved=False).exists()
     )
     return build_danger_advice(voice.danger, voice.place_path) if is_current else None
+
+
+def describe_unreported_danger(text: str, path: str) -> str:
+    """Warn the writer of words that show a danger but become no report, such as a private note; else return ""."""
+    kind = detect_danger(text)
+    if kind is None:
+        return ""
+    return gettext("这些话没有登记为诉求，不会有人收到提醒。") + build_danger_advice(kind, path).sentence
 
 
 def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:

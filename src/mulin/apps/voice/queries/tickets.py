@@ -212,7 +212,8 @@ class _ReplyData:
         steps = _pick_steps_for_hotline_reply(every, matter)
         said = _find_caller_evaluation(link, self.given.get(link.matter_id, ())) if link else None
         ending = next((step for step in reversed(steps) if step.verb in _ENDINGS), None)
-        finished = matter is None or matter.phase in {*JUDGING, Phase.CLOSED}
+        is_waiting_again = voice.state == Voice.State.WAITING and bool(steps)
+        finished = not is_waiting_again and (matter is None or matter.phase in {*JUDGING, Phase.CLOSED})
         draft = "".join(_format_step_for_hotline_reply(step, self.sealed) for step in steps) + (
             "" if finished else "目前仍在办理。"
         )
