@@ -25,6 +25,7 @@ MOST_CARDS = 4
 SHOWN_ROWS = 3  # of a card; the others are folded away
 MOST_ROWS = 20
 LEAST_FIT = 0.5  # the share of a question that a listing must cover
+PART_OF_NAME_WEIGHT = 0.7  # of a subject that a name only contains
 UNKNOWN_WORD_WEIGHT = 0.3  # beside a known subject, which weighs 1
 
 
@@ -72,6 +73,10 @@ def _measure_word_in_text(word: str, text: str) -> float:
     return len(covered) / len(word)
 
 
+def _has_words_in_name(listing: Listing, words: Sequence[str]) -> bool:
+    return bool(words) and any(all(word in name for word in words) for name in listing.names)
+
+
 def _measure_fit(question: Reading, listing: Listing) -> float:
     """Return the share of a question that a listing covers, from 0 to 1."""
     unknown_fit = 0.0
@@ -83,7 +88,10 @@ def _measure_fit(question: Reading, listing: Listing) -> float:
         return unknown_fit
 
     unknown_weight = UNKNOWN_WORD_WEIGHT if question.unknown else 0
-    shared = len(question.subjects & listing.subjects)
+    shared: float = len(question.subjects & listing.subjects)
+    if not shared:  # 开证明 is no name of 居住证明, but comes close
+        subject_words = [word for word in question.keywords if len(word) > 1 and word not in question.unknown]
+        shared = PART_OF_NAME_WEIGHT if _has_words_in_name(listing, subject_words) else 0
     return (shared + unknown_weight * unknown_fit) / (len(question.subjects) + unknown_weight)
 
 
@@ -103,7 +111,7 @@ def _prefer(listings: Sequence[Listing], preferred: Sequence[Listing]) -> list[L
 def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple[list[Listing], bool]:
     """Return the listings that fit a question best, and whether they fit all of it."""
     if Intent.TROUBLE in question.intents:  # 公厕太脏 does not ask the way to a toilet
-        listings = [listing for listing in listings if listing.section != Section.PLACES]
+        listings = [listing for listing in listings if listing.section not in (Section.PLACES, Section.ERRANDS)]
 
     fits = [(_measure_fit(question, listing), listing) for listing in listings]
     best_fit = max((fit for fit, _listing in fits), default=0)
@@ -121,7 +129,9 @@ def _find_best_listings(question: Reading, listings: Sequence[Listing]) -> tuple
         best = _prefer(best, same_step)
 
     best.sort(key=lambda listing: not any(word in listing.title for word in question.keywords))
-    return best, best_fit == 1 and not (best[0].section == Section.ERRANDS and _is_about_more(question, best[0]))
+    if question.subjects:
+        return best, question.subjects <= best[0].subjects
+    return best, best_fit == 1
 
 
 def _serves(listing: Listing, path: str) -> bool:
@@ -259,11 +269,14 @@ def answer_question(words: str, *, viewer: Viewer, home: str, now: datetime) -> 
 
     is_complete = len(cards) <= MOST_CARDS and len(best) <= MOST_ROWS
     communities = {get_community_path(listing.path) for listing in best if listing.path.count("/") > 1}
+    covered = {listing.section for listing in best if not is_referral}
+    if question.is_question:  # the other listings with her words were weighed, and lost
+        covered |= {Section.ERRANDS, Section.UNITS, Section.PLACES, Section.HOME_SERVICES}
     return Answer(
         question,
         cards[:MOST_CARDS],
         is_direct,
         is_referral,
-        frozenset(listing.section.value for listing in best if is_complete and not is_referral),
+        frozenset(section.value for section in covered if cards and is_complete),
         depends_on_community=len(communities) > 1 and not named_place,
     )

@@ -275,7 +275,7 @@ def _fit_results_to_answer(
     if answer.cards and question.intents & {Intent.PHONE, Intent.HOURS, Intent.WHO, Intent.TROUBLE}:
         left_out |= {"articles"}  # notices come back below; stories stay out
     if answer.is_direct and question.intents & {Intent.PHONE, Intent.HOURS}:
-        left_out |= {"matters", "held"}
+        left_out |= {"matters", "held", "activities", "lessons"}
     shown = [results for results in shown if results.section.code not in left_out]
 
     if question.subjects and not any(results.section.code == NOTICES_BY_SUBJECT.code for results in shown):
