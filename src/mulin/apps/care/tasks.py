@@ -15,9 +15,10 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM, TRUST
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
+from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -48,14 +49,27 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"care:{name}")
 
 
+def _select_follow_ups(which: Q, viewer: Viewer, _now: datetime) -> QuerySet[FollowUp]:
+    """Return the open follow-ups that the viewer may decide: none of her own pair, no denied visit of hers."""
+    actors = {get_actor_uuid(viewer), viewer.ref.partition(":")[2]} - {""}
+    involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actors) | Q(visit__recorder__in=actors))
+    if viewer.person:
+        involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
+    return gate.filter_visible(FollowUp.objects.filter(which, done_at=None), viewer, "list").exclude(involved)
+
+
+def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]:
+    visits = pairs.select_visits_to_confirm(viewer)
+    return visits.exclude(pair__helper__person__uuid=viewer.person) if viewer.person else visits
+
+
 def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urgent: bool = False) -> TaskType:
     """Build a task type for follow-ups; colleagues see them too, so that none waits for an absent assignee."""
-    waits = which & Q(done_at=None)
     return TaskType(
         name,
         title,
         CARE_PERMISSION,
-        lambda viewer, _now: gate.filter_visible(FollowUp.objects.filter(waits), viewer, "list"),
+        partial(_select_follow_ups, which),
         day="raised_at",
         text="kind",
         key="uuid",
@@ -82,6 +96,8 @@ def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Asse
     rows = Assessment.objects.filter(
         viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), ended_at=None, person__left_on=None
     )
+    if viewer.person:  # nobody assesses her own needs
+        rows = rows.exclude(person__uuid=viewer.person)
     return rows.filter(expires_on__lte=to_local_date(now) + ADVANCE_NOTICE)
 
 
@@ -180,7 +196,7 @@ def register_tasks() -> None:
             "care.confirm",
             _("核实走访"),
             CONFIRM,
-            lambda viewer, _now: pairs.select_visits_to_confirm(viewer),
+            _select_visits_to_confirm,
             day="ended_at",
             due=_make_deadline_function(3),
             text=f"pair__{HELPER_NAME_COLUMN}",

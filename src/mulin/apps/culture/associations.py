@@ -105,8 +105,12 @@ def _verify_associations() -> Iterator[int | checks.Finding]:
         yield 1
 
 
-def _list_filing_requests(viewer: Viewer, _now: datetime) -> QuerySet[Association]:
-    return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk")
+def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association]:
+    """Return the applications for filing, except those of an association in which the viewer holds an office."""
+    own_groups = list_groups_managed_by(viewer, to_local_date(now))
+    return gate.filter_visible(Association.objects.exclude(applied_at=None), viewer, "desk").exclude(
+        group__in=own_groups
+    )
 
 
 def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:

@@ -92,6 +92,15 @@ def _list_posted_resolutions(viewer: Viewer, now: datetime) -> QuerySet[Resoluti
     return gate.filter_visible(rows, viewer, "list")
 
 
+def _list_resolutions_with_objections(viewer: Viewer, now: datetime) -> QuerySet[Resolution]:
+    """Return the posted resolutions with an unanswered objection that somebody other than the viewer raised."""
+    objections = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
+    if viewer.person:
+        objections = objections.exclude(person__uuid=viewer.person)
+    list_rows = _build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED), Exists(objections))
+    return list_rows(viewer, now)
+
+
 def _build_meeting_task_types() -> list[TaskType]:
     each: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
     each["pile_url"] = lambda: reverse("meetings:desk")
@@ -220,7 +229,7 @@ def _build_resolution_task_types() -> list[TaskType]:
             "resolutions.objections",
             _("答复异议"),
             url=desk("answer"),
-            rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED), Exists(waiting)),
+            rows=_list_resolutions_with_objections,
             day=ExpressionWrapper(Subquery(waiting.order_by("due_on").values("due_on")[:1]), DateField()),
             covers=("deliberation.ResolutionObjection.due_on",),
             **each,

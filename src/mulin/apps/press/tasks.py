@@ -29,10 +29,11 @@ def _list_reviewable_articles(viewer: Viewer, state: str) -> QuerySet[Article]:
 
 
 def _list_submitted_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
-    # Nobody may approve an article they wrote in or added a photo to.
-    return (
-        _list_reviewable_articles(viewer, State.REVIEW).exclude(revisions__by=viewer.ref).exclude(photos__by=viewer.ref)
-    )
+    # Nobody may approve an article they wrote in, added a photo to, or are praised in.
+    rows = _list_reviewable_articles(viewer, State.REVIEW)
+    if viewer.person:
+        rows = rows.exclude(praise__person__uuid=viewer.person)
+    return rows.exclude(revisions__by=viewer.ref).exclude(photos__by=viewer.ref)
 
 
 def _list_published_unreviewed_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:

@@ -50,6 +50,19 @@ def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
     return {get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
 
 
+def _match_own_help(viewer: Viewer) -> Q:
+    """Return the condition for help that the viewer gave or received as a resident."""
+    if not viewer.person:
+        return Q(pk__in=[])
+    return Q(helper__uuid=viewer.person) | Q(served__uuid=viewer.person)
+
+
+def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
+    refs = _list_viewer_actor_ids(viewer)
+    vouched = Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
+    return helps.select_help_records_in_state(viewer, helps.DISPUTED).exclude(vouched | _match_own_help(viewer))
+
+
 def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     rows = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
     return rows.filter(Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)).exclude(
@@ -63,13 +76,18 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     )
     refs = _list_viewer_actor_ids(viewer)
     # Whoever took part in an earlier step may not approve, so it is no task of theirs.
-    return rows.exclude(Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs))
+    took_part = Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
+    for ref in sorted(refs - {""}):
+        took_part |= Q(earlier__contains=ref)
+    return rows.exclude(took_part | _match_own_help(viewer))
 
 
 def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
     rows = Application.objects.filter(state=Application.State.ASKED).exclude(
         entered_by__in=_list_viewer_actor_ids(viewer)
     )
+    if viewer.person:
+        rows = rows.exclude(Q(person__uuid=viewer.person) | Q(to__uuid=viewer.person))
     return gate.filter_visible(rows, viewer, "desk")
 
 
@@ -81,7 +99,11 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
     street = Place.objects.filter(
         viewer.build_scope_filter(MANAGE_HOURS_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
     )
-    return Clearing.objects.filter(Exists(unsigned) | Exists(street), agreed_at=None)
+    refs = _list_viewer_actor_ids(viewer)
+    signed = Signature.objects.filter(clearing=OuterRef("pk"), signed_by__in=refs)
+    # Whoever drew a settlement up or signed one side of it may neither sign another side nor post it.
+    rows = Clearing.objects.filter(Exists(unsigned) | Exists(street), ~Exists(signed), agreed_at=None)
+    return rows.exclude(drawn_by__in=refs)
 
 
 def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:
@@ -102,7 +124,7 @@ def register_tasks() -> None:
             "hours.objection",
             _("处理服务异议"),
             MANAGE_HOURS_PERMISSION,
-            lambda viewer, _now: helps.select_help_records_in_state(viewer, helps.DISPUTED),
+            _select_objections_to_answer,
             day="objected_at",
             text="helper__name",
             key="uuid",

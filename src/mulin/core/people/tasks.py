@@ -21,7 +21,10 @@ def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataReq
     """Return the open data requests a viewer must answer; erasures only with the permission to erase."""
     rows = gate.filter_visible(DataRequest.objects.filter(state=DataRequest.State.OPEN), viewer, "list")
     rows = rows.filter(viewer.build_scope_filter("people.edit"))
-    return rows.exclude(kind=DataRequest.Kind.ERASURE) | rows.filter(viewer.build_scope_filter("people.erase"))
+    erasures = rows.filter(viewer.build_scope_filter("people.erase"))
+    if viewer.person:  # nobody erases her own record
+        erasures = erasures.exclude(person__uuid=viewer.person)
+    return rows.exclude(kind=DataRequest.Kind.ERASURE) | erasures
 
 
 def _list_proposed_resident_mark_kinds(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
