@@ -48,6 +48,7 @@ CORE = (
     "access",
     "notifications",
     "meetings",
+    "takedowns",
 )  # each uses what is before
 BANNED = frozenset(
     ["service", "services", "util", "utils", "helper", "helpers", "manager", "managers", "base", "misc", "common"]
@@ -64,6 +65,7 @@ NO_POLICY = {
     "people.Different": "read with the two records, whose policy covers it",
     "people.Handover": "read only for one resident, by herself or on her record",
     "people.HandoverSubject": "reached only from its handover or its resident",
+    "records.EntryMask": "read in place of its entry's payload, wherever that is shown",
     "records.Sealed": "reached only from a row that has a policy (a voice, a judgement)",
     "records.SealKey": "never shown; only the check of the sealed texts reads it",
     "records.Day": "the day's code is printed on the wall for everybody",

@@ -18,6 +18,7 @@ from mulin.portal import (
     offices,
     preferences,
     sitemaps,
+    takedowns,
 )
 from mulin.portal.grids import views as grids
 from mulin.portal.practices.views import show_feature_switches
@@ -57,5 +58,6 @@ urlpatterns = [
     path("desk/archives/", archives.list_archive_classes, name="archives"),
     path("desk/archives/<str:name>/", archives.show_archive_class, name="archives-class"),
     path("desk/archives/list/<uuid:uuid>/", archives.show_archive_disposal_list, name="archives-list"),
+    path("desk/takedown/<str:number>/", takedowns.edit_public_texts, name="takedown"),
     path("gallery/", gallery.show_component_gallery, name="gallery"),
 ]

@@ -155,6 +155,7 @@ INSTALLED_APPS = [
     "mulin.core.access",
     "mulin.core.notifications",
     "mulin.core.meetings",
+    "mulin.core.takedowns",
     "mulin.apps.voice",
     "mulin.apps.surveys",
     "mulin.apps.diary",
@@ -223,6 +224,7 @@ TEMPLATES = [
                 "django.templatetags.i18n",
                 "mulin.portal.templatetags.mulin",
                 "mulin.portal.templatetags.workbench",
+                "mulin.portal.templatetags.takedowns",
             ],
             "loaders": [
                 (

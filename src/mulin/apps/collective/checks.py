@@ -12,7 +12,7 @@ from mulin.apps.collective.models import Amendment, Asset, Books, Contract, Payo
 from mulin.apps.collective.rules.apportionment import apportion_by_stakes
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
-from mulin.core.records.models import Entry, Money, Thread
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry, Money, Thread
 
 MODELS = (Books, Asset, Contract, Amendment, Stake, Payout, Statement)
 
@@ -20,7 +20,7 @@ MODELS = (Books, Asset, Contract, Amendment, Stake, Payout, Statement)
 def _verify_collective_rows() -> Iterator[int | Finding]:
     said: dict[str, tuple[str, str]] = {}
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb__in=ENTRY_TITLES).order_by("seq")
-    for number, payload in entries.values_list("thread__number", "payload").iterator():
+    for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD).iterator():
         said |= {name: (number, digest) for name, digest in json.loads(payload).get("rows", {}).items()}
     for model in MODELS:
         for row in model.objects.iterator():
@@ -47,7 +47,7 @@ def _verify_collective_rows() -> Iterator[int | Finding]:
 def _list_approvals_without_exact_motion() -> Iterator[Finding]:
     """Report drafts that earlier releases approved on any resolution about them, not on their exact motion."""
     entries = Entry.objects.filter(thread__kind__in=KINDS, verb="allowed").order_by("seq")
-    latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", "payload")}
+    latest = {number: json.loads(payload) for number, payload in entries.values_list("thread__number", SHOWN_PAYLOAD)}
     for model in (Contract, Payout):
         rows = model.objects.filter(revoked=False).exclude(resolution="").exclude(state="dropped").order_by("pk")
         for number, resolution in rows.values_list("thread__number", "resolution"):

@@ -19,6 +19,7 @@ class CultureConfig(AppConfig):
         from mulin.apps.culture.rules.associations import DEFAULT_REQUIREMENTS  # noqa: PLC0415
         from mulin.core.i18n import stored_titles  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
+        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
 
         policies.register_policies()
         group_posts.register_group_posts()
@@ -30,3 +31,6 @@ class CultureConfig(AppConfig):
         lessons.register_lessons()
         distances.register_distances()
         appointments.register(date_notices.STYLE)
+        # Lots were drawn from an activity's words; the rest names files.
+        drawn_from = ("culture.Activity.words", "activity_announced.words")
+        takedowns.register(self.label, takedowns.PublicTexts(untouched=(*drawn_from, "culture.Upload")))

@@ -15,7 +15,7 @@ from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obst
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
 from mulin.core.records.days import to_local_date
-from mulin.core.records.models import Entry
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
 SCHEDULE_EVENTS = ("activity_announced", "occasions_added", "occasion_moved", "occasion_cancelled")
 Span = tuple[datetime, datetime]
@@ -63,7 +63,7 @@ def _select_time_spans_on_day(spans: Mapping[int, Span], day: date) -> dict[int,
 def _load_occasion_histories(threads: set[int]) -> dict[int, _OccasionHistory]:
     found: dict[int, _OccasionHistory] = defaultdict(_OccasionHistory)
     entries = Entry.objects.filter(thread__in=threads, verb__in=SCHEDULE_EVENTS).order_by("seq")
-    for thread, seq, verb, payload in entries.values_list("thread", "seq", "verb", "payload"):
+    for thread, seq, verb, payload in entries.values_list("thread", "seq", "verb", SHOWN_PAYLOAD):
         fact = json.loads(payload)
         if verb == "occasion_cancelled":
             found[thread].set_span(fact["order"], None, seq)

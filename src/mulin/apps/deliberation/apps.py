@@ -22,6 +22,7 @@ class DeliberationConfig(AppConfig):
             news,
             personal_data,
             policies,
+            public_texts,
             retention,
             tasks,
         )
@@ -59,3 +60,4 @@ class DeliberationConfig(AppConfig):
         news.register_news()
         checks.register_checks()
         event_handlers.register_event_handlers()
+        public_texts.register_public_texts()

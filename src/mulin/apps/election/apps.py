@@ -22,6 +22,7 @@ class ElectionConfig(AppConfig):
             personal_data,
             policies,
             procedures,
+            public_texts,
             retention,
             tasks,
         )
@@ -44,3 +45,4 @@ class ElectionConfig(AppConfig):
         register_guard(self.label, scheduling.require_organiser_not_candidate)
         appointments.register(date_notices.DATE_WORDING)
         bare_names.register("election", date_notices.list_candidate_and_voter_names)
+        public_texts.register_public_texts()

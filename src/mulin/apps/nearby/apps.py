@@ -14,6 +14,7 @@ class NearbyConfig(AppConfig):
         """Register the app's policies, personal data, entry texts, news, checks and jobs."""
         from mulin.apps.nearby import checks, entry_text, news, personal_data, policies  # noqa: PLC0415
         from mulin.apps.nearby.actions import map_files, siting  # noqa: PLC0415
+        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
@@ -22,3 +23,5 @@ class NearbyConfig(AppConfig):
         checks.register_checks()
         siting.register_siting_job()
         map_files.register_map_job()
+        # A study's proof covers its question and answer.
+        takedowns.register(self.label, takedowns.PublicTexts(untouched=("nearby.Study",)))

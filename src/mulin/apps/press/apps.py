@@ -22,6 +22,7 @@ class PressConfig(AppConfig):
             news,
             personal_data,
             policies,
+            public_texts,
             search,
             tasks,
             working_methods,
@@ -45,3 +46,4 @@ class PressConfig(AppConfig):
         issue_checks.register_issue_checks()
         events.subscribe(events.ConsentWithdrawn, photos.on_consent_withdrawn)
         events.subscribe(events.FileRemoved, redaction.on_file_removed)
+        public_texts.register_public_texts()

@@ -10,7 +10,7 @@ from mulin.apps.press.models import Article, State
 from mulin.apps.press.rules import article_states
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
-from mulin.core.records.models import Entry
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 from mulin.core.refusals import Refusal
 
 CONTENT_HASH_EVENTS = ("article_published", "article_corrected", "article_hung", "article_masked")
@@ -20,7 +20,7 @@ def _verify_articles() -> Iterator[int | Finding]:
     """Compare each article's state and text with its register entries."""
     verbs: dict[int, list[str]] = defaultdict(list)
     content: dict[int, str] = {}
-    rows = Entry.objects.filter(thread__kind="article").order_by("seq").values_list("thread_id", "verb", "payload")
+    rows = Entry.objects.filter(thread__kind="article").order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
     for thread, verb, payload in rows.iterator():
         verbs[thread].append(verb)
         if verb in CONTENT_HASH_EVENTS:

@@ -10,6 +10,7 @@ from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Par
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, format_chinese_date
 from mulin.core.records.figures import find_quotable_figure
+from mulin.core.records.models import Attachment
 
 SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "来信", Kind.PRAISE: "好人好事"}
 WEIGHTS = {Kind.STORY: 7, Kind.NOTICE: 6, Kind.LETTER: 5, Kind.PRAISE: 7}
@@ -42,7 +43,9 @@ def format_block_paragraphs(block: Block) -> Iterator[str]:
 def _build_news_story_from_article(article: Article) -> Story:
     number = article.thread.number
     pictures = [block.photo for block in article.parts if isinstance(block, Picture)]
-    shown = article.photos.filter(number__in=pictures[:1]).select_related("file").first()
+    shown = (
+        article.photos.filter(number__in=pictures[:1], file__audience=Attachment.PUBLIC).select_related("file").first()
+    )
     return Story(
         key=f"article:{number}",
         section=article.section or SECTIONS.get(Kind(article.kind), DEEDS),

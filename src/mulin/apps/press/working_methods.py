@@ -17,7 +17,7 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks, entry_text
 from mulin.core.records.checks import Finding
-from mulin.core.records.models import Entry
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
@@ -54,7 +54,7 @@ def describe_working_method_entry(line: EntryData) -> tuple[str, str]:
 def _verify_working_methods() -> Iterator[int | Finding]:
     """Compare each working method's state and content with its register entries."""
     said: dict[int, list[tuple[str, str]]] = defaultdict(list)
-    rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", "payload")
+    rows = Entry.objects.filter(thread__kind=KIND).order_by("seq").values_list("thread_id", "verb", SHOWN_PAYLOAD)
     for thread, verb, payload in rows.iterator():
         said[thread].append((verb, json.loads(payload).get("content", "")))
     for method in Method.objects.select_related("thread").order_by("pk").iterator(chunk_size=500):

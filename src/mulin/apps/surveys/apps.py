@@ -21,6 +21,7 @@ class SurveysConfig(AppConfig):
         from mulin.core.i18n import stored_titles  # noqa: PLC0415
         from mulin.core.publications import priorities  # noqa: PLC0415
         from mulin.core.records import entry_text  # noqa: PLC0415
+        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
@@ -31,3 +32,6 @@ class SurveysConfig(AppConfig):
         priorities.register(self.label, list_survey_budget_results)
         stored_titles.register(yearly.TITLE, yearly.PURPOSE)
         paper_forms.register_sheet_reader("surveys", redirect_scanned_questionnaire)
+        # The sample was drawn from these.
+        drawn_from = ("surveys.Survey.seed", "survey_announced.seed", "surveys.Survey.sizes", "surveys.Survey.frame")
+        takedowns.register(self.label, takedowns.PublicTexts(untouched=(*drawn_from, "surveys.Invitation")))

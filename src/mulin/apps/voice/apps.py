@@ -28,6 +28,7 @@ class VoiceConfig(AppConfig):
             petitions,
             policies,
             profile,
+            public_texts,
             retention,
             search,
             tasks,
@@ -83,3 +84,4 @@ class VoiceConfig(AppConfig):
         register_meeting_input(self.label, pre_meeting_input.list_pre_meeting_voices)
         people.register_phone_lookup(self.label, voices.list_speakers_by_given_phone)
         entry_text.register(("voice", "matter"), timeline.describe_voice_entry)
+        public_texts.register_public_texts()

@@ -21,6 +21,7 @@ from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.location import erase_voice_location
 from mulin.apps.voice.actions.photos import delete_resident_attachments
 from mulin.apps.voice.models import CallRequest, Evaluation, Petition, Posted, Voice, VoiceLink, WeChatLink
+from mulin.apps.voice.public_texts import request_review_of_matters
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.matter import Phase
@@ -235,6 +236,7 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
     for call in calls:
         call.text, call.outcome = "", ""
         call.save(update_fields=["text", "outcome"])
+    request_review_of_matters(voices, now=now)
     for voice in voices:
         erase_voice(voice, by=by, now=now)
     list_person_wechat_links(person).delete()

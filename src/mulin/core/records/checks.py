@@ -15,7 +15,7 @@ from django.db.models import Count
 from mulin import canon
 from mulin.core.records import appendonly
 from mulin.core.records.days import build_daily_checksum_input
-from mulin.core.records.models import Chain, Day, Entry, Sealed, SealKey, Thread
+from mulin.core.records.models import SHOWN_PAYLOAD, Chain, Day, Entry, Sealed, SealKey, Thread
 from mulin.core.records.sealed_texts import compute_text_mac
 from mulin.core.records.writing import REGISTER, build_entry_hash_input
 from mulin.core.refusals import Refusal
@@ -138,9 +138,9 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
         redacted.update(json.loads(payload)["sealed"])
     keys = {str(name): bytes(key) for name, key in SealKey.objects.values_list("sealed__uuid", "secret").iterator()}
     texts = {str(name): text for name, text in Sealed.objects.values_list("uuid", "text").iterator()}
-    told = Entry.objects.filter(payload__contains='"sealed":"')
-    for row in told.values_list("seq", "thread__number", "payload", named=True).iterator():
-        for value in json.loads(row.payload).values():
+    told = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
+    for row in told.values_list("seq", "thread__number", "shown", named=True).iterator():
+        for value in json.loads(row.shown).values():
             if not (isinstance(value, dict) and "sealed" in value):
                 continue
             name = value["sealed"]

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import hashlib
 import uuid
 
 from django.db import models
+from django.db.models.functions import Coalesce
 
+from mulin import canon
 from mulin.core.records.terms import TermsField
 
 
@@ -56,6 +59,14 @@ class Chain(models.Model):
     head = models.CharField(max_length=64)
 
 
+class EntryManager(models.Manager["Entry"]):
+    """The manager of entries, which loads each one's mask with it, so that showing entries costs no more queries."""
+
+    def get_queryset(self) -> models.QuerySet[Entry]:
+        """Return the entries joined with their masks."""
+        return super().get_queryset().select_related("mask")
+
+
 class Entry(models.Model):
     """One entry of the hash-chained register, which the database refuses to change or delete.
 
@@ -72,8 +83,26 @@ class Entry(models.Model):
     previous = models.CharField(max_length=64)
     hash = models.CharField(max_length=64)
 
+    objects = EntryManager()
+
     class Meta:
         indexes = [models.Index(fields=["thread", "seq"]), models.Index(fields=["verb", "at"])]
+
+    @property
+    def shown_payload(self) -> str:
+        """Return the payload without the words that were taken down; `payload` is what the hash covers."""
+        mask: EntryMask | None = getattr(self, "mask", None)
+        return mask.payload if mask else self.payload
+
+
+class EntryMask(models.Model):
+    """The payload that is read in place of an entry's own after words in it were taken down (`core.takedowns`)."""
+
+    entry = models.OneToOneField(Entry, on_delete=models.PROTECT, related_name="mask")
+    payload = models.TextField()
+
+
+SHOWN_PAYLOAD = Coalesce("mask__payload", "payload")  # `Entry.shown_payload`, for `values_list`
 
 
 class Sealed(models.Model):
@@ -150,6 +179,11 @@ class Money(models.Model):
 
     class Meta:
         indexes = [models.Index(fields=["thread", "day"], name="money_of_thread")]
+
+    @property
+    def digest(self) -> str:
+        """Return the SHA-256 of the line's typed texts, which its entry holds in their place."""
+        return hashlib.sha256(canon.to_canonical_json([str(self.uuid), self.what, self.about]).encode()).hexdigest()
 
 
 class RetentionRule(models.Model):

@@ -6,7 +6,6 @@ skips entries of the type `VERB` when it replays the thread.
 
 from __future__ import annotations
 
-import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -18,13 +17,12 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin import canon
 from mulin.core.gate import Viewer
 from mulin.core.parsing import amounts
 from mulin.core.records import attachments, checks, entry_text, idempotency
 from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.records.models import Attachment, Entry, Money, Thread
+from mulin.core.records.models import SHOWN_PAYLOAD, Attachment, Entry, Money, Thread
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
@@ -76,7 +74,7 @@ def _build_money_payload(row: Money) -> dict[str, Any]:
         "kind": row.kind,
         "fen": row.fen,
         "day": row.day.isoformat(),
-        "words": hashlib.sha256(canon.to_canonical_json([str(row.uuid), row.what, row.about]).encode()).hexdigest(),
+        "words": row.digest,
         "receipt": row.receipt.sha256 if row.receipt else "",
         "counters": str(row.counters.uuid) if row.counters else "",
     }
@@ -196,7 +194,7 @@ def _verify_money_lines() -> Iterator[int | checks.Finding]:
     """Verify that money lines match their entries and none is missing; a redacted receipt may be absent."""
     said = {
         one["id"]: (number, one)
-        for number, payload in Entry.objects.filter(verb=VERB).values_list("thread__number", "payload").iterator()
+        for number, payload in Entry.objects.filter(verb=VERB).values_list("thread__number", SHOWN_PAYLOAD).iterator()
         for one in json.loads(payload)["lines"]
     }
     redactions = Entry.objects.filter(verb="redacted").values_list("payload", flat=True)

@@ -8,6 +8,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime
+from functools import cache
 from itertools import groupby
 from operator import itemgetter
 from typing import Any
@@ -17,14 +18,13 @@ from django.db.models import QuerySet
 
 from mulin import canon
 from mulin.core.gate import Viewer
-from mulin.core.records.models import Chain, Entry, Thread
+from mulin.core.records.models import SHOWN_PAYLOAD, Chain, Entry, Thread
 from mulin.core.records.numbering import allocate_register_number, allocate_register_numbers
 
 REGISTER = "register"
 DAY_CORRECTED = "day_corrected"
 
 # Every action runs these queries, so they are built once; each use filters a copy.
-_ENTRY_ROWS = Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", "payload")
 _HEAD = Chain.objects.filter(name=REGISTER)
 _LOCKED_HEAD = _HEAD.select_for_update().values_list("seq", "head")
 
@@ -221,14 +221,14 @@ def write_to_register(
 
 
 def parse_entry_rows(entries: Iterable[Entry]) -> list[EntryData]:
-    """Convert entry rows to plain values as they were written, without applying date corrections."""
-    return [EntryData(row.verb, row.actor, row.on_behalf_of, row.at, json.loads(row.payload)) for row in entries]
+    """Convert entry rows to plain values, without words that were taken down and without date corrections."""
+    return [EntryData(row.verb, row.actor, row.on_behalf_of, row.at, json.loads(row.shown_payload)) for row in entries]
 
 
 def group_entries_by_thread(entries: QuerySet[Entry]) -> Iterator[tuple[int, list[EntryData]]]:
     """Yield each thread's primary key and its corrected entries, oldest first, for replaying many threads."""
     rows = entries.order_by("thread_id", "seq").values_list(
-        "thread_id", "verb", "actor", "on_behalf_of", "at", "payload"
+        "thread_id", "verb", "actor", "on_behalf_of", "at", SHOWN_PAYLOAD
     )
     for thread_id, thread_rows in groupby(rows.iterator(chunk_size=2000), key=itemgetter(0)):
         thread_entries = [
@@ -238,9 +238,15 @@ def group_entries_by_thread(entries: QuerySet[Entry]) -> Iterator[tuple[int, lis
         yield thread_id, apply_date_corrections(thread_entries)
 
 
+@cache
+def _get_entry_rows() -> QuerySet[Entry, tuple[str, str, str, datetime, str]]:
+    """Return the query that every action runs, built once; not at import, since its join needs all models loaded."""
+    return Entry.objects.order_by("seq").values_list("verb", "actor", "on_behalf_of", "at", SHOWN_PAYLOAD)
+
+
 def load_thread_entries(thread: Thread) -> list[EntryData]:
     """Return all register entries of a thread, oldest first, with corrected dates in place."""
-    rows = _ENTRY_ROWS.filter(thread_id=thread.pk)
+    rows = _get_entry_rows().filter(thread_id=thread.pk)
     return apply_date_corrections(
         [
             EntryData(event_type, actor, on_behalf_of, at, json.loads(payload))

@@ -29,7 +29,7 @@ def _find_pending_resolution(row: motions.Draft) -> Thread | None:
     waiting = Entry.objects.filter(thread__kind="resolution", thread__state__in=("passed", "posted"))
     about = waiting.filter(verb="resolution_passed", payload__contains=row.thread.number)
     for entry in about.select_related("thread").order_by("-seq"):
-        if motions.matches_draft_motion(row, json.loads(entry.payload)["text"]):
+        if motions.matches_draft_motion(row, json.loads(entry.shown_payload)["text"]):
             return entry.thread
     return None
 

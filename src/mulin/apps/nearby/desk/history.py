@@ -45,7 +45,7 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
         text, tone = (
-            _describe_facility_history_detail(fact, json.loads(entry.payload)),
+            _describe_facility_history_detail(fact, json.loads(entry.shown_payload)),
             "gold" if fact == "what" else "",
         )
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))

@@ -5,6 +5,7 @@ A PDF holds a caption as glyphs and again as alternative text, so a printed issu
 
 from __future__ import annotations
 
+import json
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
@@ -32,8 +33,11 @@ from mulin.core.events import FileRemoved
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.place_entries import write_place_register_entries
+from mulin.core.places.queries import get_community_path
 from mulin.core.records import attachments
 from mulin.core.records.locking import lock_row
+from mulin.core.takedowns.masking import Rewrite, rewrite_value
+from mulin.core.takedowns.registry import TextChange
 from mulin.engines.typeset import BadSheet, NoFont
 from mulin.engines.typeset.newspaper import Layout, fit_to_fewest_pages, render_issue_pdf, render_issue_pngs
 
@@ -70,6 +74,54 @@ def redact_newspaper_issues(
         elif pieces != issue.pieces:
             issue.content = issue_composition.dump_newspaper_pieces(pieces)
             _recall_printed_newspaper_issue(issue, now)
+
+
+def _choose_rewrite(change: TextChange, key: str) -> Rewrite:
+    """Return how a take-down changes a piece: fully if it is about the thread, else only where it quotes it."""
+    return change.rewrite if key.partition(":")[2] in change.numbers else change.rewrite_copy
+
+
+def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite: Rewrite) -> bool:
+    """Rewrite and save text columns, cutting what no longer fits; return whether any changed."""
+    changed_fields = []
+    for name in fields:
+        text = rewrite_value(getattr(row, name), rewrite)
+        if text != getattr(row, name):
+            setattr(row, name, text[: getattr(row._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
+            changed_fields.append(name)
+    if changed_fields:
+        row.save(update_fields=changed_fields)
+    return bool(changed_fields)
+
+
+def rewrite_newspaper_issues(change: TextChange) -> None:
+    """Carry a take-down, or its way back, into the community's issues; a printed one that changes is set anew."""
+    issues = Issue.objects.filter(place_path__startswith=get_community_path(change.place_path))
+    for uuid in list(issues.order_by("pk").values_list("uuid", flat=True)):
+        issue = lock_row(Issue, "place", uuid=uuid)
+        if issue is None:
+            continue
+
+        changed_slots = [
+            slot
+            for slot in issue.slots.all()
+            if _rewrite_row_texts(slot, SLOT_TEXTS, _choose_rewrite(change, slot.key))
+        ]
+        for correction in Correction.objects.filter(issue=issue):
+            _rewrite_row_texts(correction, ["text"], _choose_rewrite(change, correction.key))
+
+        written_pieces = json.loads(issue.content)
+        rewritten = [rewrite_value(piece, _choose_rewrite(change, piece["key"])) for piece in written_pieces]
+        pieces = [
+            replace(piece, photo=None) if piece.photo and piece.photo.file in change.hidden_files else piece
+            for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten))
+        ]
+        if issue.printed_at is None:
+            if changed_slots or pieces != issue.pieces:
+                request_new_newspaper_layout(issue, by=SYSTEM, now=change.now)
+        elif pieces != issue.pieces:
+            issue.content = issue_composition.dump_newspaper_pieces(pieces)
+            _recall_printed_newspaper_issue(issue, change.now)
 
 
 def _redo_printed_newspaper_layout(issue: Issue, pages: int, then: datetime) -> Layout:

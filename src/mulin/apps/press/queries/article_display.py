@@ -18,6 +18,7 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES, get_community_title
 from mulin.core.records import figures
+from mulin.core.records.models import Attachment
 
 FIGURE_CACHE_SECONDS, MAX_SECTIONS, MAX_RELATED_ARTICLES = 60, 12, 3
 
@@ -73,7 +74,9 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
 
 def build_article_display_blocks(article: Article) -> list[DisplayBlock]:
     """Return an article's blocks ready for display, skipping photos that were removed."""
-    photos = {photo.number: photo for photo in article.photos.select_related("file")}
+    photos = {
+        photo.number: photo for photo in article.photos.filter(file__audience=Attachment.PUBLIC).select_related("file")
+    }
     found = []
     for block in article.parts:
         if isinstance(block, Picture):
@@ -123,5 +126,6 @@ def build_text_only_blocks(article: Article) -> list[DisplayBlock]:
 def get_first_photo_per_article(articles: Sequence[Article]) -> dict[int, Photo]:
     """Return the first photo shown in each article, keyed by the article's id."""
     wanted = {row.pk: next((block.photo for block in row.parts if isinstance(block, Picture)), 0) for row in articles}
-    rows = Photo.objects.filter(article__in=[key for key, number in wanted.items() if number]).select_related("file")
+    public_photos = Photo.objects.filter(file__audience=Attachment.PUBLIC).select_related("file")
+    rows = public_photos.filter(article__in=[key for key, number in wanted.items() if number])
     return {row.article_id: row for row in rows if row.article_id and row.number == wanted[row.article_id]}

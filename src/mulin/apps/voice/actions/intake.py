@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.locking import (
 from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
+from mulin.apps.voice.public_texts import request_review_of_matters
 from mulin.apps.voice.queries.corrections import list_sealed_correction_texts
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
@@ -376,6 +377,7 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
                 erase_sealed_text(row, now=now)
             WeChatLink.erase_for_voice(voice)
             Posted.erase_for_voice(voice)
+            request_review_of_matters([voice], now=now)
             delete_resident_attachments(voice, by=by, now=now)
         speakers.refresh_matter_evaluators([voice], writer)
     return voice

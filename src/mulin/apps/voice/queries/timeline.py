@@ -317,6 +317,7 @@ AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # nobody decides these
     "missed": lambda: _("按时限"),
     "speakers_marked": lambda: _("按人数算"),
 }
+WORDING_EVENT_TYPES = frozenset({"opened", "edited"})
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
@@ -353,6 +354,10 @@ def _describe_actor_for_unit(line: EntryData, told: dict[str, str], worker: str)
     return _("%(unit)s（%(said)s %(at)s 说的，%(worker)s代记）") % names
 
 
+# The register keeps these, but they are no steps of the matter.
+_REGISTER_ONLY_EVENT_TYPES = frozenset({"recording_converted", "judgement_completed"})
+
+
 def build_thread_history(thread: Thread, *, private: bool = False, unabridged: bool = False) -> list[HistoryLine]:
     """Return a thread's history lines, oldest first, in four queries for any length.
 
@@ -366,16 +371,18 @@ def build_thread_history(thread: Thread, *, private: bool = False, unabridged: b
     relayed = [line.payload["relayed"]["by"] for line in lines if "relayed" in line.payload]
     told = get_public_actor_names(ref for line in lines for ref in (line.actor, line.on_behalf_of, *relayed) if ref)
     undone = find_undone_entries(lines)
+    last_wording = next((line for line in reversed(lines) if line.verb in WORDING_EVENT_TYPES), None)
     result = []
     for position, line in corrections.iter_standing_entries(lines):
         row = rows[position]
         if line.verb not in _DESCRIBERS or (line.verb in PRIVATE and not (private or unabridged)):
             continue
-        if line.verb == "recording_converted":  # only the register says it: it is no step of the matter
+        if row.seq in undone or line.verb in _REGISTER_ONLY_EVENT_TYPES:
             continue
-        if row.seq in undone or line.verb == "judgement_completed":  # the register keeps them; they are no steps
-            continue
+
         what, text = describe_voice_entry(line)
+        if line.verb in WORDING_EVENT_TYPES and line is not last_wording:
+            text = ""  # a title is often changed because it should not have been public
         who = told.get(line.actor) or get_resident_label(line)
         if line.verb in AUTOMATIC_ACTOR_LABELS:
             who = AUTOMATIC_ACTOR_LABELS[line.verb]()

@@ -1,0 +1,45 @@
+"""What take-downs must know of reports and matters, and the check of public texts that follows an erasure."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from datetime import datetime
+
+from django.db.models import F, Q
+
+from mulin.apps.voice.models import Matter, Voice, VoiceLink
+from mulin.core.records.models import Sealed, Thread
+from mulin.core.takedowns import registry
+from mulin.core.takedowns.actions import request_text_review
+
+
+def _list_quoted_voices(thread: Thread) -> Iterator[tuple[Voice, Sealed]]:
+    """Yield the reports of a matter whose speakers agreed to be quoted, with their words."""
+    voices = Voice.objects.filter(
+        links__matter__thread=thread, links__undone_at__isnull=True, words_public=True, words__shredded_at=None
+    )
+    for voice in voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk"):
+        yield voice, voice.words
+
+
+def _outdate_open_forms(change: registry.TextChange) -> None:
+    """Make a form that was opened before a take-down ask again, since it still holds the old wording."""
+    Matter.objects.filter(thread__number__in=change.numbers).update(version=F("version") + 1)
+
+
+def request_review_of_matters(voices: Collection[Voice], *, now: datetime) -> None:
+    """Make a task to check the public texts of every matter that these reports are or were part of."""
+    matters = VoiceLink.objects.filter(voice__in=voices).values("matter__thread")
+    own_threads = [voice.thread_id for voice in voices]
+    request_text_review(Thread.objects.filter(Q(pk__in=matters) | Q(pk__in=own_threads), kind="matter"), now=now)
+
+
+def register_public_texts() -> None:
+    registry.register(
+        "voice",
+        registry.PublicTexts(
+            untouched=("voice.Voice", "voice.CallRequest", "voice.Matter.category", "voice.Decision"),
+            quotes=_list_quoted_voices,
+            rewrite_copies=_outdate_open_forms,
+        ),
+    )

@@ -1,0 +1,301 @@
+"""Taking down words and photos, restoring them, and the check of public texts after an erasure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Sequence
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django.http import Http404
+from django.utils.translation import gettext as _
+
+from mulin import canon
+from mulin.core import gate
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.places.models import Place
+from mulin.core.places.place_entries import write_place_register_entries
+from mulin.core.places.queries import find_community_of_path, find_subdistrict
+from mulin.core.records import idempotency
+from mulin.core.records.models import Attachment, Sealed, Thread
+from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+from mulin.core.takedowns import policies, texts
+from mulin.core.takedowns.masking import PLACEHOLDER, Masker, Rewrite, restore_words
+from mulin.core.takedowns.models import Ground, Takedown, TextReview
+from mulin.core.takedowns.registry import TextChange
+from mulin.core.takedowns.rewriting import rewrite_copies, rewrite_thread_texts
+from mulin.core.takedowns.texts import PublicText, ThreadTexts
+
+KIND = "takedown"
+TAKEN_DOWN = "taken_down"
+RESTORED = "takedown_restored"
+
+SHORTEST_WORDS = 2
+SHORTEST_QUOTED_TEXT = 6  # a shorter text, say 已修好, is not looked for inside others
+COPY_PREFIX = 12  # characters by which another thread's copy of a text is recognised
+# A day, a time, a sum or a small count, in figures.
+DATE_OR_COUNT = re.compile(
+    r"\d{4}-\d\d?-\d\d?|(\d{1,4}\s*[年月日号点时分:：]\s*)+\d{0,2}(前|以前)?|\d{1,5}(\.\d+)?\s*(票|人|户|位|天|次|元|万元|%)"
+)
+
+
+def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
+    """Return the place whose office the viewer acts for: the thread's community, or the sub-district."""
+    community = find_community_of_path(thread.place_path)
+    office = find_subdistrict() if community is None or viewer.can(policies.OFFICE, thread.place_path) else community
+    if office is None:
+        raise Http404
+    return office
+
+
+def _record_entry(takedown: Takedown, verb: str, facts: dict[str, Any], *, by: Viewer, now: datetime) -> None:
+    # The entry goes on a thread of the office, so that no app's rules meet a verb they do not know.
+    office = _find_acting_office(by, takedown.thread)
+    with write_place_register_entries(office.path, kind=KIND, title="隐去记录", by=by, now=now) as entries:
+        entries.add_entry(verb, takedown=takedown.pk, number=takedown.thread.number, office_name=office.name, **facts)
+
+
+def _require_hideable_words(masker: Masker, public_texts: Sequence[PublicText], asked: Iterable[str]) -> None:
+    """Refuse words that stand nowhere, and those whose loss would hide a date, a count or a decision."""
+    for words in asked:
+        if len(words) < SHORTEST_WORDS:
+            raise Refusal(_("请至少写两个字，免得把别的字也隐去了。"))
+        if "隐去" in PLACEHOLDER.sub("", words) and not any(words == public.text for public in public_texts):
+            raise Refusal(_("这几个字已经隐去了。"))
+        if DATE_OR_COUNT.fullmatch(words):
+            raise Refusal(_("“%(words)s”是日期或数目，不能隐去。写错了请更正。") % {"words": words})
+
+        finder = Masker(0, words=[words], limits={})
+        if not any(finder.find_spans(public.text) for public in public_texts):
+            raise Refusal(_("公开的文字里没有“%(words)s”，可能已经隐去了。请照原文写。") % {"words": words[:40]})
+
+    for public in public_texts:
+        hidden_length = sum(end - start for start, end in masker.find_spans(public.text))
+        if public.is_decision and hidden_length * 2 > len(public.text):
+            raise Refusal(_("会议的结果和决定不能整段隐去。请只写出其中要隐去的字。"))
+
+
+def _require_impartial_office(
+    viewer: Viewer, thread: Thread, masker: Masker, public_texts: Sequence[PublicText]
+) -> None:
+    """Refuse a community that would strike residents' words about its own work as abuse or as a wrong file."""
+    if viewer.can(policies.OFFICE, thread.place_path) or not thread.holder_ref:
+        return
+    is_own_work = thread.holder_ref in viewer.groups or (
+        Group.objects.filter(uuid=thread.holder_ref, kind=GroupKind.COMMITTEE).exists()
+    )
+    if is_own_work and any(public.is_quote and masker.find_spans(public.text) for public in public_texts):
+        raise Refusal(_("这件事由社区自己办，居民的原话只能因个人信息隐去。有辱骂的，请街道办来隐去。"))
+
+
+def _list_column_limits(stored: ThreadTexts) -> dict[str, int]:
+    """Return, for each value of a column with a greatest length, the smallest such length."""
+    limits: dict[str, int] = {}
+    for column in stored.columns:
+        if limit := column.field.max_length:
+            limits[column.value] = min(limit, limits.get(column.value, limit))
+    return limits
+
+
+def _hide(
+    thread: Thread,
+    *,
+    words: Sequence[str],
+    whole_texts: Collection[str],
+    photos: Collection[Attachment],
+    ground: Ground,
+    checked: bool,
+    by: Viewer,
+    now: datetime,
+) -> Takedown | None:
+    """Hide words and photos in a thread and its copies; None if none was public. Needs a transaction."""
+    own_threads = texts.list_own_threads(thread)
+    related_threads = texts.list_related_threads(own_threads)
+    own_ids = {own.pk for own in own_threads}
+    stored = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
+    public_texts = texts.list_public_texts(stored, own_ids)
+
+    finder = Masker(0, words=words, whole_texts=whole_texts, limits={})
+    if checked:
+        _require_hideable_words(finder, public_texts, [*words, *whole_texts])
+        if ground != Ground.PERSONAL_DATA:
+            _require_impartial_office(by, thread, finder, public_texts)
+    beginnings = {public.text[:COPY_PREFIX] for public in public_texts if finder.find_spans(public.text)}
+    # The same picture may have been put on an article too.
+    same_photos = Attachment.objects.filter(sha256__in=[photo.sha256 for photo in photos], audience=Attachment.PUBLIC)
+    if not checked:
+        same_photos = same_photos.filter(pk__in=[photo.pk for photo in photos])
+    hidden_photos = list(same_photos)
+    if not beginnings and not hidden_photos:
+        return None
+
+    takedown = Takedown.objects.create(
+        thread=thread,
+        ground=ground,
+        office=_find_acting_office(by, thread),
+        photo_count=len({photo.sha256 for photo in hidden_photos}),
+        by=by.ref,
+        at=now,
+    )
+    masker = Masker(takedown.pk, words=words, whole_texts=whole_texts, limits=_list_column_limits(stored))
+
+    def mask_copy(text: str) -> str:
+        return masker.mask(text) if any(beginning in text for beginning in beginnings) else text
+
+    def get_rewrite(thread_id: int) -> Rewrite:
+        return masker.mask if thread_id in own_ids else mask_copy
+
+    result = rewrite_thread_texts([*own_threads, *related_threads], stored, get_rewrite, now=now)
+    Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
+    change = TextChange(
+        numbers={own.number for own in own_threads},
+        place_path=thread.place_path,
+        rewrite=masker.mask,
+        rewrite_copy=mask_copy,
+        hidden_files=[str(photo.uuid) for photo in hidden_photos],
+        now=now,
+    )
+    rewrite_copies(change, [related.number for related in related_threads])
+
+    facts: dict[str, Any] = {"ground": str(ground), "photos": takedown.photo_count, "masks": result.masks}
+    if masker.placeholders:
+        takedown.words, facts["words"] = store_sealed_text(canon.to_canonical_json(masker.words_by_placeholder))
+        takedown.save(update_fields=["words"])
+    takedown.affected_threads.set({thread.pk, *result.thread_ids, *(photo.thread_id for photo in hidden_photos)})
+    takedown.quotes.set(result.quotes)
+    takedown.photos.set(hidden_photos)
+    _record_entry(takedown, TAKEN_DOWN, facts, by=by, now=now)
+    return takedown
+
+
+def take_down(
+    *,
+    number: str,
+    ground: Ground,
+    words: Sequence[str] = (),
+    whole_texts: Sequence[str] = (),
+    photos: Collection[str] = (),
+    by: Viewer,
+    now: datetime,
+    key: str = "",
+) -> Takedown:
+    """Take down words, whole texts and photos (by uuid) from everything public of a thread, earlier versions too."""
+    thread = Thread.objects.filter(number=number).first()
+    if thread is None or ground not in policies.list_allowed_grounds(by, thread):
+        raise Http404
+
+    with write_to_register(by=by, now=now):
+        if earlier_result := idempotency.claim_form_token(key, now=now):
+            return Takedown.objects.get(pk=earlier_result)
+
+        takedown = _hide(
+            thread,
+            words=[*words, *(text for text in whole_texts if len(text) >= SHORTEST_QUOTED_TEXT)],
+            whole_texts=whole_texts,
+            photos=list(texts.list_public_photos(texts.list_own_threads(thread)).filter(uuid__in=photos)),
+            ground=ground,
+            checked=True,
+            by=by,
+            now=now,
+        )
+        if takedown is None:
+            raise Refusal(_("没有可以隐去的内容，可能同事刚办过。请看最新情况。"))
+        idempotency.store_form_token_result(key, str(takedown.pk))
+        return takedown
+
+
+def take_down_replaced(
+    thread: Thread, *, whole_texts: Collection[str] = (), photos: Collection[Attachment] = (), by: Viewer, now: datetime
+) -> Takedown | None:
+    """Stop showing texts and photos that a correction has replaced; the caller has checked the permission.
+
+    Call it after the correction's rows are saved. A text is hidden only where it is the whole value, so a new
+    version that repeats the old one stays. Returns None if nothing of it was public.
+    """
+    with write_to_register(by=by, now=now):
+        return _hide(
+            thread,
+            words=(),
+            whole_texts=whole_texts,
+            photos=photos,
+            ground=Ground.WRONG_FILE,
+            checked=False,
+            by=by,
+            now=now,
+        )
+
+
+def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None:
+    if takedown.is_erased:
+        raise Refusal(_("这些字已经应本人要求删除，不能恢复。"))
+
+    later_takedowns = Takedown.objects.filter(thread__in=threads, pk__gt=takedown.pk, restored_at=None)
+    for later in later_takedowns.select_related("words"):
+        covered_placeholders = PLACEHOLDER.findall("".join(later.words_by_placeholder.values()))
+        if takedown.words_by_placeholder.keys() & covered_placeholders:
+            raise Refusal(_("这段文字后来又隐去过一次。请先恢复第 %(n)s 号。") % {"n": later.pk})
+
+
+def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedown:
+    """Make public again what a take-down hid, also in the copies made since; a second press changes nothing."""
+    with write_to_register(by=by, now=now):
+        rows = Takedown.objects.select_for_update(of=["self"]).select_related("thread", "office", "words")
+        takedown = gate.get_visible_or_404(rows, by, "read", pk=takedown_id)
+        gate.require_permission(by, "restore", takedown)
+        if takedown.restored_at is not None:
+            return takedown
+
+        own_threads = texts.list_own_threads(takedown.thread)
+        affected_threads = list({*own_threads, *takedown.affected_threads.all()})
+        threads = [*affected_threads, *texts.list_related_threads(affected_threads)]
+        stored = texts.load_thread_texts(threads, lock=True, private_too=True)
+        _require_restorable(takedown, threads)
+
+        # Words whose speaker has withdrawn her consent meanwhile are no longer among the public ones.
+        loaded_quotes = {column.row.pk for column in stored.columns if isinstance(column.row, Sealed)}
+        for words in takedown.quotes.exclude(pk__in=loaded_quotes):
+            stored.columns.append(texts.build_quote_column(takedown.thread_id, words, texts.find_quote_owner(words)))
+
+        rewrite = partial(restore_words, words_by_placeholder=takedown.words_by_placeholder)
+        result = rewrite_thread_texts(threads, stored, lambda _thread_id: rewrite, now=now)
+        takedown.photos.update(audience=Attachment.PUBLIC)
+        numbers = {thread.number for thread in threads}
+        rewrite_copies(TextChange(numbers, takedown.thread.place_path, rewrite, rewrite, (), now), ())
+
+        takedown.restored_by = by.ref
+        takedown.restored_at = now
+        takedown.save(update_fields=["restored_by", "restored_at"])
+        _record_entry(takedown, RESTORED, {"masks": result.masks}, by=by, now=now)
+        return takedown
+
+
+def on_text_erased(erased: Sealed) -> None:
+    """Erase the words that were cut from a resident's own words when these are erased."""
+    now = erased.shredded_at
+    for takedown in Takedown.objects.filter(quotes=erased, words__shredded_at=None).select_related("words", "office"):
+        if takedown.words is None or now is None:
+            continue
+        with write_place_register_entries(
+            takedown.office.path, kind=KIND, title="隐去记录", by=SYSTEM, now=now
+        ) as entries:
+            entries.add_entry("redacted", sealed=[str(takedown.words.uuid)])
+            erase_sealed_text(takedown.words, now=now)
+
+
+def request_text_review(threads: Iterable[Thread], *, now: datetime) -> None:
+    """Make a task to check the public texts of each thread, unless it has one already."""
+    for thread in threads:
+        if not TextReview.objects.filter(thread=thread, done_at=None).exists():
+            TextReview.objects.create(thread=thread, asked_at=now)
+
+
+def finish_text_review(*, number: str, by: Viewer, now: datetime) -> None:
+    """Record that a thread's public texts were checked after an erasure, which ends the task."""
+    thread = Thread.objects.filter(number=number).first()
+    if thread is None or not policies.list_allowed_grounds(by, thread):
+        raise Http404
+    TextReview.objects.filter(thread=thread, done_at=None).update(done_by=by.ref, done_at=now)

@@ -1,0 +1,47 @@
+"""The check of `mulin verify` that masks hide only typed words, and only as the register says."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+
+from mulin.core.records import checks
+from mulin.core.records.checks import Finding
+from mulin.core.records.models import Entry, EntryMask
+from mulin.core.takedowns.actions import KIND, RESTORED, TAKEN_DOWN
+from mulin.core.takedowns.masking import differs_only_in_text
+from mulin.core.takedowns.models import Takedown
+from mulin.core.takedowns.rewriting import compute_sha256
+
+
+def _verify_takedowns() -> Iterator[int | Finding]:
+    """Compare every mask and every take-down in force with the entries that record them."""
+    recorded_masks: dict[str, str] = {}
+    recorded_grounds: dict[int, str] = {}
+    entries = Entry.objects.filter(thread__kind=KIND, verb__in=(TAKEN_DOWN, RESTORED)).order_by("seq")
+    for verb, payload in entries.values_list("verb", "payload"):
+        facts = json.loads(payload)
+        recorded_masks |= facts["masks"]
+        if verb == TAKEN_DOWN:
+            recorded_grounds[facts["takedown"]] = facts["ground"]
+        else:
+            recorded_grounds.pop(facts["takedown"], None)
+
+    for mask in EntryMask.objects.select_related("entry__thread").iterator():
+        entry = mask.entry
+        if recorded_masks.pop(str(entry.seq), "") != compute_sha256(mask.payload):
+            yield Finding(entry.thread.number, f"第 {entry.seq} 条显示的内容和隐去记录对不上")
+        elif not differs_only_in_text(json.loads(entry.payload), json.loads(mask.payload)):
+            yield Finding(entry.thread.number, f"第 {entry.seq} 条被隐去的不只是文字")
+        yield 1
+    for seq, digest in recorded_masks.items():
+        if digest:
+            yield Finding(f"#{seq}", f"第 {seq} 条隐去的字又露出来了，却没有恢复的记录")
+
+    grounds = dict(Takedown.objects.filter(restored_at=None).values_list("pk", "ground"))
+    for number in sorted({number for number, _ground in grounds.items() ^ recorded_grounds.items()}):
+        yield Finding("隐去记录", f"第 {number} 号隐去记录和台账对不上")
+
+
+def register_checks() -> None:
+    checks.register(checks.Check("隐去记录", EntryMask.objects.count, _verify_takedowns))

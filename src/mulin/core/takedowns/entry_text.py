@@ -1,0 +1,37 @@
+"""The sentences of take-downs in the public register and on public pages."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+
+from mulin.core.places.queries import NAMES
+from mulin.core.records import entry_text
+from mulin.core.records.writing import EntryData
+from mulin.core.takedowns.actions import KIND, RESTORED, TAKEN_DOWN
+from mulin.core.takedowns.models import Ground
+
+
+def describe_hidden_content(*, has_words: bool, has_photos: bool) -> str:
+    """Return what a take-down hid, as the object of a sentence."""
+    if has_words and has_photos:
+        return _("部分文字和照片")
+    return _("部分文字") if has_words else _("照片或文件")
+
+
+def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
+    """Return the sentence of a take-down's entry, which names the office, the thread and the ground."""
+    if line.verb not in {TAKEN_DOWN, RESTORED}:
+        return _("应本人要求，原话已删除"), ""
+
+    facts = line.payload
+    parts = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
+    if line.verb == RESTORED:
+        return _("%(office)s恢复了 %(number)s 里隐去的内容") % parts, ""
+
+    parts["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
+    parts["ground"] = str(Ground(facts["ground"]).label)
+    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % parts, ""
+
+
+def register_entry_text() -> None:
+    entry_text.register((KIND,), describe_takedown_entry)

@@ -1,0 +1,126 @@
+"""The forms with which staff take down and restore."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from django import forms
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.forms.fields import TokenForm
+from mulin.core.i18n.language import format_short_date
+from mulin.core.records.days import to_local_date
+from mulin.core.records.entry_text import describe_entry
+from mulin.core.records.models import Attachment
+from mulin.core.records.writing import parse_entry_rows
+from mulin.core.takedowns.masking import PLACEHOLDER
+from mulin.core.takedowns.models import Ground
+from mulin.core.takedowns.rewriting import compute_sha256
+from mulin.core.takedowns.texts import PublicText
+
+MOST_LINES = 20
+
+
+def _describe_source(public: PublicText) -> str:
+    """Return the heading under which a text is listed: the step that published it, and its day."""
+    if public.is_quote:
+        return gettext("公开的原话")
+    if public.entry is None:
+        return gettext("页面上的文字")
+    (line,) = parse_entry_rows([public.entry])
+    return f"{format_short_date(to_local_date(line.at))} · {describe_entry(public.entry.thread.kind, line)[0]}"
+
+
+def _render_photo_label(photo: Attachment, position: int) -> str:
+    url = reverse("photo", args=[photo.uuid])
+    name = photo.caption or gettext("第 %(n)s 个文件") % {"n": position}
+    if photo.content_type == "image/jpeg":
+        return format_html('<img class="takedown__photo" src="{}" alt="" loading="lazy">{}', url, name)
+    return format_html('<a href="{}">{} (PDF)</a>', url, name)
+
+
+class TakedownForm(TokenForm):
+    """The form for what to hide of one thread, and why."""
+
+    words = forms.CharField(
+        label=_("要隐去的字"),
+        required=False,
+        max_length=2000,
+        help_text=_("比如一个姓名或电话，一行写一个。下面各段里凡是有这几个字的地方都会隐去，早先的版本也算。"),
+        widget=forms.Textarea(attrs={"rows": 2, "autocomplete": "off"}),
+    )
+    texts = forms.MultipleChoiceField(
+        label=_("或者整段隐去"),
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+        error_messages={"invalid_choice": _("您勾的那一段刚刚变了。请看最新的内容，再勾一次。")},
+    )
+    photos = forms.MultipleChoiceField(
+        label=_("要隐去的照片或文件"),
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+        error_messages={"invalid_choice": _("您勾的照片已经不公开了。")},
+    )
+    ground = forms.TypedChoiceField(
+        label=_("隐去的理由"), coerce=Ground, initial=Ground.PERSONAL_DATA, widget=forms.RadioSelect
+    )
+
+    def __init__(
+        self,
+        *args: Any,
+        public_texts: Sequence[PublicText],
+        public_photos: Sequence[Attachment],
+        grounds: Sequence[Ground],
+    ) -> None:
+        super().__init__(*args)
+        # A text is named by its digest, so that a tick never lands on another text after a colleague's change.
+        self._texts_by_digest: dict[str, str] = {}
+        groups: dict[str, list[tuple[str, str]]] = {}
+        for public in public_texts:
+            if not PLACEHOLDER.fullmatch(public.text):
+                digest = compute_sha256(public.text)[:16]
+                self._texts_by_digest[digest] = public.text
+                groups.setdefault(_describe_source(public), []).append((digest, public.text))
+
+        choices: dict[str, list[Any]] = {
+            "texts": list(groups.items()),
+            "photos": [
+                (str(photo.uuid), _render_photo_label(photo, position))
+                for position, photo in enumerate(public_photos, start=1)
+            ],
+            "ground": [(ground.value, ground.label) for ground in grounds],
+        }
+        for name, options in choices.items():
+            if options:
+                self.fields[name].choices = options  # type: ignore[attr-defined]
+            else:
+                del self.fields[name]
+        if len(grounds) == 1:
+            self.fields["ground"].help_text = _("因辱骂或传错内容要隐去的，请找社区书记或街道办。")
+
+    def clean_words(self) -> list[str]:
+        """Return the different lines that were typed."""
+        lines = list(dict.fromkeys(line.strip() for line in self.cleaned_data["words"].splitlines() if line.strip()))
+        if len(lines) > MOST_LINES:
+            raise forms.ValidationError(_("一次最多写 %(n)s 行。"), params={"n": MOST_LINES})
+        return lines
+
+    def clean_texts(self) -> list[str]:
+        """Return the ticked texts themselves."""
+        return [self._texts_by_digest[digest] for digest in self.cleaned_data["texts"]]
+
+    def clean(self) -> dict[str, Any]:
+        """Require something to hide."""
+        if not self.errors and not any(self.cleaned_data.get(name) for name in ("words", "texts", "photos")):
+            self.add_error("words", _("请写要隐去的字，或者勾一段文字、一张照片。"))
+        return self.cleaned_data
+
+
+class RestoreForm(forms.Form):
+    """The button that restores one take-down."""
+
+    takedown = forms.IntegerField(min_value=1, max_value=2**31, widget=forms.HiddenInput)

@@ -1,0 +1,224 @@
+"""Replacing words by placeholders, and placeholders by words, in texts and in JSON; no database."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import Any
+
+from mulin import canon
+
+Rewrite = Callable[[str], str]
+
+PLACEHOLDER = re.compile(r"〔已隐去\d+(?:-\d+)?〕")
+DIGEST = re.compile(r"[0-9a-f]{64}")
+SHORTEST_EXCERPT = 8  # characters by which the shortened copy of a text is recognised
+ELLIPSES = ("…", "...")
+
+_ISO_TIME = re.compile(r"\d{4}-\d\d-\d\d([T ][\d:.+Z-]+)?")
+_LONG_NUMBER = re.compile(r"\+?\d[\d -]{5,20}[\dXx]")
+_CODE = re.compile(r"[a-z0-9_.:+-]+|[A-Z0-9]+(-[A-Z0-9]+)+|([\w-]+/)+|(\w+:[0-9a-f-]{36} ?)+", re.ASCII)
+# Payload keys that say who answers for something and under which rules.
+_FIXED_KEY = re.compile(r".+_name|unit|procedure|terms|seal")
+
+
+def format_placeholder(number: int, spelling: int = 1) -> str:
+    """Return what stands in place of hidden words; each different wording of one take-down has its own.
+
+    >>> format_placeholder(17), format_placeholder(17, 2)
+    ('〔已隐去17〕', '〔已隐去17-2〕')
+    """
+    return f"〔已隐去{number}〕" if spelling == 1 else f"〔已隐去{number}-{spelling}〕"
+
+
+def is_typed_text(value: str) -> bool:
+    """Return whether a stored string is something a person wrote, and not a code, a date or a reference.
+
+    >>> [is_typed_text(value) for value in ("灯不亮", "13800138000", "solved", "2026-11-24", "GH-2026-0001-7")]
+    [True, True, False, False, False]
+    """
+    if not value.strip() or _ISO_TIME.fullmatch(value):
+        return False
+    return bool(_LONG_NUMBER.fullmatch(value)) or not _CODE.fullmatch(value)
+
+
+def _parse_json_container(value: str) -> list[Any] | dict[str, Any] | None:
+    """Return the list or object that a string holds as JSON, as an article's blocks do, or None."""
+    if not value.startswith(("[", "{")):
+        return None
+    try:
+        container: list[Any] | dict[str, Any] = json.loads(value)
+        canon.to_canonical_json(container)
+    except (ValueError, RecursionError):
+        return None
+    return container
+
+
+def iter_typed_texts(value: Any, fixed_keys: Collection[str] = ()) -> Iterator[str]:
+    """Yield the typed texts in a string or a JSON value, leaving out what may never be hidden."""
+    texts: list[str] = []
+
+    def collect_text(text: str) -> str:
+        texts.append(text)
+        return text
+
+    rewrite_value(value, collect_text, fixed_keys=fixed_keys)
+    yield from texts
+
+
+def rewrite_value(
+    value: Any, rewrite: Rewrite, *, digests: Mapping[str, str] | None = None, fixed_keys: Collection[str] = ()
+) -> Any:
+    """Return a string or JSON value with its typed texts rewritten and the given digests exchanged.
+
+    Numbers, truth values, dates and codes are never touched: that is why no verdict, deadline or count can be hidden.
+
+    >>> rewrite_value({"text": "闻秀菊说好", "to_name": "闻秀菊", "yes": 2}, lambda text: text[3:])
+    {'text': '说好', 'to_name': '闻秀菊', 'yes': 2}
+    """
+    if isinstance(value, dict):
+        rewritten = dict(value)
+        for key, item in value.items():
+            if key not in fixed_keys and not _FIXED_KEY.fullmatch(key):
+                rewritten[key] = rewrite_value(item, rewrite, digests=digests)
+        return rewritten
+    if isinstance(value, list):
+        return [rewrite_value(item, rewrite, digests=digests) for item in value]
+    if not isinstance(value, str):
+        return value
+
+    if digests and value in digests:
+        return digests[value]
+    container = _parse_json_container(value)
+    if container is not None:
+        rewritten_container = rewrite_value(container, rewrite, digests=digests)
+        return value if rewritten_container == container else canon.to_canonical_json(rewritten_container)
+    return rewrite(value) if is_typed_text(value) else value
+
+
+def differs_only_in_text(written: Any, shown: Any) -> bool:
+    """Return whether two JSON values are equal apart from typed texts and digests.
+
+    >>> differs_only_in_text({"text": "闻秀菊", "yes": 2}, {"text": "〔已隐去1〕", "yes": 2})
+    True
+    >>> differs_only_in_text({"outcome": "unjudged"}, {"outcome": "solved"})
+    False
+    """
+    if isinstance(written, dict) and isinstance(shown, dict):
+        return written.keys() == shown.keys() and all(differs_only_in_text(written[key], shown[key]) for key in written)
+    if isinstance(written, list) and isinstance(shown, list):
+        return len(written) == len(shown) and all(map(differs_only_in_text, written, shown))
+    if isinstance(written, str) and isinstance(shown, str) and written != shown:
+        if DIGEST.fullmatch(written):
+            return bool(DIGEST.fullmatch(shown))
+        # A text that was copied while words were hidden gets them back when they are restored.
+        return is_typed_text(written) and bool(PLACEHOLDER.search(written + shown))
+    return bool(written == shown)
+
+
+def restore_words(text: str, words_by_placeholder: Mapping[str, str]) -> str:
+    """Return a text with the given placeholders replaced by their words."""
+    return PLACEHOLDER.sub(lambda match: words_by_placeholder.get(match[0], match[0]), text)
+
+
+def _build_words_pattern(words: str) -> str:
+    """Return a pattern for words however they are spaced; 138 0013 8000 is also found as 138-0013-8000."""
+    if _LONG_NUMBER.fullmatch(words):
+        return r"[\s-]*".join(re.escape(sign) for sign in words if sign not in " -")
+    return r"\s*".join(re.escape(sign) for sign in words if not sign.isspace())
+
+
+class Masker:
+    """The replacement of one take-down's words by placeholders, which it records for the way back.
+
+    `words` are hidden wherever they occur, `whole_texts` only where they are the whole value. `limits` gives the
+    greatest length of values that must fit a column.
+    """
+
+    def __init__(
+        self, number: int, *, words: Sequence[str], whole_texts: Collection[str] = (), limits: Mapping[str, int]
+    ) -> None:
+        self.number = number
+        self.words = sorted(words, key=len, reverse=True)
+        self.whole_texts = whole_texts
+        self.limits = limits
+        self.placeholders: dict[str, str] = {}
+        self._masked_texts: dict[str, str] = {}
+        # An earlier placeholder is matched too, only so that the search does not look inside it.
+        patterns = [f"(?:{_build_words_pattern(words)})" for words in self.words] or ["(?!)"]
+        self._pattern = re.compile(f"({'|'.join(patterns)})|{PLACEHOLDER.pattern}", re.IGNORECASE)
+
+    @property
+    def words_by_placeholder(self) -> dict[str, str]:
+        """Return the words that were replaced so far, by placeholder."""
+        return {placeholder: words for words, placeholder in self.placeholders.items()}
+
+    def find_spans(self, text: str) -> list[tuple[int, int]]:
+        """Return where the words stand in a text, in order and without overlap; a shortened copy counts too."""
+        if text in self.whole_texts:
+            return [(0, len(text))]
+
+        spans = [match.span() for match in self._pattern.finditer(text) if match[1]]
+        for words in self.words:
+            spans += _find_shortened_copies(text, words)
+        return _join_overlapping_spans(spans)
+
+    def mask(self, text: str) -> str:
+        """Return a text with placeholders for the words; equal texts stay equal, as a row and its entry must."""
+        if text not in self._masked_texts:
+            self._masked_texts[text] = self._replace_words(text)
+        return self._masked_texts[text]
+
+    def _replace_words(self, text: str) -> str:
+        spans = self.find_spans(text)
+        if not spans:
+            return text
+
+        longest_placeholder = len(format_placeholder(self.number, len(self.placeholders) + len(spans)))
+        growth = sum(longest_placeholder - (end - start) for start, end in spans)
+        if text in self.limits and len(text) + growth > self.limits[text]:
+            # The column is full, so the placeholder takes the room of the neighbouring characters.
+            spans = _join_overlapping_spans([_widen_span(text, span, longest_placeholder) for span in spans])
+
+        parts = []
+        position = 0
+        for start, end in spans:
+            next_placeholder = format_placeholder(self.number, len(self.placeholders) + 1)
+            parts += [text[position:start], self.placeholders.setdefault(text[start:end], next_placeholder)]
+            position = end
+        return "".join([*parts, text[position:]])
+
+
+def _find_shortened_copies(text: str, words: str) -> Iterator[tuple[int, int]]:
+    """Yield the spans where a text holds the beginning of long words and then ends or has an ellipsis."""
+    if len(words) <= SHORTEST_EXCERPT:
+        return
+    for match in re.finditer(re.escape(words[:SHORTEST_EXCERPT]), text):
+        start = match.start()
+        end = match.end()
+        while end < len(text) and end - start < len(words) and text[end] == words[end - start]:
+            end += 1
+        if end == len(text) or text.startswith(ELLIPSES, end):
+            yield start, end
+
+
+def _widen_span(text: str, span: tuple[int, int], length: int) -> tuple[int, int]:
+    """Return a span of at least the given length around another, never cutting an earlier placeholder in two."""
+    end = min(len(text), max(span[1], span[0] + length))
+    start = max(0, min(span[0], end - length))
+    for match in PLACEHOLDER.finditer(text):
+        if match.start() < end and match.end() > start:
+            start = min(start, match.start())
+            end = max(end, match.end())
+    return start, end
+
+
+def _join_overlapping_spans(spans: list[tuple[int, int]]) -> list[tuple[int, int]]:
+    joined: list[tuple[int, int]] = []
+    for start, end in sorted(spans):
+        if joined and start < joined[-1][1]:
+            joined[-1] = (joined[-1][0], max(end, joined[-1][1]))
+        else:
+            joined.append((start, end))
+    return joined

@@ -1,0 +1,49 @@
+"""Who may take down, on which ground, and who may restore."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.db.models import QuerySet
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.records.models import Thread
+from mulin.core.takedowns.models import Ground, Takedown, TextReview
+
+WORKER = "matter.open"  # personal data must go at once, so whoever is at the counter may hide it
+EDITOR = "press.publish"  # the secretary and the office
+OFFICE = "matter.steer"
+
+
+def list_allowed_grounds(viewer: Viewer, thread: Thread) -> list[Ground]:
+    """Return the grounds on which the viewer may take down from a thread; a unit's own staff have none."""
+    if viewer.can(EDITOR, thread.place_path):
+        return list(Ground)
+    if viewer.can(WORKER, thread.place_path):
+        return [Ground.PERSONAL_DATA]
+    return []
+
+
+class TakedownPolicy:
+    """The access policy for take-downs: all see that there was one; its words are for the staff of the place."""
+
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
+        """Filter take-downs to those in force for the public notice (`list`), else to the viewer's places."""
+        if purpose == "list":
+            return rows.filter(restored_at=None)
+        return rows.filter(viewer.build_scope_filter(WORKER, "thread__place_path"))
+
+    def may(self, viewer: Viewer, verb: str, row: Takedown) -> bool:
+        """Allow staff to read; to restore, its author, the office, and the secretary unless the office hid it."""
+        path = row.thread.place_path
+        if not viewer.can(WORKER, path):
+            return False
+        if verb == "restore":
+            return viewer.ref == row.by or viewer.can(EDITOR, row.office.path)
+        return verb == "read"
+
+
+def register_policies() -> None:
+    gate.register(Takedown, TakedownPolicy())
+    gate.register(TextReview, gate.PermissionPolicy(WORKER, "thread__place_path"))

@@ -1,0 +1,76 @@
+"""What an app may tell the take-down about its texts; an app that tells nothing is covered all the same."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.db.models import Model
+
+from mulin.core.records.models import Sealed, Thread
+from mulin.core.registry import Registry
+from mulin.core.takedowns.masking import Rewrite
+
+
+@dataclass(frozen=True)
+class TextChange:
+    """A take-down or its way back, as told to an app that keeps copies of public texts outside any thread.
+
+    `rewrite` is for a text that is about one of the threads in `numbers`. `rewrite_copy` is for any other text: it
+    changes only quotations. `hidden_files` are the uuids of the attachments that are no longer public.
+    """
+
+    numbers: Collection[str]
+    place_path: str
+    rewrite: Rewrite
+    rewrite_copy: Rewrite
+    hidden_files: Collection[str]
+    now: datetime
+
+
+@dataclass(frozen=True)
+class PublicTexts:
+    """An app's exceptions to the rule that every typed text in a public row or an entry can be taken down.
+
+    Attributes
+    ----------
+    untouched
+        `app.Model`, `app.Model.field` or `verb.key`: what is private although it belongs to a public row, and what
+        a result was computed from, such as the words that seed a draw.
+    decisions
+        `app.Model.field`: texts that are themselves a decision, of which only a part may be hidden.
+    quotes
+        The residents' own words that a thread's public page shows, each with the row that owns them.
+    digests
+        A thread's digests in entries that cover typed texts, other than a column's SHA-256 and a row's `digest` or
+        `compute_digest()`.
+    rewrite_copies
+        Brings copies outside the thread up to date, in the same transaction.
+    """
+
+    untouched: Collection[str] = ()
+    decisions: Collection[str] = ()
+    quotes: Callable[[Thread], Iterable[tuple[Model, Sealed]]] | None = None
+    digests: Callable[[Thread], Iterable[str]] | None = None
+    rewrite_copies: Callable[[TextChange], None] | None = None
+
+
+_declarations: Registry[str, PublicTexts] = Registry()
+
+
+def register(app: str, texts: PublicTexts) -> None:
+    """Register an app's exceptions for taking down its public texts."""
+    _declarations.add(app, texts)
+
+
+def list_declarations() -> list[PublicTexts]:
+    return list(_declarations.values())
+
+
+def list_untouched_labels() -> set[str]:
+    return {label for texts in _declarations.values() for label in texts.untouched}
+
+
+def list_decision_labels() -> set[str]:
+    return {label for texts in _declarations.values() for label in texts.decisions}

@@ -1,0 +1,230 @@
+"""Finding where the public texts of a thread are stored: in entries, in the rows of any app, and in quoted words.
+
+A row belongs to a thread if its required foreign keys lead to it. It is public if its model's policy shows it to a
+passer-by; a model without a policy is as public as the row that it belongs to.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cache
+from typing import Any
+
+from django.apps import apps
+from django.db import models
+from django.db.models import Model, Q, QuerySet
+
+from mulin.core import gate
+from mulin.core.records import numbering
+from mulin.core.records.models import Attachment, Entry, Sealed, Thread
+from mulin.core.takedowns import registry
+from mulin.core.takedowns.masking import iter_typed_texts
+
+DEEPEST_PATH = 3  # foreign keys from a row to its thread
+
+
+@dataclass(frozen=True)
+class StoredText:
+    """One column of one row that holds public text; for quoted words `owner` is the row that they belong to."""
+
+    thread_id: int
+    row: Model
+    field: models.Field[Any, Any]
+    owner: Model | None = None
+
+    @property
+    def value(self) -> Any:
+        """Return the column's current value: a string, or JSON."""
+        return getattr(self.row, self.field.name)
+
+    @property
+    def label(self) -> str:
+        """Return the column's name as `app.Model.field`."""
+        return f"{self.row._meta.label}.{self.field.name}"  # noqa: SLF001 - Django's documented options
+
+
+@dataclass(frozen=True)
+class ThreadTexts:
+    """Everything that stores the public texts of some threads."""
+
+    entries: list[Entry]
+    columns: list[StoredText]
+
+
+@dataclass(frozen=True)
+class PublicText:
+    """One wording that is or was public; `at` is when an entry first held it."""
+
+    text: str
+    at: datetime | None = None
+    entry: Entry | None = None
+    is_quote: bool = False
+    is_decision: bool = False
+
+
+def _find_path_to_thread(model: type[Model], depth: int = DEEPEST_PATH) -> tuple[models.Field[Any, Any], ...] | None:
+    """Return the shortest chain of required foreign keys from a model to `Thread`, or None."""
+    if model is Thread:
+        return ()
+    paths = []
+    for field in model._meta.concrete_fields if depth else ():  # noqa: SLF001 - Django's documented options
+        if isinstance(field.related_model, type) and not field.null:
+            rest = _find_path_to_thread(field.related_model, depth - 1)
+            if rest is not None:
+                paths.append((field, *rest))
+    return min(paths, key=len, default=None)
+
+
+@cache
+def _list_models_of_threads() -> list[tuple[type[Model], tuple[models.Field[Any, Any], ...]]]:
+    """List the models whose rows belong to a thread, with the way there, in the order in which actions lock them."""
+    paths = [
+        (model, path)
+        for model in apps.get_models()
+        if model is not Entry and not model._meta.proxy  # noqa: SLF001 - Django's documented options
+        if (path := _find_path_to_thread(model)) is not None
+    ]
+    return sorted(paths, key=lambda pair: len(pair[1]) or DEEPEST_PATH + 1)
+
+
+def _list_text_fields(model: type[Model], untouched: Collection[str]) -> list[models.Field[Any, Any]]:
+    label = model._meta.label  # noqa: SLF001 - Django's documented options
+    if label in untouched:
+        return []
+    return [
+        field
+        for field in model._meta.concrete_fields  # noqa: SLF001
+        if isinstance(field, models.CharField | models.TextField | models.JSONField)
+        and not (field.choices or field.unique)
+        and f"{label}.{field.name}" not in untouched
+    ]
+
+
+def _filter_public_rows(rows: QuerySet[Any], path: tuple[models.Field[Any, Any], ...]) -> QuerySet[Any]:
+    if rows.model in gate.get_registered_policies():
+        return gate.filter_visible(rows, gate.ANONYMOUS, "read")
+    parent: Any = path[0].related_model
+    public_parents = _filter_public_rows(parent._default_manager.all(), path[1:])  # noqa: SLF001 - documented
+    return rows.filter(**{f"{path[0].name}__in": public_parents.values("pk")})
+
+
+def get_fixed_keys(entry: Entry) -> set[str]:
+    """Return the keys of an entry's payload that its app has declared untouchable."""
+    prefix = f"{entry.verb}."
+    return {label.removeprefix(prefix) for label in registry.list_untouched_labels() if label.startswith(prefix)}
+
+
+def iter_entry_texts(entry: Entry) -> Iterator[str]:
+    """Yield the typed texts of an entry as it is shown."""
+    return iter_typed_texts(json.loads(entry.shown_payload), get_fixed_keys(entry))
+
+
+def list_own_threads(thread: Thread) -> list[Thread]:
+    """Return a thread and those that continue in it, such as merged matters, whose public page is its page."""
+    threads = [thread]
+    numbers = {thread.number}
+    while continuing := list(Thread.objects.filter(continues_in__in=numbers).exclude(number__in=numbers)):
+        threads += continuing
+        numbers |= {row.number for row in continuing}
+    return threads
+
+
+def list_related_threads(threads: Collection[Thread]) -> list[Thread]:
+    """Return the threads that may hold copies: those that the entries of these name, and those that name them."""
+    payloads = Entry.objects.filter(thread__in=threads).values_list("payload", flat=True)
+    named_numbers = {match[0] for payload in payloads for match in numbering.PATTERN.finditer(payload)}
+
+    naming = Q()
+    for thread in threads:
+        if thread.public:
+            naming |= Q(payload__contains=f'"{thread.number}"')
+    naming_threads = Entry.objects.filter(naming or Q(pk__in=[])).values("thread")
+
+    related = Thread.objects.filter(Q(number__in=named_numbers) | Q(pk__in=naming_threads))
+    return list(related.exclude(pk__in=[thread.pk for thread in threads]).order_by("pk"))
+
+
+def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, private_too: bool = False) -> ThreadTexts:
+    """Load the entries and the public columns of threads; `lock` keeps actions on them waiting.
+
+    `private_too` adds the rows that are not public now, since they may have been when words were hidden.
+    """
+    thread_ids = [thread.pk for thread in threads]
+    untouched = registry.list_untouched_labels()
+    public_columns: list[StoredText] = []
+    private_columns: list[StoredText] = []
+    for model, path in _list_models_of_threads():
+        fields = _list_text_fields(model, untouched)
+        if not fields:
+            continue
+
+        lookup = "__".join(field.name for field in path) or "pk"
+        rows = model._default_manager.filter(**{f"{lookup}__in": thread_ids})  # noqa: SLF001 - documented
+        readable = rows.select_for_update(of=["self"], no_key=True) if lock else rows
+        loaded_rows = list(readable.annotate(owning_thread=models.F(lookup)).order_by("pk"))
+        public_ids = set(_filter_public_rows(rows, path).values_list("pk", flat=True)) if loaded_rows else set()
+        for row in loaded_rows:
+            columns = public_columns if row.pk in public_ids else private_columns
+            columns += [StoredText(vars(row)["owning_thread"], row, field) for field in fields]
+
+    # Read after the rows are locked, so that no entry is added unseen.
+    entries = list(Entry.objects.filter(thread__in=thread_ids).select_related("thread").order_by("seq"))
+
+    # A private row may hold what an entry has in clear; the two must stay equal.
+    entry_texts = {text for entry in entries for text in iter_entry_texts(entry)}
+    public_columns += [
+        column
+        for column in private_columns
+        if private_too or (isinstance(column.value, str) and column.value in entry_texts)
+    ]
+    return ThreadTexts(entries, [*public_columns, *_list_quoted_words(threads)])
+
+
+def build_quote_column(thread_id: int, words: Sealed, owner: Model | None) -> StoredText:
+    return StoredText(thread_id, words, Sealed._meta.get_field("text"), owner)  # noqa: SLF001 - documented
+
+
+def find_quote_owner(words: Sealed) -> Model | None:
+    """Return the row of a thread, such as a report, whose own words these are."""
+    for model, _path in _list_models_of_threads():
+        for field in model._meta.concrete_fields:  # noqa: SLF001 - Django's documented options
+            rows = model._default_manager  # noqa: SLF001
+            if field.related_model is Sealed and (owner := rows.filter(**{field.name: words}).first()):
+                return owner
+    return None
+
+
+def _list_quoted_words(threads: Collection[Thread]) -> list[StoredText]:
+    finders = [texts.quotes for texts in registry.list_declarations() if texts.quotes]
+    columns = {
+        words.pk: build_quote_column(thread.pk, words, owner)
+        for thread in list(threads)[::-1]  # the first thread that shows them counts
+        for find_quotes in finders
+        for owner, words in find_quotes(thread)
+    }
+    return list(columns.values())
+
+
+def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
+    """List each wording of some of the loaded threads once: those of entries in order, then those only in rows."""
+    decision_labels = registry.list_decision_labels()
+    decisions = {column.value for column in stored.columns if column.label in decision_labels}
+
+    texts: dict[str, PublicText] = {}
+    for entry in (entry for entry in stored.entries if entry.thread_id in thread_ids):
+        for text in iter_entry_texts(entry):
+            texts.setdefault(text, PublicText(text, entry.at, entry, is_decision=text in decisions))
+    for column in (column for column in stored.columns if column.thread_id in thread_ids):
+        for text in iter_typed_texts(column.value):
+            is_quote = isinstance(column.row, Sealed)
+            if is_quote or text not in texts:
+                texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
+    return list(texts.values())
+
+
+def list_public_photos(threads: Collection[Thread]) -> QuerySet[Attachment]:
+    """Return the photos and documents of threads that a passer-by can open."""
+    return gate.filter_visible(Attachment.objects.filter(thread__in=threads), gate.ANONYMOUS, "read").order_by("pk")

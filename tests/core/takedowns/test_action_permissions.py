@@ -1,0 +1,27 @@
+"""Who may take down, restore, and end the check after an erasure."""
+
+from __future__ import annotations
+
+from mulin.core.takedowns import actions
+from mulin.core.takedowns.models import Ground
+from tests.actions.scenarios import Scene, who_may
+from tests.core.takedowns.matter_setup import NAME, open_named_matter
+
+UNCHECKED = {actions.take_down_replaced: "a step of a correction, which has checked its own permission"}
+
+
+@who_may(
+    {
+        actions.take_down: "matter.open or press.publish",
+        actions.restore_taken_down: "matter.open and press.publish",
+        actions.finish_text_review: "matter.open or press.publish",
+    }
+)
+def test_taking_down(s: Scene) -> None:
+    number = open_named_matter(s.world)
+    s.do(actions.take_down, number=number, ground=Ground.PERSONAL_DATA, words=[NAME], by=s.worker)
+    takedown = s.do(
+        actions.take_down, number=number, ground=Ground.ABUSE, words=["麻将"], allowed="press.publish", by=s.secretary
+    )
+    s.do(actions.restore_taken_down, takedown_id=takedown.pk, by=s.secretary)
+    s.do(actions.finish_text_review, number=number, by=s.worker)

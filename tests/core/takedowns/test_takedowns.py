@@ -1,0 +1,355 @@
+"""Taking down as staff do it, and what a passer-by can still find afterwards."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from datetime import timedelta
+from urllib.parse import urljoin, urlsplit
+
+import lxml.html
+import pytest
+from django.test import Client
+from django.urls import Resolver404, resolve
+from django.utils import timezone
+
+from mulin.apps.culture.models import Activity
+from mulin.apps.press.actions import article_review, articles, photos
+from mulin.apps.press.actions.articles import ArticleContent
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.models import Photo as ArticlePhoto
+from mulin.apps.press.rules.blocks import Paragraph, Picture
+from mulin.apps.voice.actions import intake, matters, unit_actions
+from mulin.apps.voice.actions.finishing import finish_matter
+from mulin.apps.voice.models import Matter, Voice
+from mulin.core.meetings import actions as meetings
+from mulin.core.notifications.models import Notification
+from mulin.core.people.erasure import erase_person
+from mulin.core.records import checks, tasks
+from mulin.core.records.models import Attachment, Entry, EntryMask, Sealed, Thread
+from mulin.core.refusals import Changed, Refusal
+from mulin.core.takedowns import actions
+from mulin.core.takedowns.models import Ground, Takedown
+from tests.apps.culture.activity_setup import Class
+from tests.apps.deliberation import parking_story as parking
+from tests.apps.press.test_articles import out as publish_article
+from tests.browsers import signed_in
+from tests.core.takedowns.matter_setup import NAME, PHONE, open_named_matter
+from tests.world import World, _viewer, build, photo
+
+PAGES_PER_VIEW = 2
+UNLINKED_ADDRESSES = (
+    "/news.atom",
+    "/news/feed.atom",
+    "/calendar.ics",
+    "/sitemap.xml",
+    "/api/v1/matters",
+    "/api/v1/matters.csv",
+    "/api/v1/meetings",
+    "/api/v1/register?limit=100",
+    "/open311/v2/requests.json",
+)
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+def list_findings() -> list[str]:
+    return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+
+
+def hide(world: World, number: str, *words: str, **more: object) -> Takedown:
+    more = {"ground": Ground.PERSONAL_DATA, "by": world.worker} | more
+    return actions.take_down(number=number, words=words, now=timezone.now(), **more)
+
+
+def restore(world: World, takedown: Takedown) -> None:
+    actions.restore_taken_down(takedown_id=takedown.pk, by=world.clerk, now=timezone.now())
+
+
+def read_matter_page(number: str) -> str:
+    return Client().get(f"/t/{number}/").text
+
+
+def edit_matter(world: World, number: str, **changes: str) -> None:
+    matter = Matter.objects.get(thread__number=number)
+    wording = {"title": matter.title, "description": matter.description} | changes
+    matters.edit_matter_text(number=number, based_on=matter.version, by=world.worker, now=timezone.now(), **wording)
+
+
+def finish_with_note(world: World, number: str, text: str) -> None:
+    finish_matter(number=number, text=text, photos=[unit_actions.Photo(photo())], by=world.unit, now=timezone.now())
+
+
+def crawl_public_texts(starts: list[str]) -> dict[str, str]:
+    """Return the text of every address that a passer-by reaches, a few of each view; PDFs and pictures left out."""
+    client = Client()
+    queue = list(starts)
+    visits: Counter[str] = Counter()
+    texts: dict[str, str] = {}
+    for address in queue:
+        try:
+            view = resolve(urlsplit(address).path).view_name
+        except Resolver404:
+            continue
+        if address in texts or (visits[view] >= PAGES_PER_VIEW and address not in starts):
+            continue
+        if re.search(r"pdf|\.png|^/(photo|size|language|gallery|in|map)/", address):
+            continue
+
+        visits[view] += 1
+        response = client.get(address)
+        texts[address] = response.getvalue().decode(errors="ignore").replace("\r\n ", "")
+        if response["Content-Type"].startswith("text/html") and texts[address]:
+            links = lxml.html.fromstring(texts[address]).xpath("//a/@href")
+            queue += [urljoin(address, link).partition("#")[0] for link in links if link.startswith("/")]
+    return texts
+
+
+def test_words_taken_down_in_five_apps_are_at_no_public_address(world: World) -> None:
+    now = timezone.now()
+    matter = open_named_matter(world)
+    edit_matter(world, matter, where=f"{NAME}家门口")
+    finish_with_note(world, matter, f"已联系{NAME}，电话{PHONE}")
+    article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),))).thread.number
+    story = parking.begin(
+        place=world.gh, committee=world.committee, unit=world.property, start=now.replace(hour=11) - timedelta(days=20)
+    )
+    parking.talk(story, world.wang)
+    parking.council(story)
+    parking.debate(story)
+    parking.owe(story, (now - timedelta(days=3)).date())
+    meetings.post_minutes(number=story.council, text=f"{NAME}在会上说，消防通道不能停车。", by=story.keeper, now=now)
+    Class(world.gh, seats=2)
+    activity = Activity.objects.get().number
+    hidden = {matter: [NAME, PHONE], article: [NAME], story.council: [NAME, "一律不停车"], activity: ["手机课"]}
+    markers = [NAME, PHONE, "一律不停车", "手机课"]
+    starts = [
+        *UNLINKED_ADDRESSES,
+        *(f"/post/{number}/" for number in [*hidden, story.resolution]),
+        f"/t/{matter}/",
+        f"/t/{matter}/large/",
+        f"/api/v1/matters/{matter}",
+        f"/api/v1/meetings/{story.council}",
+    ]
+    before = "".join(Client().get(address).getvalue().decode() for address in starts)
+    assert [marker for marker in markers if marker not in before] == []
+    hashes = list(Entry.objects.order_by("seq").values_list("payload", "hash"))
+
+    takedowns = [hide(world, number, *words) for number, words in hidden.items()]
+
+    pages = crawl_public_texts(["/", *starts])
+    assert len(pages) > 40
+    assert [(address, marker) for address, text in pages.items() for marker in markers if marker in text] == []
+    assert matter not in Client().get("/search/", {"q": NAME}).text
+    assert article not in Client().get("/search/", {"q": NAME}).text
+    assert not [text for text in Notification.objects.values_list("text", flat=True) if NAME in text]
+    assert list(Entry.objects.order_by("seq").values_list("payload", "hash"))[: len(hashes)] == hashes
+    assert list_findings() == []
+
+    for takedown in takedowns:
+        restore(world, takedown)
+
+    assert f"已联系{NAME}，电话{PHONE}" in read_matter_page(matter)
+    assert not EntryMask.objects.exists()
+    assert list_findings() == []
+
+
+def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> None:
+    number = open_named_matter(world, title="夜间麻将声")
+    finish_with_note(world, number, f"已上门，电话{PHONE}")
+    picture = Attachment.objects.get(audience="public")
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = f"/desk/takedown/{number}/"
+    assert f'href="{address}"' in worker.get(f"/desk/matter/{number}/").text
+    assert f'href="{address}"' in worker.get(f"/t/{number}/").text
+    assert address not in read_matter_page(number)
+    page = lxml.html.fromstring(worker.get(address).text)
+    sent = {
+        "texts": page.xpath(f"//label[contains(., '{PHONE}')]/input/@value"),
+        "photos": [str(picture.uuid)],
+        "ground": "personal_data",
+        "key": "once",
+    }
+
+    assert [worker.post(address, sent).status_code for _press in range(2)] == [302, 302]
+
+    takedown = Takedown.objects.get()
+    public = read_matter_page(number)
+    assert [words in public for words in (PHONE, "已上门", str(picture.uuid), "办完了")] == [False, False, False, True]
+    assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public
+    assert f"桂花新村社区隐去了 {number} 的部分文字和照片：涉及个人信息" in Client().get("/register/").text
+    assert Client().get(f"/photo/{picture.uuid}/").status_code == 404
+    assert f"已上门，电话{PHONE}" in worker.get(address).text
+
+    worker.post(address, {"do": "restore", "takedown": takedown.pk})
+
+    assert PHONE in read_matter_page(number)
+    assert "隐去了" not in read_matter_page(number)
+    assert Client().get(f"/photo/{picture.uuid}/").status_code == 200
+
+
+def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
+    number = open_named_matter(world)
+    opened_form = Matter.objects.get().version
+    takedown = hide(world, number, NAME)
+
+    with pytest.raises(Changed):
+        matters.edit_matter_text(
+            number=number, title=NAME, description=NAME, based_on=opened_form, by=world.worker, now=timezone.now()
+        )
+    edit_matter(world, number, description="夜里睡不着")
+    finish_with_note(world, number, "已劝阻")
+
+    assert NAME not in read_matter_page(number)
+    assert Thread.objects.get(number=number).title == f"四楼的〔已隐去{takedown.pk}〕反映麻将声"
+    assert list_findings() == []
+
+    restore(world, takedown)
+
+    assert (Matter.objects.get().title, Matter.objects.get().description) == (f"四楼的{NAME}反映麻将声", "夜里睡不着")
+    assert list_findings() == []
+
+
+def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
+    number = open_named_matter(world, title="四楼的甲某某举报")
+    edit_matter(world, number, title="四楼的乙某某举报", description="乙某某说的", where="乙某某家")
+    edit_matter(world, number, title="夜间麻将声扰民", description="夜里吵", where="四楼")
+
+    for address in (f"/t/{number}/", f"/t/{number}/large/", f"/api/v1/matters/{number}"):
+        text = Client().get(address).text
+        assert ("某某" in text, "改写了标题和说明" in text) == (False, True)
+    assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
+
+
+def test_a_full_title_still_fits_its_column(world: World) -> None:
+    number = open_named_matter(world, title="吵" * 57 + NAME)
+
+    takedown = hide(world, number, NAME)
+
+    assert len(Matter.objects.get().title) <= 60
+    assert list_findings() == []
+    restore(world, takedown)
+    assert Matter.objects.get().title == "吵" * 57 + NAME
+
+
+@pytest.mark.parametrize(
+    ("words", "reason"),
+    [("菊", "至少写两个字"), ("12月3日前", "日期或数目"), ("解决了", "没有“解决了”"), ("桂花新村物业", "没有“桂花")],
+)
+def test_what_is_no_typed_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:
+    number = open_named_matter(world, title="12月3日前修好")
+
+    with pytest.raises(Refusal, match=reason):
+        hide(world, number, words)
+
+
+def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
+    start = timezone.now().replace(hour=11) - timedelta(days=20)
+    story = parking.begin(place=world.gh, committee=world.committee, unit=world.property, start=start)
+    parking.talk(story, world.wang)
+    parking.council(story)
+    parking.debate(story)
+
+    with pytest.raises(Refusal, match="不能整段隐去"):
+        hide(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
+
+
+def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(world: World) -> None:
+    number = open_named_matter(world, asks_unit=False)
+    secretary = _viewer("gh-secretary", "secretary", world.gh, None)
+
+    with pytest.raises(Refusal, match="请街道办来隐去"):
+        hide(world, number, "混蛋", ground=Ground.ABUSE, by=secretary)
+    hide(world, number, "混蛋", ground=Ground.ABUSE, by=world.clerk)
+
+    assert "百果街道隐去了部分文字：有辱骂或人身攻击。" in read_matter_page(number)
+
+
+def test_the_later_of_two_take_downs_of_one_text_is_restored_first(world: World) -> None:
+    number = open_named_matter(world)
+    first = hide(world, number, NAME)
+    second = hide(world, number, whole_texts=[Matter.objects.get().title])
+
+    with pytest.raises(Refusal, match=f"先恢复第 {second.pk} 号"):
+        restore(world, first)
+    restore(world, second)
+    restore(world, first)
+
+    assert Matter.objects.get().title == f"四楼的{NAME}反映麻将声"
+
+
+def test_quoted_words_come_back_after_consent_was_withdrawn(world: World) -> None:
+    number = open_named_matter(world)
+    takedown = hide(world, number, NAME)
+    Voice.objects.update(words_public=False)
+
+    restore(world, takedown)
+
+    assert Voice.objects.get().words.text == f"我是{NAME}，楼上那个混蛋半夜打麻将"
+    assert list_findings() == []
+
+
+def test_a_replaced_text_goes_while_a_new_one_that_repeats_it_stays(world: World) -> None:
+    number = open_named_matter(world, title="三幢楼道的灯不亮")
+    edit_matter(world, number, title="三幢楼道的灯不亮了两天")
+    thread = Thread.objects.get(number=number)
+
+    actions.take_down_replaced(thread, whole_texts=["三幢楼道的灯不亮"], by=world.unit, now=timezone.now())
+
+    assert Matter.objects.get().title == "三幢楼道的灯不亮了两天"
+    assert "三幢" not in Entry.objects.get(verb="opened").shown_payload
+
+
+def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:
+    now = timezone.now()
+    content = ArticleContent("楼道灯亮了", (Picture(1, "笑得真开心"), Paragraph("昨天换好了。")))
+    article = articles.create_article(said=content, place=world.gh, by=world.worker, now=now)
+    details = PhotoDetails("楼道", "李敏", ArticlePhoto.People.AGREED, [world.wang])
+    photos.add_article_photo(uuid=article.uuid, data=photo("red", (900, 600)), taken=details, by=world.worker, now=now)
+    article_review.submit_article_for_review(uuid=article.uuid, by=world.worker, now=now)
+    article_review.approve_article(uuid=article.uuid, by=world.clerk, now=now)
+    file = str(Attachment.objects.get().uuid)
+    addresses = ("/news/", f"/news/{article.thread.number}/")
+    assert [file in Client().get(address).text for address in addresses] == [True, True]
+
+    hide(world, article.thread.number, photos=[file])
+
+    assert [file in Client().get(address).text for address in addresses] == [False, False]
+
+
+@pytest.mark.parametrize("erased", ["words", "person"])
+def test_an_erasure_makes_a_task_that_ends_on_the_page(world: World, erased: str) -> None:
+    number = open_named_matter(world)
+    takedown = hide(world, number, "混蛋")
+    now = timezone.now()
+
+    if erased == "words":
+        intake.withdraw_voice(number=number, forget=True, by=world.worker, now=now)
+    else:
+        erase_person(person=world.wang, by=world.clerk, now=now)
+
+    assert not Sealed.objects.filter(text__contains="混蛋").exists()
+    with pytest.raises(Refusal, match="不能恢复"):
+        restore(world, takedown)
+    assert list_findings() == []
+    assert tasks.list_open_tasks(world.stranger, now=now, only="takedown.review") == []
+    (task,) = tasks.list_open_tasks(world.worker, now=now, only="takedown.review")
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert "核查完了" in worker.get(task.url).text
+    worker.post(task.url, {"do": "reviewed"})
+    assert tasks.list_open_tasks(world.worker, now=now, only="takedown.review") == []
+
+
+def test_verify_finds_a_mask_that_was_changed_or_removed(world: World) -> None:
+    number = open_named_matter(world)
+    hide(world, number, NAME)
+    mask = EntryMask.objects.get(entry__verb="opened")
+
+    EntryMask.objects.filter(pk=mask.pk).update(payload=mask.payload.replace("睡不着", "睡得着"))
+    assert list_findings() == [f"{number}: 第 {mask.entry.seq} 条显示的内容和隐去记录对不上"]
+
+    mask.delete()
+    assert f"#{mask.entry.seq}: 第 {mask.entry.seq} 条隐去的字又露出来了，却没有恢复的记录" in list_findings()
