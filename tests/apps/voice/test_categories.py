@@ -64,19 +64,20 @@ def test_a_new_installation_knows_the_usual_ones_and_their_words(world: World) -
     assert category_queries.suggest_categories(" ") == []
 
 
-def test_the_form_shows_three_with_their_words_and_chooses_none_that_is_not_certain(
+def test_the_form_shows_three_with_their_words_and_says_how_certain_the_first_is(
     world: World, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     number = heard(world, "停车位总被电动车占着").voice.thread.number
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert "看原话像是：停车与出行（" in page
-    assert '<option value="parking" selected' not in page
+    assert '<option value="parking" selected' in page
+    assert "把握不大" in page
     sure = [category_queries.CategorySuggestion("parking", "停车与出行", ("停车位",), sure=True)]
     monkeypatch.setattr("mulin.apps.voice.queries.categories.suggest_categories", lambda _text: sure)
     page = client.get(f"/desk/voice/{number}/?do=open").content.decode()
     assert '<option value="parking" selected' in page
-    assert "请核对" in page
+    assert "把握大" in page
     given = {"title": "车位", "description": "占了", "category": "noise", "klass": "ordinary"}
     client.post(f"/desk/voice/{number}/open/", given)
     decision = Decision.objects.get()

@@ -31,7 +31,7 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert 'name="back" value="next"' in refused.text
     following = worker.post(f"/desk/voice/{first}/open/", sent, follow=True)
     assert following.redirect_chain == [(f"/desk/voice/{skipped}/?back=next", 302)]
-    assert Matter.objects.values_list("title", "description").get() == ("楼道照明维修", "楼道照明维修")
+    assert Matter.objects.values_list("title", "description").get() == ("楼道照明维修", "")
     assert f'href="/desk/voice/{last}/?back=next"' in following.text
 
     end = worker.post(f"/desk/voice/{last}/answer/", {"text": "在派出所办", "back": "next"}, follow=True)
@@ -43,15 +43,21 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert blank.context["form"]["text"].label == "答复内容（不公开）"
 
 
-def test_the_public_title_is_never_prefilled_from_the_words() -> None:
+def test_the_public_title_is_proposed_from_listed_words_only() -> None:
     world = build()
     worker = signed_in("gh-worker", "worker", world.gh)
-    for words in ("我们楼下的垃圾没人收", "儿子拿走存折还动手打人，别让他知道", "隔壁老李家的狗天天叫"):
+    titles = {
+        "我们楼下的垃圾没人收": "垃圾未清运",
+        "儿子拿走存折还动手打人，别让他知道": "",
+        "隔壁老李家的狗天天叫": "邻里与噪音问题",
+        "我住3幢，菜场的路灯坏了": "路灯损坏",
+    }
+    for words, title in titles.items():
         voice = intake.record_voice(
             by=world.worker, now=later(), words=words, channel="counter", place=world.door
         ).voice
         form = worker.get(f"/desk/voice/{voice.thread.number}/?do=open").context["form"]
-        assert [form[name].value() or "" for name in ("title", "description", "message")] == ["", "", ""]
+        assert [form[name].value() or "" for name in ("title", "description", "message")] == [title, "", ""]
 
 
 def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() -> None:

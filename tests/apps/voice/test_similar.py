@@ -116,6 +116,58 @@ def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: 
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 4
 
 
+YARD = "北门外那个收购站天不亮就砸铁皮，纸板堆得比围墙还高，老鼠都跑到楼里来了。"
+YARD_AGAIN = "又在砸铁皮了，纸板也堆得老高，孩子睡不好，跟老板讲过好几回也没有用。"
+
+
+def open_yard_matter(world: World) -> str:
+    """Accept a report under a title that shares no word with it."""
+    number = heard(world, YARD).voice.thread.number
+    opened(world, number, title="废品回收点扰民", description="")
+    return number
+
+
+def test_only_staff_who_read_the_linked_words_get_a_hint_from_them(world: World) -> None:
+    number = open_yard_matter(world)
+
+    assert numbers(found(world, text=YARD_AGAIN)) == [number]
+    assert not found(world, text=YARD_AGAIN, public=True)
+    assert not [row for viewer in (world.stranger, world.unit, Viewer()) for row in found(world, viewer, YARD)]
+
+
+@pytest.mark.parametrize("index_lags", [False, True])
+def test_erased_words_give_no_hint(world: World, monkeypatch: pytest.MonkeyPatch, *, index_lags: bool) -> None:
+    number = open_yard_matter(world)
+    assert numbers(found(world, text=YARD_AGAIN)) == [number]
+    if index_lags:
+        monkeypatch.setattr(similarity_index.keeper, "_catch_up_with_register", lambda _day: None)
+
+    intake.withdraw_voice(number=number, by=world.worker, now=later(hours=2), forget=True)
+
+    assert not found(world, text=YARD_AGAIN)
+
+
+def test_waiting_repeats_do_not_crowd_out_their_matter(world: World) -> None:
+    number = open_yard_matter(world)
+    for day in range(5):
+        heard(world, f"{YARD_AGAIN}第{day}天")
+
+    assert numbers(found(world, text=YARD_AGAIN))[0] == number
+
+
+def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None:
+    matter = open_yard_matter(world)
+    later_voice = heard(world, "那家店的事还没有下文").voice
+    client = signed_in("gh-worker", "worker", world.gh)
+    address = f"/desk/voice/{later_voice.thread.number}/?do=link"
+
+    page = client.get(address).content.decode()
+    client.post(address, {"matter": matter, "reason": "说的是同一件事"})
+
+    assert f'<option value="{matter}">废品回收点扰民' in page
+    assert later_voice.links.get().matter.thread.number == matter
+
+
 def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:
     first, second = heard(world), heard(world, SAID)
     opened(world, first.voice.thread.number)

@@ -102,7 +102,7 @@ def register_deadline_tasks() -> None:
             hourly=True,
             text="words__text",
             key="thread__number",
-            url=partial(_build_task_url, "voice_desk", ""),
+            url=partial(_build_task_url, "voice_desk", "open"),
             pile_url=lambda: reverse("voice:pile"),
             covers=("voice.Voice.due_at",),
             icon="inbox",

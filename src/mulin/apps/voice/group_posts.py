@@ -39,7 +39,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
     yield GroupPost(
         kind=_("反映人说解决了") if matter.outcome == Outcome.SOLVED else _("办理进展"),
         title=matter.title,
-        text="" if matter.description == matter.title else shorten_text(matter.description),
+        text=shorten_text(matter.details),
         facts=facts,
         call=_("看办理经过"),
     )

@@ -71,7 +71,7 @@ def _build_matter_story(
     told = news_text.write_matter_story(
         number,
         matter.title,
-        matter.description,
+        matter.details,
         lines,
         voices=matter.speaker_count,
         today=to_local_date(span.until),

@@ -192,7 +192,7 @@ def render_large_print_matter(page: MatterPage, *, today: date) -> HttpResponse:
     place = list_communities().filter(path=get_community_path(matter.place_path)).first() or whole
     states = {"done": "done", "now": "now", "todo": "next"}
     blocks: list[typeset.Heading | typeset.Paragraph | typeset.Steps] = [
-        typeset.Paragraph(matter.description),
+        *([typeset.Paragraph(matter.details)] if matter.details else []),
         typeset.Heading(_("走到哪一步")),
         typeset.Steps([typeset.Step(step.name, step.note, states[step.state]) for step in page.steps]),  # type: ignore[arg-type]
     ]
@@ -235,7 +235,7 @@ def render_work_order_pdf(
         *(typeset.Paragraph(line) for line in dict.fromkeys([matter.where, *where]) if line),
         *([] if matter.where or where else [typeset.Paragraph(_("没有人写明在哪里。可以请窗口问一问反映人。"))]),
         typeset.Heading(_("什么事")),
-        typeset.Paragraph(matter.description),
+        typeset.Paragraph(matter.description or matter.title),
     ]
     if owed:
         blocks.append(typeset.Heading(_("答应了什么")))

@@ -105,7 +105,8 @@ def _may_finish_matter(viewer: Viewer, row: Matter) -> bool:
     """Return whether the viewer owes work on a matter, or did it before and nobody else is asked since it reopened."""
     if _may_deliver_matter_commitment(viewer, row):
         return True
-    return row.round > 1 and row.phase == Phase.OPEN and _may_reply_on_matter(viewer, row)
+    # Also once it is done, so that a second press of the button is answered kindly.
+    return row.round > 1 and row.phase in {Phase.OPEN, Phase.DONE} and _may_reply_on_matter(viewer, row)
 
 
 def _may_work_on_matter(viewer: Viewer, row: Matter) -> bool:

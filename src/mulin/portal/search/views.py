@@ -93,7 +93,7 @@ def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
 def _build_matter_search_hit(row: Matter, words: Sequence[str]) -> SearchHit:
     beside = (row.thread.number, row.holder.title, day(row.opened_at))
     url = reverse("voice:matter_desk", args=[row.thread.number])
-    return SearchHit(url, build_search_excerpt(row.title, words), build_search_excerpt(row.description, words), beside)
+    return SearchHit(url, build_search_excerpt(row.title, words), build_search_excerpt(row.details, words), beside)
 
 
 def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:

@@ -23,7 +23,7 @@ from typing import Protocol
 from mulin import __version__
 
 # The modules of this package that measure nothing; every other module is a benchmark.
-HELPER_MODULES = frozenset({"cluster", "command", "contract", "pabulib", "report", "text_data"})
+HELPER_MODULES = frozenset({"cluster", "command", "contract", "pabulib", "repeat_data", "report", "text_data"})
 
 
 class Missing(Exception):  # noqa: N818 - named by what it is

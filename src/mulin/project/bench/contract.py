@@ -32,6 +32,9 @@ REQUIRED_FIGURES: dict[str, tuple[str, ...]] = {
         "topics.in_top5",
         "batch_100k.cpu_s",
     ),
+    "repeats": tuple(
+        f"{trial}.{what}_offered" for trial in ("few", "many", "short") for what in ("repeats", "unrelated")
+    ),
     "reach": (
         "nearest.ms",
         "nearest.ratio_pandana",

@@ -45,8 +45,8 @@ class MatterText:
 def clean_matter_text(*, title: str, description: str, category: str, klass: str, where: str = "") -> MatterText:
     """Validate and normalise the title, description, category and location of a new matter."""
     title, description = " ".join(title.split()), description.strip()
-    if not title or not description:
-        raise Refusal(_("请写好标题和说明：这是公开给大家看的，不写名字、门牌和电话。"))
+    if not title:
+        raise Refusal(_("请写好标题：这是公开给大家看的，不写名字、门牌和电话。"))
     if len(title) > LONGEST_TITLE:
         raise Refusal(_("标题最多 60 个字。"))
     if category not in categories.get_current_category_names():

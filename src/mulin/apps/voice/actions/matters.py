@@ -108,8 +108,8 @@ def edit_matter_text(
     Changed
         Somebody changed the matter after `based_on` was read.
     """
-    if not title.strip() or not description.strip():
-        raise Refusal(_("标题和说明都要写。"))
+    if not title.strip():
+        raise Refusal(_("请写好标题：这是公开给大家看的，不写名字、门牌和电话。"))
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if locked.matter.version != based_on:
             raise Changed(_("您打开以后，这件事有了新的变化。您写的还在，请对照新的内容再保存一次。"))

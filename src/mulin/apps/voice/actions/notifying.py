@@ -17,6 +17,7 @@ from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
 from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
 from mulin.core.notifications import actions as notifications
@@ -178,6 +179,23 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     notifications.save_deliverable_notifications(messages, now)
 
 
+def _find_speakers_who_said_so(matter: Matter, announced: Sequence[EntryData], writer: RegisterWriter) -> set[str]:
+    """Return the reports of the speaker whose word has just decided a round her way: the news would be her own."""
+    verdict = announced[-1]
+    if len(announced) > 1 or verdict.verb not in ENDS_ASSESSMENT:
+        return set()
+
+    entries = list(writer.list_thread_entries(matter.thread))
+    words = [entry for entry in entries if entry.verb in {"judged", "said_again"} and entry.at == verdict.at]
+    if not words or bool(words[-1].payload.get("solved")) == (verdict.verb == "reopened"):
+        return set()
+
+    state = compute_matter_state_from_entries(entries)
+    assert state is not None  # noqa: S101  a matter with a verdict has been opened
+    speaker = state.get_speaker_key(words[-1].payload["voice"])
+    return {number for number in state.voices if state.get_speaker_key(number) == speaker}
+
+
 def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     announced = [entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES]
@@ -203,8 +221,10 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     if event_types & OPENS_ASSESSMENT:
         _ask_speakers_to_evaluate(matter, voices, text, details, writer.now)
     else:
+        informed = _find_speakers_who_said_so(matter, announced, writer)
+        uninformed = [draft for draft in speakers if draft.number not in informed]
         notifications.queue_notifications(
-            app=APP, about=matter.thread.number, text=text, drafts=speakers, now=writer.now, details=details
+            app=APP, about=matter.thread.number, text=text, drafts=uninformed, now=writer.now, details=details
         )
     speaker_people = {draft.person for draft in speakers}
     others = [

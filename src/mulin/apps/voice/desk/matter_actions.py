@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import uuid
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
@@ -13,7 +12,7 @@ from django.contrib import messages
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import deadlines, matters, reminders, unit_actions
+from mulin.apps.voice.actions import deadlines, finishing, matters, reminders, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk import matter_forms, relayed_answers
 from mulin.apps.voice.desk.matter_editing import build_editing_actions
@@ -35,7 +34,7 @@ from mulin.core.workbench import Action
 ACTIONS_WITH_SAVED_REPLIES = ("reply", "report", "decline", "explain")  # saved replies are offered for these
 # These set a date that a hotline's deadline overrules.
 DATE_SETTING_ACTIONS = ("promise", "plan", "propose", "agree", "pause")
-FREQUENT = ("urge", "reply", "ask", "report", "propose", "handover", "decline")
+FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")
 Actions = dict[str, Action]
 
 
@@ -57,6 +56,7 @@ class MatterActions:
             ("reply", self._build_reply_actions),
             ("matter.open", self._build_matter_dispatch_actions),
             ("answer", self._build_acceptance_actions),
+            ("finish", self._build_finishing_actions),
             ("owe", self._build_delivery_actions),
             ("answer", self._build_defer_or_decline_actions),
             ("matter.open", partial(build_editing_actions, self.matter, self.kwargs)),
@@ -246,6 +246,30 @@ class MatterActions:
             ),
         }
 
+    def _build_finishing_actions(self) -> Actions:
+        def finish_matter(form: Any) -> None:
+            data = form.cleaned_data
+            finishing.finish_matter(
+                **self.kwargs,
+                commitments=data["commitment"],
+                text=data["text"],
+                photos=read_uploaded_photos(data),
+                without_photo=data["without_photo"],
+                key=data["key"],
+                relayed=read_who_answered_and_when(data),
+            )
+
+        finish = Action(
+            _("办结"),
+            finish_matter,
+            partial(matter_forms.build_commitment_delivery_form, self.matter, self.viewer),
+            offered=self.matter.phase in LIVE,
+            note=_("照片和结果会公开，是否解决由居民确认。"),
+            icon="circle-check",
+            group=self.unit_group,
+        )
+        return {"deliver": finish}
+
     def _build_delivery_actions(self) -> Actions:
         matter, unit_action = self.matter, partial(Action, group=self.unit_group)
 
@@ -261,18 +285,6 @@ class MatterActions:
                 offered=matter.phase in {*ANSWERING, Phase.MEETING},
                 note=_("文字和照片公开，照片里的地点和相机信息会去掉。"),
                 icon="pencil-line",
-            ),
-            "deliver": unit_action(
-                _("办结"),
-                lambda form: unit_actions.deliver_commitment(
-                    commitment=uuid.UUID(form.cleaned_data["commitment"]),
-                    without_photo=form.cleaned_data["without_photo"],
-                    **read_text_and_photos(form),
-                ),
-                partial(matter_forms.build_commitment_delivery_form, matter),
-                offered=matter.phase == Phase.PROMISED,
-                note=_("办结不等于解决：各项承诺都办结以后回访反映人，是否解决由他们确认。"),
-                icon="circle-check",
             ),
             "propose": unit_action(
                 _("申请延期"),

@@ -15,10 +15,12 @@ from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import response_classes, routes
 from mulin.apps.voice.queries.matters import list_matter_commitments
 from mulin.apps.voice.queries.similar import find_similar_items
+from mulin.apps.voice.queries.unit import find_finishing_unit
 from mulin.apps.voice.queries.voices import list_splittable_voices
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import Phase
-from mulin.core.gate import ANONYMOUS
+from mulin.core import gate
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.i18n.language import format_short_date
 
@@ -61,9 +63,12 @@ def build_next_milestone_form(matter: Matter, *form_args: Any) -> forms.Form:
     return matter_handling.PlanForm(*form_args, rule=_describe_allowed_due_dates(matter))
 
 
-def build_commitment_delivery_form(matter: Matter, *form_args: Any) -> forms.Form:
-    """Build the form for reporting a commitment as delivered (办结)."""
-    return matter_handling.DeliverForm(*form_args, commitments=_list_open_commitment_choices(matter))
+def build_commitment_delivery_form(matter: Matter, viewer: Viewer, *form_args: Any) -> forms.Form:
+    """Build the form for reporting work as done (办结), with the unit's own open commitments ticked."""
+    unit = find_finishing_unit(matter, viewer)
+    own = _list_open_commitment_choices(matter, lambda row: row.owner_id == unit.pk)
+    offered = _list_open_commitment_choices(matter) if gate.has_permission(viewer, "answer", matter) else own
+    return matter_handling.DeliverForm(*form_args, commitments=offered, own=[name for name, _label in own])
 
 
 def build_deadline_extension_form(matter: Matter, *form_args: Any) -> forms.Form:
@@ -84,7 +89,7 @@ def build_unit_assignment_form(matter: Matter, *form_args: Any) -> forms.Form:
     suggestions = routes.suggest_responsible_units(
         matter.place_path, [matter.category], units=units, day=timezone.localdate()
     )
-    return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions[matter.category])
+    return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions.get(matter.category))
 
 
 def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
@@ -97,7 +102,7 @@ def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
 def build_matter_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
     form = matter_handling.EditMatterForm(*form_args)
-    form.initial = {**vars(matter), "based_on": matter.version}
+    form.initial = {**vars(matter), "description": matter.details, "based_on": matter.version}
     return form
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from datetime import datetime
 from typing import NamedTuple
 
@@ -44,7 +44,7 @@ class NextStep(NamedTuple):
 
 
 def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: datetime) -> list[PublicStep]:
-    """Build the six progress steps of a matter's current round; the last is ticked only if it was solved."""
+    """Build the progress steps of a matter's current round; the last is ticked only if it was solved."""
     if matter.phase == Phase.MERGED:
         return []
     since = max((line.seq for line in lines if line.verb == "reopened"), default=0)
@@ -79,7 +79,16 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
     ]
     states = ["done" if n < current else "now" if n == current else "todo" for n in range(len(steps))]
     states[-1] = "todo" if unsolved else states[-1]
-    return [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
+    shown = [PublicStep(name, note, state) for (name, note), state in zip(steps, states, strict=True)]
+    skipped = _find_skipped_steps(last.keys()) if current > 4 else set()
+    return [step for position, step in enumerate(shown) if position not in skipped]
+
+
+def _find_skipped_steps(verbs: Collection[str]) -> set[int]:
+    """Return the positions of the progress steps that a unit left out on its way to its answer."""
+    if any(verb in verbs for verb in ("handover_accepted", "accepted", "promised", "milestone")):
+        return set()
+    return {2, 3} if "asked" in verbs else {1, 2, 3}
 
 
 def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now: datetime) -> NextStep:
@@ -88,8 +97,8 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     house = GroupKind.OFFICE if viewer.can("matter.steer", matter.place_path) else GroupKind.COMMITTEE
     own = str(matter.holder.uuid) in viewer.groups or (matter.holder.kind == house and "promise" in offered)
     step, ours, theirs = {
-        Phase.ASKED: ("accept", _("请签收；不归本单位管的，请退单。"), _("等%(unit)s签收。")),
-        Phase.ACCEPTED: ("promise", _("请承诺办什么、哪天办好。"), _("等%(unit)s承诺时限。")),
+        Phase.ASKED: ("accept", _("请签收；已经办好的，可以直接办结；不归本单位管的，请退单。"), _("等%(unit)s签收。")),
+        Phase.ACCEPTED: ("promise", _("请承诺办什么、哪天办好；已经办好的，可以直接办结。"), _("等%(unit)s承诺时限。")),
         Phase.PLANNED: ("promise", _("已列入计划；能定下日子了，请承诺时限。"), _("%(unit)s已列入计划，等承诺时限。")),
         Phase.PROMISED: ("deliver", _("办好以后，请写明结果并办结。"), _("%(unit)s正在办理，等办结。")),
     }[Phase(matter.phase)]

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from datetime import datetime
 from typing import Any
 
@@ -39,7 +40,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Link, Record, TimelineItem, serve_record
+from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 from mulin.core.workbench.day_pages import CORRECT
 
 
@@ -138,6 +139,16 @@ def _list_ticket_links(matter: Matter) -> list[Link]:
     ]
 
 
+def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[str, Action]) -> bool:
+    """Return whether the viewer's unit still has work on a matter, so that its page opens with the form for 办结."""
+    if "deliver" not in actions or not actions["deliver"].offered:
+        return False
+
+    parts = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)
+    delivered_at = list(parts.values_list("delivered_at", flat=True))
+    return not delivered_at or None in delivered_at
+
+
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
     viewer, now, matter = request.viewer, timezone.now(), find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
@@ -151,16 +162,17 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
     progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
     is_staff, menu_group = url_name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
+    finishes_here = not is_staff and _is_unit_ready_to_finish(matter, viewer, actions)
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(
         title=matter.title,
         number=number,
         url=reverse(url_name, args=[number]),
         parent=list_link if is_staff else Link(_("本单位事项"), reverse("voice:unit")),
-        template="voice/matter_desk.html",
+        template="voice/matter_finish.html" if finishes_here else "voice/matter_desk.html",
         group_post=number if is_staff else "",
         facts="voice/matter_side.html",
-        context=lambda: _build_matter_context(request, matter, progress, now),
+        context=lambda: _build_matter_context(request, matter, progress, now) | {"actions": actions},
     )
     links = [
         Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
@@ -169,6 +181,9 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     if is_staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
     next_step: str | Link = follow_ups[0] if progress.step == FOLLOW_UP else progress.step
+    if finishes_here:
+        next_step = ""  # the page's one filled button is that of its form
+        actions = {name: replace(action, frequent=False) for name, action in actions.items()}
     if matter.merged_into:
         merged_url = reverse(url_name if is_staff else "voice:thread", args=[matter.merged_into])
         next_step = Link(_("打开合并后的事项"), merged_url, "arrow-right")

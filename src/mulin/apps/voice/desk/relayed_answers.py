@@ -16,7 +16,7 @@ from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 
-RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan"})
+RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan", "deliver"})
 AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 
@@ -38,7 +38,8 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_list_unit_contact_choices(matter))
-        form.fields["told_at"] = MomentField(label=_("什么时候说的"), initial=timezone.localtime)
+        when = _("什么时候办好的") if action_name == "deliver" else _("什么时候说的")
+        form.fields["told_at"] = MomentField(label=when, initial=timezone.localtime)
     return form
 
 

@@ -20,27 +20,31 @@ from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import (
-    LinkVoiceForm,
     LocateForm,
     OpenMatterForm,
     TransferVoiceForm,
     build_single_textarea_form,
 )
+from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
-from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries import categories, response_classes, routes, voices
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries import categories, response_classes, routes, urgency, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
+from mulin.apps.voice.queries.proposals import propose_category, propose_title
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
+from mulin.apps.voice.queries.similarity_index import OPEN
 from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.core import gate
-from mulin.core.groups.queries import list_units_for_place
-from mulin.core.places.queries import list_communities
+from mulin.core.groups.queries import get_community_committee, list_units_for_place
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
+MAX_LISTED_MATTERS = 100
 IN_TURN = "next"  # as `back`: the worker goes through the list one voice after the other
 
 
@@ -53,6 +57,7 @@ class VoiceActions:
         self.back = request.POST.get("back") or request.GET.get("back", "")
         self.waits = voice.state == Voice.State.WAITING
         self.may_open = gate.has_permission(self.viewer, "matter.open", voice)
+        self.may_set_up = self.viewer.can_somewhere("access.manage")
         self.offers_suggestions = self.waits and self.may_open and voice.words.shredded_at is None
 
     @cached_property
@@ -139,21 +144,23 @@ class VoiceActions:
         location_path = voice.spot.path if voice.spot else voice.place_path
         if not location_path.startswith(voice.place_path):
             units = list(dict.fromkeys([*list_units_for_place(location_path), *units]))
+        classes = response_classes.list_response_class_choices(today)
+        category, category_note = propose_category(voice, self.suggested)
         initial: dict[str, Any] = {
-            "klass": "ordinary",
+            "title": propose_title(voice, category),
+            "category": category,
+            "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
             "ask": OpenMatterForm.ROUTED,
             "where": get_public_place_name(voice),
         }
-        if category := voice.posted.service_code if hasattr(voice, "posted") else voice.category:
-            initial["category"] = category
         initial["together"] = [row.thread.number for row in self.together]
         candidates = self.together or [item.row for item in self.similar if isinstance(item.row, Voice)]
         form = OpenMatterForm(
             *form_args,
             units=units,
-            classes=response_classes.list_response_class_choices(today),
+            classes=classes,
             routes=routes.suggest_responsible_units(
-                location_path, categories.get_current_category_names(), units=units, day=today
+                location_path, categories.get_current_category_names(), units=units, day=today, words=voice.words.text
             ),
             near=[
                 (item.thread.number, f"{item.thread.number} · {item.place.title} · {item.words.text[:40]}")
@@ -161,15 +168,43 @@ class VoiceActions:
             ],
             same=self.same,
             suggested=self.suggested,
+            category_note=category_note,
             initial=initial,
         )
-        form.fields["title"].widget.attrs["autofocus"] = not form_args
+        form.fields["title"].widget.attrs["autofocus"] = not form_args and not initial["title"]
         return form
+
+    def _build_link_form(self, *form_args: Any) -> ChooseMatterForm:
+        """Build the form for linking, which lists the similar matters and the community's latest open ones."""
+        similar = [item.row for item in self.similar if isinstance(item.row, Matter)]
+        nearby = Matter.objects.filter(place_path__below=get_community_path(self.voice.place_path), phase__in=OPEN)
+        nearby = gate.filter_visible(nearby.exclude(pk__in=[matter.pk for matter in similar]), self.viewer, "list")
+        latest = list(nearby.select_related("thread").order_by("-opened_at", "-pk")[:MAX_LISTED_MATTERS])
+
+        choices = [
+            (heading, [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in rows])
+            for heading, rows in ((_("像是同一件"), similar), (_("本社区在办的事项"), latest))
+            if rows
+        ]
+        return ChooseMatterForm(*form_args, matters=choices, same=self.same)
+
+    @cached_property
+    def lacks_committee(self) -> bool:
+        """Return whether the voice's community has no committee yet, which every new matter needs."""
+        if not self.waits or self.voice.place.kind == PlaceKind.STREET:
+            return False
+        try:
+            get_community_committee(self.voice.place_path)
+        except Refusal:
+            return True
+        return False
 
     def _open_matter(self, data: dict[str, Any]) -> tuple[str, str]:
         best = self.suggested[0].code if self.suggested else ""
         matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best, **data)
         message = _("已受理，编号仍是 %(number)s。") % {"number": self.number}
+        if data["ask"]:
+            message += _("已派给%(unit)s。") % {"unit": data["ask"].title}
         return message, reverse("voice:matter_desk", args=[self.number])
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
@@ -230,7 +265,7 @@ class VoiceActions:
             "link": triage_action(
                 _("归入已有事项"),
                 self._wrap_triage_action_with_redirect(self._link_to_matter),
-                lambda *form_args: LinkVoiceForm(*form_args, same=self.same),
+                self._build_link_form,
                 frequent=True,
                 note=_("办理时限按最早的一条算；办结以后也回访这位反映人。"),
                 icon="merge",

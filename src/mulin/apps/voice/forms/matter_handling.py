@@ -11,30 +11,43 @@ from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import LocationField, PhotosField, UnitField, format_identical_voices_label
+from mulin.apps.voice.forms.intake import LinkVoiceForm
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.routes import UnitSuggestion
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.forms.fields import DayField, TokenForm
 from mulin.core.places.models import Place
+from mulin.engines.text.stock_phrases import STOCK_PHRASES
+
+
+def _describe_category_suggestion(suggestion: CategorySuggestion) -> str:
+    """Name a suggested category with the words that speak for it; single characters and grammar explain nothing."""
+    words = [word for word in suggestion.words if len(word) > 1 and STOCK_PHRASES.isdisjoint(word)]
+    if not words:
+        return suggestion.name
+    return gettext("%(name)s（%(words)s）") % {"name": suggestion.name, "words": gettext("、").join(words)}
 
 
 def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> str:
     """Return help text naming the suggested categories and their keywords, and whether one was preselected."""
     if not suggested:
         return ""
-    parts = [
-        gettext("%(name)s（%(words)s）") % {"name": one.name, "words": gettext("、").join(one.words)}
-        if one.words
-        else one.name
-        for one in suggested
-    ]
+    parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
     said = gettext("看原话像是：%(list)s。") % {"list": gettext("；").join(parts)}
-    return said + (gettext("第一个把握大，先替您选上了，请核对。") if suggested[0].sure else "")
+    if suggested[0].sure:
+        return said + gettext("第一个把握大，先替您选上了，请核对。")
+    return said + (gettext("先选上了第一个，把握不大，请核对。") if suggested[0].words else "")
 
 
-def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
-    """Return the category choices with the suggested ones in a group on top."""
-    first, every = {one.code: one.name for one in suggested}, get_current_category_names()
+def _group_category_choices(
+    suggested: Sequence[CategorySuggestion], routes: Mapping[str, UnitSuggestion]
+) -> list[tuple[Any, Any]]:
+    """Return the category choices, each with the unit that it leads to, and the suggested ones on top."""
+    every = {
+        code: f"{name} → {routes[code].unit.title}" if code in routes else name
+        for code, name in get_current_category_names().items()
+    }
+    first = {suggestion.code: every[suggestion.code] for suggestion in suggested}
     rest = [(code, name) for code, name in every.items() if code not in first]
     return [(_("看原话像是"), list(first.items())), (_("别的"), rest)] if first else rest
 
@@ -76,6 +89,7 @@ class OpenMatterForm(TokenForm):
         near: Sequence[tuple[str, str]] = (),
         same: int = 0,
         suggested: Sequence[CategorySuggestion] = (),
+        category_note: str = "",
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
@@ -89,20 +103,17 @@ class OpenMatterForm(TokenForm):
         else:
             del self.fields["same"]
         self.fields["category"].help_text = _describe_category_suggestions(suggested)
-        if self.initial.get("category") in get_current_category_names():
-            self.fields["category"].help_text = _("这是热线那边填的类别，请核对。")
-        elif suggested and suggested[0].sure:
-            self.initial.pop("category", None)  # one that has ended since
-            self.fields["category"].initial = suggested[0].code
-        self.fields["ask"].set_unit_choices(units, [(self.ROUTED, _("按分工表派单"))])  # type: ignore[attr-defined]
+        if category_note:
+            self.fields["category"].help_text = category_note
+        routed = [(self.ROUTED, _("按分工表派单（类别后面的单位）"))] if routes else []
+        self.fields["ask"].set_unit_choices(units, routed)  # type: ignore[attr-defined]
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested, routes)]  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:
-        """Fill in the routed unit and its reason if routing was chosen, and default the description to the title."""
+        """Fill in the routed unit and its reason if routing was chosen."""
         data = super().clean() or {}
         suggested = self.routes.get(data.get("category", "")) if self.data.get("ask") == self.ROUTED else None
-        data["description"] = data.get("description") or data.get("title", "")
         data["ask"], data["why"] = suggested or (data.get("ask"), None)
         return data
 
@@ -133,17 +144,19 @@ class AssignUnitForm(TokenForm):
     unit = UnitField(empty=_("请选一家"))
     message = forms.CharField(label=_("派单说明（公开）"), required=False, max_length=300)
 
-    def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion | None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.suggested = suggested
         field = self.fields["unit"]
         field.set_unit_choices(units)  # type: ignore[attr-defined]
-        field.initial, field.help_text = str(suggested.unit.uuid), suggested.said
+        if suggested:
+            field.initial = str(suggested.unit.uuid)
+            field.help_text = suggested.said
 
     def clean(self) -> dict[str, Any]:
         """Add the routing reason only if the suggested unit was chosen."""
         data = super().clean() or {}
-        data["why"] = self.suggested.why if data.get("unit") == self.suggested.unit else None
+        data["why"] = self.suggested.why if self.suggested and data.get("unit") == self.suggested.unit else None
         return data
 
 
@@ -151,7 +164,9 @@ class EditMatterForm(forms.Form):
     """A form for a matter's title, description and location, with the version on which the edit is based."""
 
     title = forms.CharField(label=_("标题（公开）"), max_length=60)
-    description = forms.CharField(label=_("说明（公开）"), widget=forms.Textarea(attrs={"rows": 4}), max_length=4000)
+    description = forms.CharField(
+        label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 4}), max_length=4000
+    )
     where = build_public_location_field()
     based_on = forms.IntegerField(widget=forms.HiddenInput)
 
@@ -236,19 +251,36 @@ class ProgressForm(TokenForm):
     photos = PhotosField(label=_("照片（公开，可以多张）"), required=False)
 
 
+class _CommitmentsField(forms.TypedMultipleChoiceField):
+    """A choice of commitments that leaves it to the action to say which are still open, as on a second press."""
+
+    widget = forms.CheckboxSelectMultiple
+
+    def valid_value(self, _value: str) -> bool:
+        return True
+
+
 class DeliverForm(TokenForm):
-    """A form for reporting a commitment as delivered, with proof."""
+    """A form for reporting work as done (办结), with proof; it asks which commitments only if that is in doubt."""
 
-    commitment = forms.ChoiceField(label=_("办结的是哪一项"), choices=[], widget=forms.RadioSelect)
-    text = forms.CharField(label=_("办理结果（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
-    photos = PhotosField(label=_("照片或单据（公开）"), required=False)
+    commitment = _CommitmentsField(label=_("办结的是哪几项"), coerce=UUID, required=False)
+    photos = PhotosField(label=_("处理后的照片或单据"), required=False)
     without_photo = forms.BooleanField(label=_("不附照片"), required=False)
+    text = forms.CharField(label=_("办理结果（公开）"), widget=forms.Textarea(attrs={"rows": 2}), max_length=1000)
 
-    def __init__(self, *args: Any, commitments: list[tuple[str, str]], **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, commitments: Sequence[tuple[str, str]], own: Sequence[str] = (), **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["commitment"].choices = commitments  # type: ignore[attr-defined]
-        if len(commitments) == 1:
-            self.fields["commitment"].initial = commitments[0][0]
+        field = self.fields["commitment"]
+        field.choices = commitments  # type: ignore[attr-defined]
+        field.initial = list(own)
+        if len(commitments) == len(own) <= 1:
+            field.widget = forms.MultipleHiddenInput()
+        elif own:
+            field.required = True
+        else:
+            field.help_text = _("这些是别的单位承诺的；只报本单位办的部分，不用勾。")
 
 
 class RecategoriseForm(forms.Form):
@@ -288,6 +320,31 @@ class MergeForm(forms.Form):
         if not number:
             raise forms.ValidationError(_("请选一件，或者写上编号。"), code="required")
         return number
+
+
+class ChooseMatterForm(LinkVoiceForm):
+    """A form for linking a voice to a matter that is chosen from a list, or to any other by its number."""
+
+    matter = forms.ChoiceField(label=_("归入哪一件"), required=False)
+    number = forms.CharField(label=_("列表里没有的，写编号"), required=False, max_length=40)
+    field_order = ("matter", "number")
+
+    def __init__(self, *args: Any, matters: Sequence[tuple[Any, Any]], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["reason"].initial = _("说的是同一件事")
+        if matters:
+            self.fields["matter"].choices = [("", _("请选一个")), *matters]  # type: ignore[attr-defined]
+        else:
+            del self.fields["matter"]
+            self.fields["number"].label = _("编号")
+
+    def clean_number(self) -> str:
+        """Return the number of the chosen matter or the typed one; both at once is a mistake."""
+        chosen: str = self.cleaned_data.get("matter", "")
+        typed: str = self.cleaned_data["number"]
+        if bool(chosen) == bool(typed):
+            raise forms.ValidationError(_("请选一件，或者写上编号。"), code="required")
+        return chosen or typed
 
 
 class UnlinkForm(forms.Form):

@@ -69,6 +69,11 @@ class Matter(models.Model):
     def __str__(self) -> str:
         return f"{self.thread.number} {self.title}"
 
+    @property
+    def details(self) -> str:
+        """Return the description if it adds to the title; earlier versions stored the title in place of none."""
+        return "" if self.description == self.title else self.description
+
 
 class VoiceLink(models.Model):
     """The link between a voice and a matter; it is marked as undone, never deleted.

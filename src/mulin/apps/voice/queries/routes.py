@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
 from datetime import date
 from typing import NamedTuple
 
@@ -22,6 +23,7 @@ from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.places.models import Place
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import list_communities
+from mulin.core.refusals import Refusal
 
 KEY, SECONDS = "mulin.routes", 60
 AssignmentReason = Mapping[str, str]  # "by" says what decided; the rest are its values
@@ -143,15 +145,25 @@ def _find_better_supplier(routed: Group, words: str, units: Sequence[Group], off
     return supplier if needed == utilities.GAS else None
 
 
+def _find_subdistrict_office() -> Group | None:
+    with suppress(Refusal):
+        return get_subdistrict_office()
+    return None
+
+
 def suggest_responsible_units(
     path: str, categories: Iterable[str], *, units: Sequence[Group], day: date, words: str = ""
 ) -> dict[str, UnitSuggestion]:
     """Return the suggested unit at a place for each category; the office where no route applies.
 
-    With a report's `words`, gas or power is not suggested for the waterworks.
+    With a report's `words`, gas or power is not suggested for the waterworks. Nothing is suggested until the
+    office is registered.
     """
     near = {str(unit.uuid): unit for unit in units}
-    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or get_subdistrict_office()
+    office = next((unit for unit in units if unit.kind == GroupKind.OFFICE), None) or _find_subdistrict_office()
+    if office is None:
+        return {}
+
     ways = [way for way in list_assignment_routes_in_force(day) if way.unit in near]
     found = {}
     for code in categories:

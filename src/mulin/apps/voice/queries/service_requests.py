@@ -142,7 +142,7 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, home: Place 
         "status_notes": notes,
         "service_name": categories.get_category_name(code),
         "service_code": code,
-        "description": f"{matter.title}\n{matter.description}"[:MAX_DESCRIPTION_LENGTH] if matter else None,
+        "description": f"{matter.title}\n{matter.details}".strip()[:MAX_DESCRIPTION_LENGTH] if matter else None,
         "agency_responsible": matter.holder.title if matter else None,
         "service_notice": None,
         "requested_datetime": format_local_timestamp(voice.recorded_at),

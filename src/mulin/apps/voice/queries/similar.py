@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -12,13 +13,14 @@ from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path, get_community_title
+from mulin.engines.text.repeats import combine_scores, find_shared_spans
 
-MIN_SIMILARITY = 0.12  # cosine from which a text is shown; of 4,326 messages the same issue began at 0.15
-SAME_ISSUE_SIMILARITY = 0.4  # and from which it is most probably the same thing
+MIN_SIMILARITY = 1.0  # the score from which an item is offered; see `engines/text/repeats.py`
+SAME_ISSUE_SIMILARITY = 3.0  # and from which it is most probably the same thing
 OTHER_COMMUNITY_WEIGHT = 0.3  # what is about another community counts so much: only the very near is shown
-_MAX_CANDIDATES = (
-    2000  # candidates, from which those are taken that the viewer may see: a flood does not hide the matter
-)
+_MIN_TEXT_SIMILARITY = 0.3  # of one text, which may still support another
+_MAX_CANDIDATES = 300  # texts, from which those are taken that the viewer may see
+_MAX_LOADED = 20  # matters, and as many voices
 MAX_TYPED_CHARACTERS = 500  # characters that are looked at while somebody types
 _MIN_CHARACTERS = 4  # characters; less says nothing
 _EXCERPT_LENGTH = 60  # characters of a voice that are shown
@@ -80,64 +82,87 @@ def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) 
     return tuple(piece for piece in found if piece.text)
 
 
-def _weight_similarity_by_community(near: SimilarityHit, home: str) -> float:
-    return near.score * (1 if near.path.startswith(home) or home.startswith(near.path) else OTHER_COMMUNITY_WEIGHT)
-
-
 def find_similar_items(
     text: str, *, viewer: Viewer, path: str, now: datetime, without: str = "", public: bool = False, most: int = 4
 ) -> list[SimilarItem]:
     """Return the open matters and waiting voices most similar to a text, best first.
 
-    Matters come from everywhere, those of another community only if very similar. Voices are included only
-    where the viewer may read them, and never with `public`. `without` is a number to leave out.
+    Matters come from everywhere, those of another community only if very similar. Residents' words, of waiting
+    voices and of a matter's own, count only where the viewer may read them, and never with `public`. `without`
+    is a number to leave out.
     """
     if len(text.strip()) < _MIN_CHARACTERS or is_media_placeholder(text):
         return []
+
+    public = public or not viewer.can_somewhere("voice.read")
     home = get_community_path(path)
-    near = keeper.find_similar(text, now=now, most=_MAX_CANDIDATES, least=MIN_SIMILARITY)
-    wanted = {
-        (one.kind, one.thread): worth
-        for one in near
-        if (worth := _weight_similarity_by_community(one, home)) >= MIN_SIMILARITY
-        and (one.kind == "matter" or (not public and viewer.can("voice.read", one.path)))
+    hits = keeper.find_similar(text, now=now, most=_MAX_CANDIDATES, least=_MIN_TEXT_SIMILARITY, public=public)
+    hits = _keep_promising_hits(hits, home, viewer)
+
+    # The index only proposes candidates, and may lag behind an erasure: all rows are read through the gate.
+    voices = _load_readable_voices(viewer, {hit.words_of for hit in hits if hit.words_of})
+    readable_hits = [hit for hit in hits if hit.words_of is None or _is_still_comparable(hit, voices)]
+    scores = _score_items(readable_hits, home)
+    matters = _load_open_matters(viewer, [thread for kind, thread in scores if kind == "matter"])
+
+    items = []
+    for (kind, thread), score in scores.items():
+        row = matters.get(thread) if kind == "matter" else voices[thread]
+        if row is not None and row.thread.number != without:
+            shown = row.title if isinstance(row, Matter) else row.words.text
+            pieces = split_excerpt_for_highlighting(shown, find_shared_spans(text, shown))
+            items.append(SimilarItem(kind, row, pieces, score))
+    return _pick_best_items(items, most)
+
+
+def _score_items(hits: Sequence[SimilarityHit], home: str) -> dict[tuple[str, int], float]:
+    """Return the items that are similar enough by kind and thread, best first: public text and best words together."""
+    public_scores: dict[tuple[str, int], float] = defaultdict(float)
+    word_scores: dict[tuple[str, int], float] = defaultdict(float)
+    for hit in hits:
+        is_near = hit.path.startswith(home) or home.startswith(hit.path)
+        best = word_scores if hit.words_of else public_scores
+        score = hit.score * (1 if is_near else OTHER_COMMUNITY_WEIGHT)
+        best[hit.kind, hit.thread] = max(best[hit.kind, hit.thread], score)
+
+    scores = {key: combine_scores(public_scores[key], word_scores[key]) for key in {*public_scores, *word_scores}}
+    ranked = sorted(scores, key=lambda key: (-scores[key], key[1]))
+    return {key: scores[key] for key in ranked if scores[key] >= MIN_SIMILARITY}
+
+
+def _keep_promising_hits(hits: Sequence[SimilarityHit], home: str, viewer: Viewer) -> list[SimilarityHit]:
+    """Return the hits of the few best items of each kind, whose rows are worth loading."""
+    hits = [hit for hit in hits if hit.words_of is None or viewer.can("voice.read", hit.path)]
+    ranked = list(_score_items(hits, home))
+    kept = {key for kind in ("matter", "voice") for key in [key for key in ranked if key[0] == kind][:_MAX_LOADED]}
+    return [hit for hit in hits if (hit.kind, hit.thread) in kept]
+
+
+def _is_still_comparable(hit: SimilarityHit, voices: Mapping[int, Voice]) -> bool:
+    voice = voices.get(hit.words_of or 0)
+    return voice is not None and (hit.kind == "matter" or voice.state == Voice.State.WAITING)
+
+
+def _pick_best_items(items: Sequence[SimilarItem], most: int) -> list[SimilarItem]:
+    """Return the best items, matters first: many waiting reports of one thing must not crowd out its matter."""
+    matters = [item for item in items if item.kind == "matter"]
+    voices = [item for item in items if item.kind == "voice"]
+    places_for_matters = most - 1 if voices and most > 1 else most
+    return [*matters[:places_for_matters], *voices][:most]
+
+
+def _load_open_matters(viewer: Viewer, threads: Collection[int]) -> dict[int, Matter]:
+    if not threads:
+        return {}
+    rows = Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN)
+    return {
+        row.thread_id: row for row in gate.filter_visible(rows, viewer, "search").select_related("thread", "holder")
     }
-    # The index only proposes candidates; the rows are read through the gate.
-    rows: list[tuple[str, Matter | Voice]] = [
-        *_load_similar_matters(viewer, wanted),
-        *([] if public else _load_similar_voices(viewer, wanted)),
-    ]
-    found = sorted(
-        ((wanted[kind, row.thread_id], kind, row) for kind, row in rows if row.thread.number != without),
-        key=lambda one: (-one[0], one[2].pk),
-    )[:most]
-    texts = [row.title if isinstance(row, Matter) else row.words.text for _worth_, _kind, row in found]
-    spans = keeper.find_shared_spans(text, texts)
-    return [
-        SimilarItem(kind, row, split_excerpt_for_highlighting(shown, where), worth)
-        for (worth, kind, row), shown, where in zip(found, texts, spans, strict=True)
-    ]
 
 
-def _pick_most_similar_threads(wanted: dict[tuple[str, int], float], kind: str) -> list[int]:
-    best = sorted((key for key in wanted if key[0] == kind), key=lambda key: -wanted[key])
-    return [thread for _kind, thread in best[:20]]
-
-
-def _load_similar_matters(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[str, Matter]]:
-    threads = _pick_most_similar_threads(wanted, "matter")
+def _load_readable_voices(viewer: Viewer, threads: Collection[int]) -> dict[int, Voice]:
     if not threads:
-        return []
-    rows = gate.filter_visible(
-        Matter.objects.filter(thread__in=threads, thread__public=True, phase__in=OPEN), viewer, "search"
-    )
-    return [("matter", row) for row in rows.select_related("thread", "holder")]
-
-
-def _load_similar_voices(viewer: Viewer, wanted: dict[tuple[str, int], float]) -> list[tuple[str, Voice]]:
-    threads = _pick_most_similar_threads(wanted, "voice")
-    if not threads:
-        return []
-    rows = Voice.objects.filter(thread__in=threads, state=Voice.State.WAITING, words__shredded_at=None)
+        return {}
+    rows = Voice.objects.filter(thread__in=threads, words__shredded_at=None).exclude(state__in=Voice.GONE)
     rows = gate.filter_visible(rows, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
-    return [("voice", row) for row in rows.select_related("thread", "place", "words")]
+    return {row.thread_id: row for row in rows.select_related("thread", "place", "words")}

@@ -1,4 +1,4 @@
-"""A per-process similarity index of the public text of open matters and the words of waiting voices.
+"""A per-process similarity index of the public text of open matters and the words of their and of waiting voices.
 
 The index follows the register: nothing opens, closes, merges or is shredded without an entry, so only the
 threads of new entries are read again. It is rebuilt on a new day, after very many changes, or if the
@@ -9,26 +9,28 @@ candidates: the rows are then read through the gate.
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from threading import Lock, Thread
+from typing import NamedTuple
 
 from django.db import connection
 from django.db.models import Q
 
 from mulin import canon
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.core.records import queries
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.records.writing import REGISTER
-from mulin.engines.text import Index
+from mulin.engines.text.repeats import RepeatIndex
 
 MAX_INLINE_TEXTS = 100  # texts that a page takes in by itself
-ASSUMED_OTHER_TEXTS = 200  # in a street where three things are open, what two of them say is not yet an everyday word
+MAX_VOICES_OF_MATTER = 8  # more say little that is new, and each is another chance of a false hint
 OPEN = [*LIVE, *JUDGING]
 _CHUNK = 500
 logger = logging.getLogger(__name__)
@@ -36,48 +38,108 @@ logger = logging.getLogger(__name__)
 
 @dataclass(frozen=True)
 class SimilarityHit:
-    """A candidate from the index: a matter's or voice's thread, its place path and its similarity score."""
+    """A text that is like the one asked about, with its score.
+
+    `kind`, `thread` and `path` are those of the matter or waiting voice. `words_of` is the thread of the voice
+    whose private words matched, or None for a matter's public text.
+    """
 
     kind: str
     thread: int
     path: str
     score: float
+    words_of: int | None = None
+
+
+class OpenItem(NamedTuple):
+    """An open matter or a waiting voice with its public text, if any, and its private words by voice thread."""
+
+    kind: str
+    thread: int
+    path: str
+    public_text: str
+    words: dict[int, str]
 
 
 @dataclass
 class IndexSnapshot:
-    """The similarity index with the register position up to which it is current."""
+    """The similarity indexes with the register position up to which they are current.
+
+    `public` holds public text alone, so that private words cannot even weigh on what a resident is shown.
+    """
 
     day: date
     seq: int
     head: str
-    index: Index = field(default_factory=lambda: Index(others=ASSUMED_OTHER_TEXTS))
-    paths: dict[str, str] = field(default_factory=dict)
+    public: RepeatIndex = field(default_factory=RepeatIndex)
+    private: RepeatIndex = field(default_factory=RepeatIndex)
+    sources: dict[str, tuple[str, tuple[int | None, ...]]] = field(default_factory=dict)  # path; whose each text is
+    matters_of_voice: dict[int, set[int]] = field(default_factory=dict)  # by thread
 
     def reload_threads(self, threads: Sequence[int]) -> None:
-        """Replace these threads' texts in the index with their current ones."""
+        """Replace the texts of these threads, and of the matters that hold their words, with the current ones."""
+        changed = set(threads)
         for thread in threads:
+            changed |= self.matters_of_voice.pop(thread, set())
+
+        for thread in changed:
             for key in (f"matter {thread}", f"voice {thread}"):
-                if self.paths.pop(key, None) is not None:
-                    self.index.remove(key)
-        for key, path, title, text in iter_open_matter_and_voice_texts(Q(thread__in=threads)):
-            self.add_text(key, path, title, text)
+                self.sources.pop(key, None)
+                self.public.discard(key)
+                self.private.discard(key)
+        for item in iter_open_items(Q(thread__in=changed)):
+            self.add_item(item)
 
-    def add_text(self, key: str, path: str, title: str, text: str) -> None:
-        """Add one text and its place path to the index."""
-        self.index.add(key, text, title=title)
-        self.paths[key] = path
+    def add_item(self, item: OpenItem) -> None:
+        """Add a matter or a waiting voice to the indexes."""
+        key = f"{item.kind} {item.thread}"
+        if item.kind == "voice":
+            self.private.add(key, [*item.words.values()], distinct=False)
+            self.sources[key] = item.path, (item.thread,)
+            return
+
+        self.public.add(key, [item.public_text])
+        self.private.add(key, [item.public_text, *item.words.values()])
+        self.sources[key] = item.path, (None, *item.words)
+        for voice in item.words:
+            self.matters_of_voice.setdefault(voice, set()).add(item.thread)
+
+    def search(self, text: str, *, most: int, least: float, public: bool) -> list[SimilarityHit]:
+        """Return the texts that are most like this one."""
+        hits = []
+        for likeness in (self.public if public else self.private).search(text, most=most, least=least):
+            kind, thread = likeness.key.split()
+            path, voices = self.sources[likeness.key]
+            hits.append(SimilarityHit(kind, int(thread), path, likeness.score, voices[likeness.position]))
+        return hits
 
 
-def iter_open_matter_and_voice_texts(which: Q) -> Iterator[tuple[str, str, str, str]]:
-    """Yield key, place path, title and text of each open matter (its public text) and waiting voice."""
-    matters = Matter.objects.filter(which, phase__in=OPEN)
-    for thread, path, title, text in matters.values_list("thread", "place_path", "title", "description").iterator():
-        yield f"matter {thread}", path, title, text
+def _load_linked_words(matters: Sequence[int]) -> dict[int, dict[int, str]]:
+    """Return the words of each matter's first voices, by matter and voice thread; none withdrawn or erased."""
+    links = VoiceLink.objects.filter(matter__in=matters, undone_at=None, voice__words__shredded_at=None)
+    links = links.exclude(voice__state__in=Voice.GONE).order_by("pk")
+    words: dict[int, dict[int, str]] = defaultdict(dict)
+    for matter, thread, text in links.values_list("matter", "voice__thread", "voice__words__text"):
+        is_new = text not in words[matter].values() and not is_media_placeholder(text)
+        if is_new and len(words[matter]) < MAX_VOICES_OF_MATTER:
+            words[matter][thread] = text
+    return words
+
+
+def iter_open_items(which: Q) -> Iterator[OpenItem]:
+    """Yield the open matters and waiting voices that match a condition on their thread."""
+    rows = Matter.objects.filter(which, phase__in=OPEN).order_by("pk")
+    matters = list(rows.values_list("pk", "thread", "place_path", "title", "description", "where"))
+    for start in range(0, len(matters), _CHUNK):
+        chunk = matters[start : start + _CHUNK]
+        words = _load_linked_words([matter[0] for matter in chunk])
+        for pk, thread, path, *texts in chunk:
+            yield OpenItem("matter", thread, path, " ".join(dict.fromkeys(texts)), words[pk])
+
     voices = Voice.objects.filter(which, state=Voice.State.WAITING, words__shredded_at=None)
-    for thread, path, words in voices.values_list("thread", "place_path", "words__text").iterator():
-        if not is_media_placeholder(words):
-            yield f"voice {thread}", path, "", words
+    for thread, path, text in voices.values_list("thread", "place_path", "words__text").iterator():
+        if not is_media_placeholder(text):
+            yield OpenItem("voice", thread, path, "", {thread: text})
 
 
 def _read_last_register_seq_and_hash() -> tuple[int, str]:
@@ -94,8 +156,10 @@ def _register_still_has_indexed_entry(memory: IndexSnapshot, seq: int) -> bool:
 def build_full_similarity_index(day: date) -> IndexSnapshot:
     """Build the similarity index of all open matters and waiting reports; about a second for a few thousand."""
     memory = IndexSnapshot(day, *_read_last_register_seq_and_hash())
-    for text in iter_open_matter_and_voice_texts(Q()):
-        memory.add_text(*text)
+    for item in iter_open_items(Q()):
+        memory.add_item(item)
+    memory.public.sort_terms()
+    memory.private.sort_terms()
     return memory
 
 
@@ -112,24 +176,15 @@ class OpenTextIndex:
         with self._lock:
             self._memory = memory
 
-    def find_similar(self, text: str, *, now: datetime, most: int, least: float) -> list[SimilarityHit]:
-        """Return the open matters and reports most similar to a text; empty while the first index is being built."""
+    def find_similar(
+        self, text: str, *, now: datetime, most: int, least: float, public: bool = False
+    ) -> list[SimilarityHit]:
+        """Return the open texts most similar to a text; empty while the first index is being built."""
         with self._lock:
             self._catch_up_with_register(to_local_date(now))
             if self._memory is None:
                 return []
-            found = self._memory.index.similar(text, most, least=least)
-            return [
-                SimilarityHit(kind, int(thread), self._memory.paths[match.key], match.score)
-                for match in found
-                for kind, thread in [match.key.split()]
-            ]
-
-    def find_shared_spans(self, text: str, others: Iterable[str]) -> list[list[tuple[int, int]]]:
-        """Return, for each other text, the spans that it shares with this text."""
-        with self._lock:
-            index = self._memory.index if self._memory else Index(others=ASSUMED_OTHER_TEXTS)
-            return [index.shared(text, other) for other in others]
+            return self._memory.search(text, most=most, least=least, public=public)
 
     def _catch_up_with_register(self, day: date) -> None:
         memory = self._memory
@@ -147,10 +202,10 @@ class OpenTextIndex:
             else:
                 self._memory = None
         fresh = IndexSnapshot(day, seq, head)
-        texts = iter_open_matter_and_voice_texts(Q())
-        for _count, text in zip(range(MAX_INLINE_TEXTS), texts, strict=False):
-            fresh.add_text(*text)
-        if next(texts, None) is None:
+        items = iter_open_items(Q())
+        for _count, item in zip(range(MAX_INLINE_TEXTS), items, strict=False):
+            fresh.add_item(item)
+        if next(items, None) is None:
             self._memory = fresh
         elif self._builder is None or not self._builder.is_alive():
             self._builder = Thread(target=self._rebuild_in_background, args=(day,), name="open-texts", daemon=True)

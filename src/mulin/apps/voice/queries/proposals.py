@@ -1,0 +1,48 @@
+"""The category and title that the form for accepting a report proposes; the worker sees both before they count."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.categories import CategorySuggestion, get_category_name, get_current_category_names
+from mulin.apps.voice.queries.speaker_input import get_public_place_name
+from mulin.apps.voice.queries.urgency import propose_urgent_category
+from mulin.apps.voice.rules import titles
+
+# With a building, a title of these would point at somebody who is ill, poor, in a quarrel or a victim.
+PERSONAL_CATEGORIES = frozenset({"care", "health", "noise", "safety", "papers", "resettlement", "school"})
+
+
+def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> tuple[str, str]:
+    """Return the category to preselect, or "", and a note if it comes from elsewhere than the suggestions."""
+    current = get_current_category_names()
+    urgent = propose_urgent_category(voice)
+    if urgent in current:
+        return urgent, _("按紧急情况的种类选的，请核对。")
+
+    given = voice.posted.service_code if hasattr(voice, "posted") else voice.category
+    if given in current:
+        return given, _("这是热线那边填的类别，请核对。")
+
+    has_ground = bool(suggested) and (suggested[0].sure or bool(suggested[0].words))
+    return (suggested[0].code if has_ground else ""), ""
+
+
+def propose_title(voice: Voice, category: str) -> str:
+    """Return a public title from the place, listed words and the category, in Chinese; "" if nothing is known."""
+    if voice.only_aloud or voice.words.shredded_at:
+        return ""
+
+    with translation.override("zh-hans"):
+        problem = titles.name_problem(voice.words.text)
+        if not problem and category not in {"", "other"}:
+            problem = f"{get_category_name(category)}问题"
+        if not problem or voice.confidential or category in PERSONAL_CATEGORIES:
+            return problem
+
+        place = get_public_place_name(voice) or titles.find_named_building(f"{voice.where} {voice.words.text}")
+        return place.replace(" ", "") + problem

@@ -1,0 +1,289 @@
+"""Recognising a repeated complaint: how much a new message shares with the texts of each open item.
+
+A text is its runs of one to three characters outside stock phrases, each weighted by how rare it is among the
+items. Two texts score by the weight that they share. That is divided by only a small power of their lengths,
+not by the square root as in a cosine: a name and a subject in common say as much in a long letter as in a short one.
+Chance likeness grows with the number of items, and so does the score that is asked for.
+
+Source: weaker length normalisation, Singhal, Buckley and Mitra, "Pivoted document length normalization", SIGIR 1996.
+"""
+
+from __future__ import annotations
+
+import re
+import zlib
+from array import array
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+import numpy.typing as npt
+
+from mulin.engines.text.stock_phrases import STOCK_PHRASES, WEAK_WORDS
+from mulin.engines.text.tokens import normal
+
+_COLUMNS = 1 << 22
+_MAX_CHARACTERS = 1000
+_WEAK_WEIGHT = 0.2
+_SINGLE_CHARACTER_WEIGHT = 0.4
+_MAX_SHORT_TEXT = 50  # single characters such as 灯 tell something in a short text; long ones share them by chance
+_ASSUMED_OTHER_ITEMS = 100  # while few things are open, what two of them say is not yet an everyday word
+_RARITY_POWER = 4
+_LENGTH_POWER = 0.3
+_LEAST_EVIDENCE = 0.37  # asked for among few items; it grows with the power below of their number
+_CROWD_POWER = 0.15
+_FEW_ITEMS = 20
+_LEAST_COSINE = 0.4  # texts this much alike are a repeat, however common their words are
+_SAME_BUILDING = 1.3
+_OTHER_BUILDING = 0.4
+_LONE_TEXT = 1.5  # one text that agrees counts this much when no second one does
+_MAX_UNSORTED_TERMS = 200_000
+
+_STOCK_PHRASE = re.compile("|".join(sorted(STOCK_PHRASES, key=lambda phrase: (-len(phrase), phrase))))
+_WEAK_WORD = re.compile("|".join(sorted(WEAK_WORDS, key=lambda word: (-len(word), word))))
+_DIGITS = "〇一二三四五六七八九"
+_DIGIT = f"[{_DIGITS[1:]}]"
+_BUILDING = re.compile(rf"(?<![0-9])([0-9]{{1,4}}|{_DIGIT}?十{_DIGIT}?|{_DIGIT}) ?(?:幢|栋|号楼)")
+_RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
+
+
+@dataclass(frozen=True)
+class Likeness:
+    """How much a message is like one text of an item; from a score of 1 that text alone makes it a repeat.
+
+    `position` is the text's place among those that were added with the key.
+    """
+
+    key: str
+    position: int
+    score: float
+
+
+def combine_scores(first: float, second: float) -> float:
+    """Return an item's score from those of two texts that describe it independently.
+
+    Examples
+    --------
+    >>> combine_scores(1.2, 0), combine_scores(0.75, 0.75)
+    (1.2, 1.0)
+
+    """
+    return max(first, second, (first + second) / _LONE_TEXT)
+
+
+def _parse_building_number(written: str) -> int:
+    if written.isascii():
+        return int(written)
+    tens, ten, ones = written.rpartition("十")
+    return (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "〇")
+
+
+def _find_buildings(text: str) -> set[int]:
+    return {_parse_building_number(number) for number in _BUILDING.findall(normal(text[:_MAX_CHARACTERS]))}
+
+
+def _weigh_terms(text: str) -> dict[str, float]:
+    """Return a text's terms with their weights before rarity; numbers of buildings are compared apart."""
+    plain = _STOCK_PHRASE.sub(" ", _BUILDING.sub(" ", normal(text[:_MAX_CHARACTERS])))
+    sizes = [(2, 1 / 2), (3, 1 / 3)]
+    if len(text) <= _MAX_SHORT_TEXT:
+        sizes.append((1, _SINGLE_CHARACTER_WEIGHT))
+
+    terms: dict[str, float] = {}
+    for run in _RUN.findall(plain):
+        if run.isascii():
+            terms[run] = 1.0 if run.isalpha() and len(run) > 3 else _WEAK_WEIGHT
+            continue
+
+        weights = [1.0] * len(run)
+        for weak in _WEAK_WORD.finditer(run):
+            weights[weak.start() : weak.end()] = [_WEAK_WEIGHT] * len(weak[0])
+
+        for size, factor in sizes:
+            for start in range(len(run) - size + 1):
+                terms[run[start : start + size]] = factor * sum(weights[start : start + size])
+    return terms
+
+
+def _hash_terms(text: str) -> dict[int, float]:
+    return {zlib.crc32(term.encode()) % _COLUMNS: weight for term, weight in _weigh_terms(text).items()}
+
+
+def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
+    """Return the passages of `other`, of two characters and more, that `text` also says outside stock phrases.
+
+    Examples
+    --------
+    >>> find_shared_spans("我们的路灯不亮", "我们这里路灯坏了")
+    [(4, 6)]
+
+    """
+    pairs = {term for term in _weigh_terms(text) if len(term) == 2}
+    spans: list[tuple[int, int]] = []
+    for at in range(min(len(other), _MAX_CHARACTERS) - 1):
+        if normal(other[at : at + 2]) in pairs:
+            start = spans.pop()[0] if spans and at < spans[-1][1] else at
+            spans.append((start, at + 2))
+    return spans
+
+
+@dataclass(frozen=True)
+class _Item:
+    key: str
+    rows: range  # its texts
+    buildings: frozenset[int]
+    distinct: bool
+
+
+class RepeatIndex:
+    """An in-memory index of open items, each with one or more texts, that finds those a message repeats.
+
+    Examples
+    --------
+    >>> index = RepeatIndex()
+    >>> index.add("灯", ["10幢楼道灯不亮"])
+    >>> index.add("气", ["12幢楼道煤气味"])
+    >>> [likeness.key for likeness in index.search("十幢楼道灯又坏了", least=1)]
+    ['灯']
+
+    """
+
+    def __init__(self) -> None:
+        self._items: dict[str, _Item] = {}
+        self._item_of_row: list[_Item | None] = []
+        self._distinct_items = 0
+        self._frequency = np.zeros(_COLUMNS, np.int32)
+        # The terms of all texts, one text after the other; `_starts` says where each begins.
+        self._columns = array("i")
+        self._weights = array("f")
+        self._starts = array("q", [0])
+        # The terms up to some text in the order of their columns, and where each stands in `_columns`.
+        self._sorted_columns = np.zeros(0, np.int32)
+        self._sorted_positions = np.zeros(0, np.int32)
+
+    def __contains__(self, key: object) -> bool:
+        return key in self._items
+
+    def add(self, key: str, texts: Sequence[str], *, distinct: bool = True) -> None:
+        """Add an item, or replace the one with this key.
+
+        Parameters
+        ----------
+        key, texts
+            The caller's name for it, and what is said about it.
+        distinct
+            Whether it is known to be an issue of its own. Only these make a word common: thirty unsorted reports
+            of one thing must not make its name worthless.
+
+        """
+        self.discard(key)
+        first_row = len(self._item_of_row)
+        buildings = frozenset(number for text in texts for number in _find_buildings(text))
+        item = _Item(key, range(first_row, first_row + len(texts)), buildings, distinct)
+        for text in texts:
+            terms = _hash_terms(text)
+            self._columns.extend(terms)
+            self._weights.extend(terms.values())
+            self._starts.append(len(self._columns))
+            self._item_of_row.append(item)
+
+        self._items[key] = item
+        self._count_terms(item, 1)
+
+    def discard(self, key: str) -> None:
+        """Remove an item if it is there; its words no longer affect any score."""
+        item = self._items.pop(key, None)
+        if item is None:
+            return
+
+        self._count_terms(item, -1)
+        for row in item.rows:
+            self._item_of_row[row] = None
+
+    def sort_terms(self) -> None:
+        """Sort the terms added so far, which makes searching a large index quick; a search does it when needed."""
+        columns = np.array(self._columns, np.int32)
+        self._sorted_positions = np.argsort(columns, kind="stable").astype(np.int32)
+        self._sorted_columns = columns[self._sorted_positions]
+
+    def search(self, text: str, *, most: int = 200, least: float = 0.3) -> list[Likeness]:
+        """Return the texts that a message is most like, best first.
+
+        Parameters
+        ----------
+        text
+            What was said now.
+        most
+            How many texts to score of the distinct items, and as many of the others: a flood hides nothing.
+        least
+            The least score to give.
+
+        """
+        terms = _hash_terms(text)
+        if not terms or not self._items:
+            return []
+
+        columns = np.fromiter(terms, np.int32)
+        query_weight = float(np.fromiter(terms.values(), np.float64) @ self._compute_rarity(columns))
+        shared = self._sum_shared_weights(columns)
+        buildings = _find_buildings(text)
+
+        likenesses = []
+        for row, item in self._choose_candidates(shared, most):
+            score = self._score_text(row, item, float(shared[row]), query_weight)
+            if buildings and item.buildings:
+                score *= _SAME_BUILDING if buildings & item.buildings else _OTHER_BUILDING
+            if score >= least:
+                likenesses.append(Likeness(item.key, row - item.rows.start, score))
+        return sorted(likenesses, key=lambda likeness: -likeness.score)
+
+    def _count_terms(self, item: _Item, step: int) -> None:
+        if item.distinct:
+            columns = self._columns[self._starts[item.rows.start] : self._starts[item.rows.stop]]
+            self._frequency[np.unique(np.array(columns, np.int32))] += step
+            self._distinct_items += step
+
+    def _compute_rarity(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.float64]:
+        """Return 1 for a term that at most one item has, and less for commoner ones."""
+        items = self._distinct_items + _ASSUMED_OTHER_ITEMS
+        share = np.log1p(items / self._frequency[columns].clip(min=1)) / np.log1p(items)
+        rarity: npt.NDArray[np.float64] = share**_RARITY_POWER
+        return rarity
+
+    def _sum_shared_weights(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.floating]:
+        """Return, for each text, the weight of its terms that are among these."""
+        if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
+            self.sort_terms()
+
+        stored = np.frombuffer(self._columns, np.int32)
+        sorted_count = len(self._sorted_columns)
+        firsts = np.searchsorted(self._sorted_columns, columns, "left")
+        lasts = np.searchsorted(self._sorted_columns, columns, "right")
+        parts = [self._sorted_positions[first:last] for first, last in zip(firsts, lasts, strict=True)]
+        positions = np.concatenate([*parts, sorted_count + np.flatnonzero(np.isin(stored[sorted_count:], columns))])
+
+        rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
+        weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored[positions])
+        return np.bincount(rows, weights, len(self._item_of_row))
+
+    def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
+        rows = np.flatnonzero(shared)
+        places_left = {True: most, False: most}
+        candidates = []
+        for row in rows[np.argsort(-shared[rows], kind="stable")].tolist():
+            item = self._item_of_row[row]
+            if item is not None and places_left[item.distinct]:
+                places_left[item.distinct] -= 1
+                candidates.append((row, item))
+                if len(candidates) == 2 * most:
+                    break
+        return candidates
+
+    def _score_text(self, row: int, item: _Item, shared: float, query_weight: float) -> float:
+        span = slice(self._starts[row], self._starts[row + 1])
+        rarity = self._compute_rarity(np.array(self._columns[span], np.int32))
+        lengths = query_weight * float(np.array(self._weights[span]) @ rarity)
+
+        rivals = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
+        asked = _LEAST_EVIDENCE * (1 + rivals / _FEW_ITEMS) ** _CROWD_POWER
+        return float(max(shared / lengths**_LENGTH_POWER / asked, shared / lengths**0.5 / _LEAST_COSINE))

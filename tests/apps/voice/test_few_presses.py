@@ -1,0 +1,213 @@
+"""The presses that a unit and a worker need from their to-do lists, counted on the pages themselves."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import Any
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+from django.utils import timezone
+from lxml import html
+
+from mulin.apps.voice.actions import evaluations, linking
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.group_posts import build_group_chat_posts
+from mulin.apps.voice.models import Commitment, Matter, Route
+from mulin.core.groups.models import Group
+from mulin.core.notifications.models import Notification
+from tests.apps.voice.test_finishing import finish, list_verbs, promise
+from tests.apps.voice.test_matter_workflow import clean, heard, opened
+from tests.apps.voice.test_relayed_answers import asked
+from tests.browsers import signed_in
+from tests.world import NOON, World, later, photo
+
+
+@dataclass
+class Finger:
+    """Somebody who uses pages as they are; each link, each field filled in and each button is one press."""
+
+    client: Client
+    presses: int = 0
+    typed: dict[str, Any] = field(default_factory=dict)
+
+    def open(self, address: str) -> None:
+        self._show(self.client.get(address, follow=True))
+
+    def follow(self, number: str) -> None:
+        self.presses += 1
+        self.open(self.main.xpath(f".//a[contains(@href, '/{number}/')]/@href")[0])
+
+    def fill(self, name: str, value: Any) -> None:
+        assert self.main.xpath(f".//*[@name='{name}']")
+        self.presses += 1
+        self.typed[name] = value
+
+    def press(self, label: str) -> None:
+        self.presses += 1
+        [form] = self.main.xpath(f".//form[.//button[normalize-space()='{label}']]")
+        values: dict[str, Any] = {}
+        for name, value in form.form_values():
+            values.setdefault(name, []).append(value)
+        self._show(self.client.post(form.get("action") or self.address, values | self.typed, follow=True))
+
+    def _show(self, response: Any) -> None:
+        self.main = html.fromstring(response.content.decode()).xpath("//main")[0]
+        assert response.status_code == 200, self.main.xpath(".//*[contains(@class, 'error')]//text()")
+        self.address = response.wsgi_request.get_full_path()
+
+
+def start_as_unit(world: World) -> Finger:
+    unit = Finger(signed_in("unit-gh-property", None, world.gh))
+    unit.open("/unit/")
+    return unit
+
+
+def start_as_worker(world: World) -> Finger:
+    worker = Finger(signed_in("gh-worker", "worker", world.gh))
+    worker.open("/desk/")
+    return worker
+
+
+def judge(world: World, voice: str, *, solved: bool) -> Matter:
+    answers = {"heard": True, "solved": solved, "satisfied": 3}
+    return evaluations.record_evaluation(voice=voice, **answers, how="phone", by=world.callback, now=later(hours=6))
+
+
+@pytest.mark.parametrize("promises", [(), ("换灯",), ("换灯", "修扶手")])
+def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ...]) -> None:
+    number = asked(world)
+    for what in promises:
+        promise(world, number, what)
+    unit = start_as_unit(world)
+
+    unit.follow(number)
+    unit.fill("photos", SimpleUploadedFile("after.jpg", photo()))
+    unit.fill("text", "已更换灯泡")
+    unit.press("办结")
+
+    assert (unit.presses, Matter.objects.get().phase) == (4, "done")
+    assert Commitment.objects.count() == len(promises)
+    assert ("签收" in unit.main.xpath("string(.//*[@class='progress'])")) == bool(promises)
+    clean()
+
+
+def test_the_unit_finishes_again_after_not_solved(world: World) -> None:
+    number = asked(world)
+    finish(world, number)
+    judge(world, number, solved=False)
+    unit = start_as_unit(world)
+
+    unit.follow(number)
+    unit.fill("without_photo", "on")
+    unit.fill("text", "换了灯座")
+    unit.press("办结")
+
+    matter = Matter.objects.get()
+    assert (matter.phase, matter.round, matter.holder) == ("done", 2, world.committee)
+    assert Commitment.with_unpromised.get(round=2).owner == world.property
+    assert signed_in("unit-water", None, world.gh).get(f"/unit/matter/{number}/").status_code == 404
+    clean()
+
+
+def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None:
+    number = asked(world)
+    worker = start_as_worker(world)
+    worker.open(f"/desk/matter/{number}/?do=deliver")
+
+    worker.fill("without_photo", "on")
+    worker.fill("text", "已更换灯泡")
+    worker.fill("told_by", "duty")
+    worker.fill("told_at", "2026-03-03T09:00")
+    worker.press("办结")
+
+    assert timezone.localtime(Commitment.with_unpromised.get().delivered_at).isoformat()[:16] == "2026-03-03T09:00"
+    assert "accepted" not in list_verbs(number)
+
+
+def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
+    route = {"place": world.gh, "place_path": world.gh.path, "category": "shared", "source": "物业合同"}
+    Route.objects.create(**route, unit=world.property, starts_on=NOON.date(), set_by="system", set_at=NOON)
+    number = heard(world, "我是王桂芳，电话13800001111，3幢201门口的楼道灯又不亮了").voice.thread.number
+    worker = start_as_worker(world)
+
+    worker.follow(number)
+    assert worker.main.xpath(".//select[@name='category']//option[@selected]/text()") == [
+        "楼道与公共设施 → 桂花新村物业"
+    ]
+    worker.press("受理")
+
+    matter = Matter.objects.get()
+    assert worker.presses == 2
+    assert (matter.title, matter.description, matter.klass) == ("3幢楼道灯不亮", "", "ordinary")
+    assert (matter.phase, matter.holder) == ("asked", world.property)
+
+
+def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
+    number = heard(world, "12幢楼道里煤气味很重").voice.thread.number
+    worker = start_as_worker(world)
+
+    worker.open(f"/desk/voice/{number}/?do=open")
+    worker.press("受理")
+
+    assert Matter.objects.values_list("title", "klass", "category").get() == ("12幢燃气有异味", "danger", "utilities")
+
+
+def test_the_title_of_a_personal_matter_names_no_building(world: World) -> None:
+    number = heard(world, "3幢的独居老人张阿婆想申请低保和送餐").voice.thread.number
+    worker = start_as_worker(world)
+
+    worker.follow(number)
+
+    assert worker.main.xpath(".//input[@name='title']/@value") == ["养老与帮扶问题"]
+
+
+def test_before_any_unit_exists_the_page_says_what_comes_first(world: World) -> None:
+    number = heard(world).voice.thread.number
+    Group.objects.update(ended_on=NOON.date())
+    worker = start_as_worker(world)
+
+    for query in ("", "?do=open"):
+        worker.open(f"/desk/voice/{number}/{query}")
+        assert "请管理员填写承办单位" in worker.main.text_content()
+
+
+def test_with_a_committee_but_no_office_a_report_is_accepted_and_assigned(world: World) -> None:
+    number = heard(world).voice.thread.number
+    Group.objects.filter(pk=world.office.pk).update(ended_on=NOON.date())
+    worker = start_as_worker(world)
+
+    worker.follow(number)
+    worker.press("受理")
+    worker.open(f"/desk/matter/{number}/?do=ask")
+
+    assert Matter.objects.get().holder == world.committee
+
+
+@pytest.mark.parametrize("description", ["", "楼道灯不亮"], ids=["none", "stored_by_an_earlier_version"])
+def test_the_title_is_printed_once_and_the_picture_says_what_was_done(world: World, description: str) -> None:
+    number = heard(world).voice.thread.number
+    opened(world, number, title="楼道灯不亮", description=description)
+    finish(world, number)
+    matter = judge(world, number, solved=True)
+    passer_by = Finger(Client())
+
+    passer_by.open(f"/t/{number}/")
+    [post] = build_group_chat_posts(matter.thread, later(hours=7))
+
+    assert passer_by.main.xpath("string(.//h1/..)").count("楼道灯不亮") == 1
+    assert (post.text, post.facts[-1]) == ("", ("做了什么", "已更换灯泡"))
+
+
+@pytest.mark.parametrize("solved", [True, False])
+def test_nobody_is_told_what_she_has_just_said(world: World, *, solved: bool) -> None:
+    first = asked(world)
+    second = heard(world, speaker=Speaker(person=world.li)).voice.thread.number
+    linking.link_voice_to_matter(voice=second, matter=first, reason="同一件", by=world.worker, now=later(hours=2))
+    finish(world, first)
+    judge(world, first, solved=solved)
+
+    judge(world, second, solved=solved)
+
+    assert list(Notification.objects.filter(about=first, done_at=None).values_list("number", flat=True)) == [first]

@@ -1,0 +1,62 @@
+"""A repeated complaint is recognised by its names and its subject, in short words and in long letters."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.engines.text import repeats
+from mulin.engines.text.repeats import RepeatIndex
+
+PLEAS = "尊敬的领导您好，我们小区的居民多次向有关部门反映，问题一直没有解决，严重影响正常生活，恳请尽快处理，谢谢。"
+
+
+def list_repeated(index: RepeatIndex, text: str) -> list[str]:
+    return [likeness.key for likeness in index.search(text, least=1)]
+
+
+@pytest.fixture
+def index() -> RepeatIndex:
+    index = RepeatIndex()
+    index.add("gas", ["12幢楼道煤气味"])
+    index.add("lamp", ["3幢楼道灯不亮"])
+    index.add("yard", ["北门废品收购站噪音", PLEAS + "废品收购站天不亮就砸铁皮。"])
+    return index
+
+
+@pytest.mark.parametrize("text", ["10幢楼道灯", "12幢楼道里堆满了纸箱", PLEAS + "幼儿园的伙食不好。", "", "。。。"])
+def test_a_place_or_a_plea_in_common_is_no_repeat(index: RepeatIndex, text: str) -> None:
+    assert not {"gas", "yard"} & {*list_repeated(index, text)}
+
+
+@pytest.mark.parametrize("text", ["三号楼楼道灯又不亮了", "3栋楼道的灯不亮", "楼道灯坏了"])
+def test_a_short_repeat_is_found(index: RepeatIndex, text: str) -> None:
+    assert list_repeated(index, text) == ["lamp"]
+
+
+def test_a_long_letter_is_found_by_its_subject(index: RepeatIndex) -> None:
+    letter = PLEAS + "我母亲八十多岁，心脏不好，孩子明年高考，对面废品收购站的货车五点进出，玻璃震得直响。" + PLEAS
+
+    assert set(list_repeated(index, letter)) == {"yard"}
+
+
+def test_a_flood_of_unsorted_reports_changes_no_score(index: RepeatIndex) -> None:
+    before = index.search("楼道灯不亮", most=1)
+    for number in range(50):
+        index.add(str(number), ["楼道灯不亮"], distinct=False)
+
+    assert [likeness for likeness in index.search("楼道灯不亮", most=1) if likeness.key == "lamp"] == before
+
+
+def test_a_discarded_item_leaves_no_trace(index: RepeatIndex) -> None:
+    before = index.search("楼道灯不亮")
+    index.add("other", ["楼道灯不亮"])
+    index.discard("other")
+
+    assert index.search("楼道灯不亮") == before
+
+
+def test_sorting_the_terms_changes_no_score(index: RepeatIndex, monkeypatch: pytest.MonkeyPatch) -> None:
+    before = index.search("废品站的灯不亮")
+    monkeypatch.setattr(repeats, "_MAX_UNSORTED_TERMS", 0)
+
+    assert index.search("废品站的灯不亮") == before != []
