@@ -19,6 +19,7 @@ VIEWER = Viewer(
 NARROWED_BY = {
     "meetings.attend": UNIT,
     "resolutions.announced": UNIT,
+    "voice.assist": UNIT,
     "voice.diary_follow": LOGIN,
     "voice.diary_watched": LOGIN,
 }

@@ -10,7 +10,7 @@ from tests.access.tables import access_table
 @access_table(
     HomeService,
     """
-    visible: list read | may: read
+    visible: list read search | may: read
         any     EVERYBODY
     may: change
         any     STAFF

@@ -51,6 +51,12 @@ def test_dangers_are_raised_and_look_alikes_are_not(name: str, missed_percent: i
         ("活动中心起火了", "fire"),
         ("今天墙塌了", "falling"),
         ("老人呼吸困难", "collapsed"),
+        ("楼道顶上的水泥一直往下掉", "falling"),
+        ("电梯停在三楼不动，里面有个老太太在拍门", "trapped"),
+        ("王大爷昨晚出门遛弯，到今天早上都没见人", "missing"),
+        ("电池在楼道充电，鼓起来了还有怪味", "fire"),
+        ("昨天的消防讲座很好，但是现在楼道里真的有烟冒出来", "fire"),
+        ("树上挂着很多塑料袋，不好看", None),
         ("", None),
     ],
 )

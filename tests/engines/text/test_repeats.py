@@ -33,6 +33,24 @@ def test_a_short_repeat_is_found(index: RepeatIndex, text: str) -> None:
     assert list_repeated(index, text) == ["lamp"]
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "想问问那个废品站有没有人管，铁皮堆得老高，工人还在旁边抽烟，我们全家都很担心，这种生意怎么能做到居民楼边上来呢。",
+        "自从来了收废品的，一大早就砸得叮当响，夏天窗户都不敢开，我父亲八十多岁了，实在受不了，麻烦尽快让他们搬到别处去。",
+    ],
+)
+def test_a_few_sentences_in_other_words_are_found(index: RepeatIndex, text: str) -> None:
+    assert set(list_repeated(index, text)) == {"yard"}
+
+
+def test_a_bus_line_counts_as_a_name(index: RepeatIndex) -> None:
+    index.add("bus", ["32路撤站"])
+
+    assert list_repeated(index, "32路怎么不停了") == ["bus"]
+    assert list_repeated(index, "32块钱太贵了") == []
+
+
 def test_a_long_letter_is_found_by_its_subject(index: RepeatIndex) -> None:
     letter = PLEAS + "我母亲八十多岁，心脏不好，孩子明年高考，对面废品收购站的货车五点进出，玻璃震得直响。" + PLEAS
 

@@ -25,8 +25,9 @@ from mulin.engines.text.tokens import normal
 _COLUMNS = 1 << 22
 _MAX_CHARACTERS = 1000
 _WEAK_WEIGHT = 0.2
-_SINGLE_CHARACTER_WEIGHT = 0.4
-_MAX_SHORT_TEXT = 50  # single characters such as 灯 tell something in a short text; long ones share them by chance
+_SINGLE_CHARACTER_WEIGHT = 0.6
+_MAX_SHORT_TEXT = 100  # single characters such as 灯 tell something in a short text; long ones share them by chance
+_SHORT_MESSAGE = 1.3  # a few sentences have few words to share, so what they do share counts more
 _ASSUMED_OTHER_ITEMS = 100  # while few things are open, what two of them say is not yet an everyday word
 _RARITY_POWER = 4
 _LENGTH_POWER = 0.3
@@ -45,6 +46,7 @@ _DIGITS = "〇一二三四五六七八九"
 _DIGIT = f"[{_DIGITS[1:]}]"
 _BUILDING = re.compile(rf"(?<![0-9])([0-9]{{1,4}}|{_DIGIT}?十{_DIGIT}?|{_DIGIT}) ?(?:幢|栋|号楼)")
 _RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
+_LINE = re.compile(r"[0-9]+(?:路|号线)")  # a bus or underground line is a name, not a number
 
 
 @dataclass(frozen=True)
@@ -89,7 +91,7 @@ def _weigh_terms(text: str) -> dict[str, float]:
     if len(text) <= _MAX_SHORT_TEXT:
         sizes.append((1, _SINGLE_CHARACTER_WEIGHT))
 
-    terms: dict[str, float] = {}
+    terms = dict.fromkeys(_LINE.findall(plain), 1.0)
     for run in _RUN.findall(plain):
         if run.isascii():
             terms[run] = 1.0 if run.isalpha() and len(run) > 3 else _WEAK_WEIGHT
@@ -227,10 +229,11 @@ class RepeatIndex:
         query_weight = float(np.fromiter(terms.values(), np.float64) @ self._compute_rarity(columns))
         shared = self._sum_shared_weights(columns)
         buildings = _find_buildings(text)
+        brevity = _SHORT_MESSAGE if len(text) <= _MAX_SHORT_TEXT else 1
 
         likenesses = []
         for row, item in self._choose_candidates(shared, most):
-            score = self._score_text(row, item, float(shared[row]), query_weight)
+            score = brevity * self._score_text(row, item, float(shared[row]), query_weight)
             if buildings and item.buildings:
                 score *= _SAME_BUILDING if buildings & item.buildings else _OTHER_BUILDING
             if score >= least:

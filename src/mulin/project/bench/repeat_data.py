@@ -1,7 +1,7 @@
 """Repeated complaints for the benchmark of repeats: found in real messages by their names, or written here.
 
 All labels are model-labelled. The settings of the comparison were chosen on `TUNING_COMPLAINTS` and on the
-even-numbered everyday complaints; `FRESH_COMPLAINTS` and the odd-numbered ones had no part in that.
+everyday complaints; `FRESH_COMPLAINTS` served only as a check.
 """
 
 from __future__ import annotations

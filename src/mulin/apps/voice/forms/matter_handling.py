@@ -39,15 +39,18 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
     return said + (gettext("先选上了第一个，把握不大，请核对。") if suggested[0].words else "")
 
 
-def _group_category_choices(
-    suggested: Sequence[CategorySuggestion], routes: Mapping[str, UnitSuggestion]
-) -> list[tuple[Any, Any]]:
-    """Return the category choices, each with the unit that it leads to, and the suggested ones on top."""
-    every = {
-        code: f"{name} → {routes[code].unit.title}" if code in routes else name
-        for code, name in get_current_category_names().items()
-    }
-    first = {suggestion.code: every[suggestion.code] for suggestion in suggested}
+def _describe_route(category: str, routes: Mapping[str, UnitSuggestion]) -> str:
+    """Return help text naming the unit that the proposed category leads to; empty without one."""
+    if category not in routes:
+        return ""
+    names = {"category": get_current_category_names()[category], "unit": routes[category].unit.title}
+    return gettext("按分工表，“%(category)s”派给%(unit)s。改了类别，就按新的类别派。") % names
+
+
+def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
+    """Return the category choices with the suggested ones in a group on top."""
+    every = get_current_category_names()
+    first = {suggestion.code: suggestion.name for suggestion in suggested}
     rest = [(code, name) for code, name in every.items() if code not in first]
     return [(_("看原话像是"), list(first.items())), (_("别的"), rest)] if first else rest
 
@@ -105,10 +108,11 @@ class OpenMatterForm(TokenForm):
         self.fields["category"].help_text = _describe_category_suggestions(suggested)
         if category_note:
             self.fields["category"].help_text = category_note
-        routed = [(self.ROUTED, _("按分工表派单（类别后面的单位）"))] if routes else []
+        routed = [(self.ROUTED, _("按分工表派单"))] if routes else []
         self.fields["ask"].set_unit_choices(units, routed)  # type: ignore[attr-defined]
+        self.fields["ask"].help_text = _describe_route(self["category"].value() or "", routes)
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested, routes)]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
     def clean(self) -> dict[str, Any]:
         """Fill in the routed unit and its reason if routing was chosen."""

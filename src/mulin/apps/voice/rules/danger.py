@@ -14,6 +14,7 @@ from mulin.apps.voice.rules.danger_words import Danger
 from mulin.engines.text import normal
 
 CONTEXT = 60  # characters on each side of a sign that can take it back; some people write a page without a full stop
+MAX_SHORT_TEXT = 120  # characters; somebody in a hurry writes little, and seldom in the textbook's words
 BLANK = "□"
 SENTENCE_END = r"[。!?;\n]+|\.(?: |$)"
 CHINESE = "[一-鿿]"
@@ -67,7 +68,9 @@ def _is_only_talked_about(before: str, sign: str, after: str) -> bool:
     if _has(clause, words.TALK, words.ENGLISH_TALK):
         return not _has(clause_before[-6:] + after, "突然|真的|快来|救命")
     if _has(before + after, words.TALK, words.ENGLISH_TALK):
-        return not has_happened or (_has(before, "演[练习]|模拟|电影|电视|新闻") and not _has(clause, "真的|突然"))
+        if _has(clause, "真的|突然"):
+            return False
+        return not has_happened or _has(before, "演[练习]|模拟|电影|电视|新闻")
     is_question = _has(before, words.QUESTION) and _has(before + after, words.GENERAL_QUESTION)
     return is_question and not has_happened and not _has(clause, "我家|家里有|一股|很[重浓大]")
 
@@ -89,9 +92,9 @@ def _is_over(before: str, sign: str, after: str, rest: str) -> bool:
     return _has(after, words.ENGLISH_PAST) and not _has(after, words.ENGLISH_PRESENT)
 
 
-def _shows_danger(kind: Danger, sentence: str, rest: str) -> bool:
-    """Return whether a sentence has a sign of this kind that stands; `rest` is the text that follows it."""
-    for pattern in words.SIGNS[kind]:
+def _shows_danger(kind: Danger, patterns: tuple[str, ...], sentence: str, rest: str) -> bool:
+    """Return whether a sentence has one of these signs and it stands; `rest` is the text that follows it."""
+    for pattern in patterns:
         for match in _compile(pattern).finditer(sentence):
             before = sentence[: match.start()][-CONTEXT:]
             after = sentence[match.end() :][:CONTEXT]
@@ -114,9 +117,13 @@ def detect_danger(text: str) -> Danger | None:
     (<Danger.GAS: 'gas'>, None)
     """
     sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
-    for kind in Danger:
+    signs = list(words.SIGNS.items())
+    if len(text) <= MAX_SHORT_TEXT:
+        signs += words.LOOSE_SIGNS.items()
+
+    for kind, patterns in signs:
         for index, sentence in enumerate(sentences):
             rest = "," + ",".join(sentences[index + 1 : index + 3])
-            if _shows_danger(kind, sentence, rest):
+            if _shows_danger(kind, patterns, sentence, rest):
                 return kind
     return None

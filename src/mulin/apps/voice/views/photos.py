@@ -33,7 +33,7 @@ def serve_resident_photo(request: Request, uuid: str) -> HttpResponse:
         row is None
         or voice is None
         or not _may_see_voice_photo(viewer, voice)
-        or (row.role == REPLACED_PHOTO and not gate.has_permission(viewer, "voice.read", voice))
+        or (row.role == REPLACED_PHOTO and not viewer.can("voice.read", voice.place_path))
         or (data := storage.read_file(row.path)) is None
     ):
         raise Http404
