@@ -7,6 +7,7 @@ from django.core.paginator import Paginator
 from django.http import Http404, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
@@ -21,10 +22,11 @@ from mulin.core.records import queries
 from mulin.core.records.days import find_day_by_checksum
 from mulin.core.records.entry_text import describe_entry, get_resident_label
 from mulin.core.records.fragment_cache import get_cached_fragment
-from mulin.core.records.models import Attachment, Day
+from mulin.core.records.models import Attachment, Day, Thread
 from mulin.core.records.writing import parse_entry_rows
+from mulin.core.takedowns.policies import WORKER
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.portal.public_pages import get_thread_link
+from mulin.portal.public_pages import PAGES, get_thread_link
 
 PAGE_SIZE = 20
 DAYS_PER_PAGE = 30
@@ -53,6 +55,13 @@ class CheckCodeForm(forms.Form):
 @declare_page_access(everybody=True)
 def show_public_register(request: Request) -> HttpResponse:
     """Show the register's entries, newest first, without the text of private reports."""
+    is_staff = request.viewer.can_somewhere(WORKER)
+
+    def link_thread(thread: Thread) -> str:
+        # Staff reach the take-down of any other thread from its own page.
+        if is_staff and thread.public and thread.kind not in PAGES:
+            return reverse("takedown", args=[thread.number])
+        return get_thread_link(thread)
 
     def render_register_entries() -> SafeString:
         shown = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
@@ -62,7 +71,7 @@ def show_public_register(request: Request) -> HttpResponse:
         table = [
             (
                 row,
-                get_thread_link(row.thread),
+                link_thread(row.thread),
                 told.get(line.actor) or get_resident_label(line, row.thread.kind),
                 describe_entry(row.thread.kind, line)[0],
             )
@@ -71,7 +80,7 @@ def show_public_register(request: Request) -> HttpResponse:
         return render_to_string("portal/register_lines.html", {"request": request, "page": shown, "table": table})
 
     context = {
-        "lines": get_cached_fragment(f"register?{request.GET.urlencode()}", render_register_entries),
+        "lines": get_cached_fragment(f"register.{is_staff}?{request.GET.urlencode()}", render_register_entries),
         "day": queries.find_latest_day_with_checksum(),
         "form": CheckCodeForm(),
     }

@@ -9,6 +9,7 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
+from mulin.apps.voice import news
 from mulin.apps.voice.actions import (
     assistance,
     deadlines,
@@ -32,6 +33,7 @@ from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
+from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import checks, tasks
 from mulin.core.records.days import end_of_day
 from mulin.core.records.models import Attachment, Entry, Sealed
@@ -196,6 +198,36 @@ def test_cannot_be_done_taken_back_revives_commitment_and_pause(world: World) ->
     assert_verifies()
 
 
+def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(world: World) -> None:
+    number = open_matter(world)
+    finish(world, number)
+    Notification.objects.update(done_at=later(days=1), outcome=Notification.Outcome.LAPSED)
+    evaluations.close_evaluation_windows(now=later(days=20))
+    ring_speaker(world, number, 20 * 24 + 1)
+
+    matter_corrections.take_back_unit_result(
+        number=number, report="delivered_0", reason="报错", by=world.worker, now=later(days=21)
+    )
+
+    assert "记错了" in read_pending(number)
+
+
+@pytest.mark.parametrize("promised", [False, True])
+def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(world: World, *, promised: bool) -> None:
+    number = open_matter(world)
+    if promised:
+        unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 9), by=world.unit, now=NOON)
+    finish(world, number)
+    matter_corrections.take_back_unit_result(
+        number=number, report="delivered_0", reason="报错", by=world.unit, now=later(hours=2)
+    )
+
+    stories = news.build_voice_news(NewsPeriod(world.gh.path, later(days=-1), later(days=1)))
+
+    decks = [story.deck for story in stories if story.key == f"matter:{number}"]
+    assert decks == (["桂花新村物业答应3月9日以前办好"] if promised else [])
+
+
 def test_a_verdict_cannot_be_escaped(world: World) -> None:
     number = open_matter(world)
     finish(world, number)
@@ -303,6 +335,7 @@ def test_her_replaced_photo_is_kept_from_the_unit_until_erased(world: World) -> 
     added = load_locations_and_supplements(Matter.objects.get(), staff=False).added
     assert [row.uuid for supplement in added for row in supplement.photos] == [Attachment.objects.latest("pk").uuid]
     assert Voice.objects.get().state == "linked"
+    assert "反映人的照片更正了" in read_pending("u")
 
     intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=2))
     assert not Attachment.objects.exists()

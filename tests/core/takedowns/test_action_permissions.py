@@ -7,7 +7,7 @@ from mulin.core.takedowns.models import Ground
 from tests.actions.scenarios import Scene, who_may
 from tests.core.takedowns.matter_setup import NAME, open_named_matter
 
-UNCHECKED = {actions.take_down_replaced: "a step of a correction, which has checked its own permission"}
+UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which has checked its own permission"}
 
 
 @who_may(

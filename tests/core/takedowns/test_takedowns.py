@@ -237,7 +237,13 @@ def test_a_full_title_still_fits_its_column(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("words", "reason"),
-    [("菊", "至少写两个字"), ("12月3日前", "日期或数目"), ("解决了", "没有“解决了”"), ("桂花新村物业", "没有“桂花")],
+    [
+        ("菊", "至少写两个字"),
+        ("12月3日前", "日期、数目"),
+        ("12", "日期、数目"),
+        ("解决了", "没有“解决了”"),
+        ("桂花新村物业", "没有“桂花"),
+    ],
 )
 def test_what_is_no_typed_text_cannot_be_hidden(world: World, words: str, reason: str) -> None:
     number = open_named_matter(world, title="12月3日前修好")
@@ -255,6 +261,12 @@ def test_a_decision_cannot_be_hidden_as_a_whole(world: World) -> None:
 
     with pytest.raises(Refusal, match="不能整段隐去"):
         hide(world, story.resolution, whole_texts=["划出四十个车位，消防通道一律不停车。"])
+
+    hide(world, story.resolution, "消防通道一律")
+    with pytest.raises(Refusal, match="不能整段隐去"):
+        hide(world, story.resolution, "不停车", "划出")
+    with pytest.raises(Refusal, match="日期、数目或结论"):
+        hide(world, story.resolution, "四十")
 
 
 def test_a_community_leaves_abuse_in_words_about_its_own_work_to_the_office(world: World) -> None:
@@ -290,17 +302,6 @@ def test_quoted_words_come_back_after_consent_was_withdrawn(world: World) -> Non
 
     assert Voice.objects.get().words.text == f"我是{NAME}，楼上那个混蛋半夜打麻将"
     assert list_findings() == []
-
-
-def test_a_replaced_text_goes_while_a_new_one_that_repeats_it_stays(world: World) -> None:
-    number = open_named_matter(world, title="三幢楼道的灯不亮")
-    edit_matter(world, number, title="三幢楼道的灯不亮了两天")
-    thread = Thread.objects.get(number=number)
-
-    actions.take_down_replaced(thread, whole_texts=["三幢楼道的灯不亮"], by=world.unit, now=timezone.now())
-
-    assert Matter.objects.get().title == "三幢楼道的灯不亮了两天"
-    assert "三幢" not in Entry.objects.get(verb="opened").shown_payload
 
 
 def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:

@@ -23,6 +23,7 @@ from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
+from mulin.core.records.models import Attachment
 from mulin.engines import typeset
 
 PORTRAIT_PIXELS = 300  # pixels of a face on paper
@@ -175,6 +176,9 @@ def render_door_card(
 
 def _crop_portrait(one: Contact | Helper) -> bytes:
     """Return a portrait cropped square for the door card, or empty bytes if there is no readable photo."""
+    if isinstance(one, Contact) and one.photo and one.photo.audience != Attachment.PUBLIC:  # it was taken down
+        return b""
+
     data = storage.read_file(one.photo.path) if one.photo else None
     if data is None:
         return b""

@@ -2,12 +2,34 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
+from mulin.apps.press.actions.issue_publishing import KIND
 from mulin.apps.press.actions.redaction import rewrite_newspaper_issues
+from mulin.apps.press.models.issues import Issue
+from mulin.core.records.models import Thread
 from mulin.core.takedowns import registry
+
+
+def _iter_printed_texts(thread: Thread) -> Iterator[str]:
+    """Yield what the printed issues under a place's newspaper thread say, the latest first; editors rewrite pieces."""
+    if thread.kind != KIND:
+        return
+
+    issues = Issue.objects.filter(place_path=thread.place_path).exclude(printed_at=None).defer("sheet")
+    for issue in issues.order_by("-number"):
+        for piece in issue.pieces:
+            yield from (piece.title, piece.deck, piece.byline, *piece.text)
+            if piece.photo:
+                yield from (piece.photo.caption, piece.photo.alt, piece.photo.credit)
 
 
 def register_public_texts() -> None:
     registry.register(
         "press",
-        registry.PublicTexts(untouched=("press.Review", "press.Photo.names"), rewrite_copies=rewrite_newspaper_issues),
+        registry.PublicTexts(
+            untouched=("press.Review", "press.Photo.names"),
+            copies=_iter_printed_texts,
+            rewrite_copies=rewrite_newspaper_issues,
+        ),
     )

@@ -51,7 +51,7 @@ def _list_pasted_voices(thread: Thread, viewer: Viewer) -> list[Voice]:
 
 def _read_referral(voice: Voice) -> str:
     entry = Entry.objects.filter(thread=voice.thread, verb="referred").order_by("-seq").first()
-    return str(json.loads(entry.payload)["where"]) if entry else ""
+    return str(json.loads(entry.shown_payload)["where"]) if entry else ""
 
 
 def _build_outcome_post(voice: Voice, now: datetime) -> GroupPost:

@@ -12,7 +12,7 @@ from django.urls import reverse
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
-from mulin.apps.voice.rules.corrections import iter_standing_entries
+from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
@@ -54,20 +54,36 @@ def _build_matter_stories(span: NewsPeriod) -> Iterator[Story]:
     matters = list(rows.select_related("thread").order_by("-thread__changed_at", "-pk")[:MAX_STORIES])
     threads = [matter.thread_id for matter in matters]
     said: dict[int, list[Entry]] = defaultdict(list)
-    for entry in exclude_undone_verdicts(Entry.objects.filter(thread__in=threads, at__lte=span.until)).order_by("seq"):
+    # A text that was corrected after the period is still told in its right wording.
+    entries = Entry.objects.filter(Q(at__lte=span.until) | Q(verb=MATTER_CORRECTED), thread__in=threads)
+    for entry in exclude_undone_verdicts(entries).order_by("seq"):
         said[entry.thread_id].append(entry)
     photos: dict[int, dict[str, Attachment]] = defaultdict(dict)
     for photo in Attachment.objects.filter(thread__in=threads, audience=Attachment.PUBLIC).exclude(caption=""):
         photos[photo.thread_id][photo.sha256] = photo
     for matter in matters:
-        lines = [entry for _position, entry in iter_standing_entries(parse_entry_rows(said[matter.thread_id]))]
-        yield _build_matter_story(matter, lines, photos[matter.thread_id], span)
+        history = parse_entry_rows(said[matter.thread_id])
+        if any(line.verb in NEWSWORTHY_EVENT_TYPES for line in _list_lines_to_retell(history)):
+            yield _build_matter_story(matter, history, photos[matter.thread_id], span)
+
+
+def _list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
+    """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused."""
+    steps = list_steps(history)
+    undone_spans = [range(step.versions[0], step.versions[-1]) for step in steps if step.undone]
+    return [
+        step.entry
+        for step in steps
+        if not step.undone
+        and not (step.entry.verb == "settled" and any(step.versions[0] in span for span in undone_spans))
+    ]
 
 
 def _build_matter_story(
-    matter: Matter, lines: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
+    matter: Matter, history: Sequence[EntryData], photos: dict[str, Attachment], span: NewsPeriod
 ) -> Story:
     number = matter.thread.number
+    lines = _list_lines_to_retell(history)
     told = news_text.write_matter_story(
         number,
         matter.title,
@@ -76,6 +92,7 @@ def _build_matter_story(
         voices=matter.speaker_count,
         today=to_local_date(span.until),
         overdue=_is_listed_as_overdue(matter, span),
+        history=[entry for entry in history if entry.at <= span.until],
     )
     shown = [photos[name] for line in lines for name in line.payload.get("photos", ()) if name in photos]
     return Story(

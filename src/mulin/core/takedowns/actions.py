@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Iterable, Sequence
 from datetime import datetime
 from functools import partial
@@ -24,7 +23,15 @@ from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.core.takedowns import policies, texts
-from mulin.core.takedowns.masking import PLACEHOLDER, Masker, Rewrite, restore_words
+from mulin.core.takedowns.fixed_facts import find_hidden_fact
+from mulin.core.takedowns.masking import (
+    PLACEHOLDER,
+    Masker,
+    Rewrite,
+    list_own_clauses,
+    list_takedown_numbers,
+    restore_words,
+)
 from mulin.core.takedowns.models import Ground, Takedown, TextReview
 from mulin.core.takedowns.registry import TextChange
 from mulin.core.takedowns.rewriting import rewrite_copies, rewrite_thread_texts
@@ -37,10 +44,7 @@ RESTORED = "takedown_restored"
 SHORTEST_WORDS = 2
 SHORTEST_QUOTED_TEXT = 6  # a shorter text, say 已修好, is not looked for inside others
 COPY_PREFIX = 12  # characters by which another thread's copy of a text is recognised
-# A day, a time, a sum or a small count, in figures.
-DATE_OR_COUNT = re.compile(
-    r"\d{4}-\d\d?-\d\d?|(\d{1,4}\s*[年月日号点时分:：]\s*)+\d{0,2}(前|以前)?|\d{1,5}(\.\d+)?\s*(票|人|户|位|天|次|元|万元|%)"
-)
+CORRECTED_MARK = "〔已更正〕"  # stands in a copy for words that a correction has replaced
 
 
 def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
@@ -59,24 +63,45 @@ def _record_entry(takedown: Takedown, verb: str, facts: dict[str, Any], *, by: V
         entries.add_entry(verb, takedown=takedown.pk, number=takedown.thread.number, office_name=office.name, **facts)
 
 
-def _require_hideable_words(masker: Masker, public_texts: Sequence[PublicText], asked: Iterable[str]) -> None:
-    """Refuse words that stand nowhere, and those whose loss would hide a date, a count or a decision."""
+def _load_hidden_words(text: str) -> dict[str, str]:
+    """Return the words behind the placeholders in a text, as far as they are still hidden and not erased."""
+    placeholders = set(PLACEHOLDER.findall(text))
+    takedowns = Takedown.objects.filter(pk__in=list_takedown_numbers(text), restored_at=None).select_related("words")
+    return {
+        placeholder: words
+        for takedown in takedowns
+        for placeholder, words in takedown.words_by_placeholder.items()
+        if placeholder in placeholders
+    }
+
+
+def _require_public_words(public_texts: Sequence[PublicText], asked: Iterable[str]) -> None:
+    """Refuse words that are too short, that are a placeholder, or that stand nowhere."""
     for words in asked:
         if len(words) < SHORTEST_WORDS:
             raise Refusal(_("请至少写两个字，免得把别的字也隐去了。"))
         if "隐去" in PLACEHOLDER.sub("", words) and not any(words == public.text for public in public_texts):
             raise Refusal(_("这几个字已经隐去了。"))
-        if DATE_OR_COUNT.fullmatch(words):
-            raise Refusal(_("“%(words)s”是日期或数目，不能隐去。写错了请更正。") % {"words": words})
 
         finder = Masker(0, words=[words], limits={})
         if not any(finder.find_spans(public.text) for public in public_texts):
             raise Refusal(_("公开的文字里没有“%(words)s”，可能已经隐去了。请照原文写。") % {"words": words[:40]})
 
-    for public in public_texts:
-        hidden_length = sum(end - start for start, end in masker.find_spans(public.text))
-        if public.is_decision and hidden_length * 2 > len(public.text):
+
+def _require_facts_kept(finder: Masker, public: PublicText) -> None:
+    """Refuse to hide a date, a count or a verdict of a text, or most of a decision, be it in several goes."""
+    spans = finder.find_spans(public.text)
+    if not spans:
+        return
+
+    if public.is_decision:
+        visible_length = len(PLACEHOLDER.sub("", finder.mask(public.text)))
+        written_length = len(restore_words(public.text, _load_hidden_words(public.text)))
+        if visible_length * 2 < written_length:
             raise Refusal(_("会议的结果和决定不能整段隐去。请只写出其中要隐去的字。"))
+
+    if fact := find_hidden_fact(public.text, spans, is_decision=public.is_decision):
+        raise Refusal(_("“%(words)s”里是日期、数目或结论，不能隐去。写错了请更正。") % {"words": fact[:40]})
 
 
 def _require_impartial_office(
@@ -108,7 +133,6 @@ def _hide(
     whole_texts: Collection[str],
     photos: Collection[Attachment],
     ground: Ground,
-    checked: bool,
     by: Viewer,
     now: datetime,
 ) -> Takedown | None:
@@ -120,15 +144,15 @@ def _hide(
     public_texts = texts.list_public_texts(stored, own_ids)
 
     finder = Masker(0, words=words, whole_texts=whole_texts, limits={})
-    if checked:
-        _require_hideable_words(finder, public_texts, [*words, *whole_texts])
-        if ground != Ground.PERSONAL_DATA:
-            _require_impartial_office(by, thread, finder, public_texts)
+    _require_public_words(public_texts, [*words, *whole_texts])
+    for public in public_texts:
+        _require_facts_kept(finder, public)
+    if ground != Ground.PERSONAL_DATA:
+        _require_impartial_office(by, thread, finder, public_texts)
+
     beginnings = {public.text[:COPY_PREFIX] for public in public_texts if finder.find_spans(public.text)}
     # The same picture may have been put on an article too.
     same_photos = Attachment.objects.filter(sha256__in=[photo.sha256 for photo in photos], audience=Attachment.PUBLIC)
-    if not checked:
-        same_photos = same_photos.filter(pk__in=[photo.pk for photo in photos])
     hidden_photos = list(same_photos)
     if not beginnings and not hidden_photos:
         return None
@@ -151,10 +175,13 @@ def _hide(
 
     result = rewrite_thread_texts([*own_threads, *related_threads], stored, get_rewrite, now=now)
     Attachment.objects.filter(pk__in=[photo.pk for photo in hidden_photos]).update(audience=Attachment.STAFF)
+
+    # A headline takes single clauses from a text.
+    remaining_texts = [finder.mask(public.text) for public in public_texts]
     change = TextChange(
         numbers={own.number for own in own_threads},
         place_path=thread.place_path,
-        rewrite=masker.mask,
+        rewrite=masker.extend(list_own_clauses(words, remaining_texts)).mask,
         rewrite_copy=mask_copy,
         hidden_files=[str(photo.uuid) for photo in hidden_photos],
         now=now,
@@ -198,7 +225,6 @@ def take_down(
             whole_texts=whole_texts,
             photos=list(texts.list_public_photos(texts.list_own_threads(thread)).filter(uuid__in=photos)),
             ground=ground,
-            checked=True,
             by=by,
             now=now,
         )
@@ -208,25 +234,52 @@ def take_down(
         return takedown
 
 
-def take_down_replaced(
-    thread: Thread, *, whole_texts: Collection[str] = (), photos: Collection[Attachment] = (), by: Viewer, now: datetime
-) -> Takedown | None:
-    """Stop showing texts and photos that a correction has replaced; the caller has checked the permission.
+def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
+    """Return a corrected text with the placeholders back for words that were taken down from its earlier versions.
 
-    Call it after the correction's rows are saved. A text is hidden only where it is the whole value, so a new
-    version that repeats the old one stays. Returns None if nothing of it was public.
+    Words that were hidden elsewhere are left alone, or else the writer could test her guesses at them.
     """
-    with write_to_register(by=by, now=now):
-        return _hide(
-            thread,
-            words=(),
-            whole_texts=whole_texts,
-            photos=photos,
-            ground=Ground.WRONG_FILE,
-            checked=False,
-            by=by,
-            now=now,
-        )
+    hidden_words = _load_hidden_words("\n".join(earlier_versions))
+    for placeholder, words in sorted(hidden_words.items(), key=lambda pair: -len(pair[1])):
+        text = Masker(0, words=[words], limits={}).replace_words_by(text, placeholder)
+    return text
+
+
+def withdraw_replaced_content(
+    thread: Thread,
+    *,
+    wrong_texts: Collection[str],
+    standing_texts: Collection[str],
+    photos: Collection[Attachment],
+    now: datetime,
+) -> None:
+    """Stop showing the photos that a correction replaced, and strike its wrong texts from messages and newspapers.
+
+    `standing_texts` are those that the thread still shows; what they repeat stays. Needs a transaction. This is no
+    take-down: the thread's history says that it was corrected, and its app keeps the wrong version for staff.
+    """
+    Attachment.objects.filter(pk__in=[photo.pk for photo in photos]).update(audience=Attachment.STAFF)
+    # Restoring an earlier take-down must not publish them again.
+    Takedown.photos.through.objects.filter(attachment__in=photos).delete()
+
+    gone_texts = [
+        text
+        for text in wrong_texts
+        if len(text) >= SHORTEST_QUOTED_TEXT and not any(text in standing for standing in standing_texts)
+    ]
+    if not gone_texts and not photos:
+        return
+
+    finder = Masker(0, words=[*gone_texts, *list_own_clauses(gone_texts, standing_texts)], limits={})
+    change = TextChange(
+        numbers={own.number for own in texts.list_own_threads(thread)},
+        place_path=thread.place_path,
+        rewrite=lambda text: finder.replace_words_by(text, CORRECTED_MARK),
+        rewrite_copy=lambda text: text,
+        hidden_files=[str(photo.uuid) for photo in photos],
+        now=now,
+    )
+    rewrite_copies(change, ())
 
 
 def _require_restorable(takedown: Takedown, threads: Collection[Thread]) -> None:

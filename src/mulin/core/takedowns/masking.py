@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from mulin import canon
@@ -14,8 +14,10 @@ Rewrite = Callable[[str], str]
 PLACEHOLDER = re.compile(r"〔已隐去\d+(?:-\d+)?〕")
 DIGEST = re.compile(r"[0-9a-f]{64}")
 SHORTEST_EXCERPT = 8  # characters by which the shortened copy of a text is recognised
+SHORTEST_CLAUSE = 4  # a shorter one, say 已修好, may be anybody's
 ELLIPSES = ("…", "...")
 
+_CLAUSE_END = re.compile(r"[，。；：！？,;!?\n]")
 _ISO_TIME = re.compile(r"\d{4}-\d\d-\d\d([T ][\d:.+Z-]+)?")
 _LONG_NUMBER = re.compile(r"\+?\d[\d -]{5,20}[\dXx]")
 _CODE = re.compile(r"[a-z0-9_.:+-]+|[A-Z0-9]+(-[A-Z0-9]+)+|([\w-]+/)+|(\w+:[0-9a-f-]{36} ?)+", re.ASCII)
@@ -30,6 +32,29 @@ def format_placeholder(number: int, spelling: int = 1) -> str:
     ('〔已隐去17〕', '〔已隐去17-2〕')
     """
     return f"〔已隐去{number}〕" if spelling == 1 else f"〔已隐去{number}-{spelling}〕"
+
+
+def list_takedown_numbers(text: str) -> set[int]:
+    """Return the numbers of the take-downs whose placeholders stand in a text.
+
+    >>> list_takedown_numbers("〔已隐去17〕说〔已隐去17-2〕")
+    {17}
+    """
+    return {int(number) for number in re.findall(r"〔已隐去(\d{1,9})[-〕]", text)}
+
+
+def list_own_clauses(texts: Iterable[str], other_texts: Collection[str]) -> list[str]:
+    """Return the clauses of texts that stand in none of the others.
+
+    >>> list_own_clauses(["已联系闻秀菊，楼道灯坏了，已修"], ["3幢楼道灯坏了"])
+    ['已联系闻秀菊']
+    """
+    clauses = (clause.strip() for text in texts for clause in _CLAUSE_END.split(text))
+    return [
+        clause
+        for clause in clauses
+        if len(clause) >= SHORTEST_CLAUSE and not any(clause in other for other in other_texts)
+    ]
 
 
 def is_typed_text(value: str) -> bool:
@@ -153,6 +178,18 @@ class Masker:
     def words_by_placeholder(self) -> dict[str, str]:
         """Return the words that were replaced so far, by placeholder."""
         return {placeholder: words for words, placeholder in self.placeholders.items()}
+
+    def extend(self, words: Sequence[str]) -> Masker:
+        """Return a masker for more words, whose placeholders are recorded with those of this one."""
+        extended = Masker(self.number, words=[*self.words, *words], whole_texts=self.whole_texts, limits=self.limits)
+        extended.placeholders = self.placeholders
+        return extended
+
+    def replace_words_by(self, text: str, mark: str) -> str:
+        """Return a text with one given mark wherever the words stand; nothing is recorded."""
+        for start, end in reversed(self.find_spans(text)):
+            text = text[:start] + mark + text[end:]
+        return text
 
     def find_spans(self, text: str) -> list[tuple[int, int]]:
         """Return where the words stand in a text, in order and without overlap; a shortened copy counts too."""

@@ -15,7 +15,7 @@ from mulin.core.takedowns.masking import Rewrite
 
 @dataclass(frozen=True)
 class TextChange:
-    """A take-down or its way back, as told to an app that keeps copies of public texts outside any thread.
+    """A take-down, its way back or a correction, as told to an app that keeps public texts outside any thread.
 
     `rewrite` is for a text that is about one of the threads in `numbers`. `rewrite_copy` is for any other text: it
     changes only quotations. `hidden_files` are the uuids of the attachments that are no longer public.
@@ -45,6 +45,8 @@ class PublicTexts:
     digests
         A thread's digests in entries that cover typed texts, other than a column's SHA-256 and a row's `digest` or
         `compute_digest()`.
+    copies
+        The texts outside any thread's rows that can be taken down under a thread, such as a place's newspapers.
     rewrite_copies
         Brings copies outside the thread up to date, in the same transaction.
     """
@@ -53,6 +55,7 @@ class PublicTexts:
     decisions: Collection[str] = ()
     quotes: Callable[[Thread], Iterable[tuple[Model, Sealed]]] | None = None
     digests: Callable[[Thread], Iterable[str]] | None = None
+    copies: Callable[[Thread], Iterable[str]] | None = None
     rewrite_copies: Callable[[TextChange], None] | None = None
 
 

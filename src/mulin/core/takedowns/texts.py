@@ -50,6 +50,7 @@ class StoredText:
 class ThreadTexts:
     """Everything that stores the public texts of some threads."""
 
+    threads: Collection[Thread]
     entries: list[Entry]
     columns: list[StoredText]
 
@@ -180,7 +181,7 @@ def load_thread_texts(threads: Collection[Thread], *, lock: bool = False, privat
         for column in private_columns
         if private_too or (isinstance(column.value, str) and column.value in entry_texts)
     ]
-    return ThreadTexts(entries, [*public_columns, *_list_quoted_words(threads)])
+    return ThreadTexts(threads, entries, [*public_columns, *_list_quoted_words(threads)])
 
 
 def build_quote_column(thread_id: int, words: Sealed, owner: Model | None) -> StoredText:
@@ -208,6 +209,12 @@ def _list_quoted_words(threads: Collection[Thread]) -> list[StoredText]:
     return list(columns.values())
 
 
+def _iter_copied_texts(thread: Thread) -> Iterator[str]:
+    for declaration in registry.list_declarations():
+        if declaration.copies:
+            yield from iter_typed_texts(list(declaration.copies(thread)))
+
+
 def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[PublicText]:
     """List each wording of some of the loaded threads once: those of entries in order, then those only in rows."""
     decision_labels = registry.list_decision_labels()
@@ -222,6 +229,9 @@ def list_public_texts(stored: ThreadTexts, thread_ids: Collection[int]) -> list[
             is_quote = isinstance(column.row, Sealed)
             if is_quote or text not in texts:
                 texts[text] = PublicText(text, is_quote=is_quote, is_decision=text in decisions)
+    for thread in (thread for thread in stored.threads if thread.pk in thread_ids):
+        for text in _iter_copied_texts(thread):
+            texts.setdefault(text, PublicText(text))
     return list(texts.values())
 
 

@@ -10,6 +10,7 @@ from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from uuid import UUID
 
 from django.db.models import F, Q, Value
@@ -36,6 +37,7 @@ from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import attachments
 from mulin.core.records.locking import lock_row
+from mulin.core.records.models import Thread
 from mulin.core.takedowns.masking import Rewrite, rewrite_value
 from mulin.core.takedowns.registry import TextChange
 from mulin.engines.typeset import BadSheet, NoFont
@@ -44,6 +46,7 @@ from mulin.engines.typeset.newspaper import Layout, fit_to_fewest_pages, render_
 JOB = "press.reprint"
 MAX_PAGES_REPRINTED_INLINE = 2  # pages; setting more would hold the database for seconds, so a job does it
 SLOT_TEXTS = ("offered", "offered_deck", "offered_text", "title", "deck", "text")
+PIECE_REFERENCES = ("key", "section", "number", "link")
 REFIT_NODE_BUDGET = 300  # every piece is pinned to its page, so there is little to search
 
 
@@ -76,9 +79,11 @@ def redact_newspaper_issues(
             _recall_printed_newspaper_issue(issue, now)
 
 
-def _choose_rewrite(change: TextChange, key: str) -> Rewrite:
+def _choose_rewrite(change: TextChange, key: str, *, is_about_newspaper: bool) -> Rewrite:
     """Return how a take-down changes a piece: fully if it is about the thread, else only where it quotes it."""
-    return change.rewrite if key.partition(":")[2] in change.numbers else change.rewrite_copy
+    if is_about_newspaper or key.partition(":")[2] in change.numbers:
+        return change.rewrite
+    return change.rewrite_copy
 
 
 def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite: Rewrite) -> bool:
@@ -97,21 +102,23 @@ def _rewrite_row_texts(row: Slot | Correction, fields: Collection[str], rewrite:
 def rewrite_newspaper_issues(change: TextChange) -> None:
     """Carry a take-down, or its way back, into the community's issues; a printed one that changes is set anew."""
     issues = Issue.objects.filter(place_path__startswith=get_community_path(change.place_path))
+    newspapers = set(Thread.objects.filter(kind=KIND, number__in=change.numbers).values_list("place_path", flat=True))
     for uuid in list(issues.order_by("pk").values_list("uuid", flat=True)):
         issue = lock_row(Issue, "place", uuid=uuid)
         if issue is None:
             continue
 
+        choose_rewrite = partial(_choose_rewrite, change, is_about_newspaper=issue.place_path in newspapers)
         changed_slots = [
-            slot
-            for slot in issue.slots.all()
-            if _rewrite_row_texts(slot, SLOT_TEXTS, _choose_rewrite(change, slot.key))
+            slot for slot in issue.slots.all() if _rewrite_row_texts(slot, SLOT_TEXTS, choose_rewrite(slot.key))
         ]
         for correction in Correction.objects.filter(issue=issue):
-            _rewrite_row_texts(correction, ["text"], _choose_rewrite(change, correction.key))
+            _rewrite_row_texts(correction, ["text"], choose_rewrite(correction.key))
 
         written_pieces = json.loads(issue.content)
-        rewritten = [rewrite_value(piece, _choose_rewrite(change, piece["key"])) for piece in written_pieces]
+        rewritten = [
+            rewrite_value(piece, choose_rewrite(piece["key"]), fixed_keys=PIECE_REFERENCES) for piece in written_pieces
+        ]
         pieces = [
             replace(piece, photo=None) if piece.photo and piece.photo.file in change.hidden_files else piece
             for piece in issue_composition.load_newspaper_pieces(json.dumps(rewritten))

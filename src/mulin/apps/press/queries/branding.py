@@ -31,7 +31,8 @@ def find_chosen_logo(place: Place) -> Identity | None:
 
 def find_home_photo(path: str) -> Attachment | None:
     """Return the home page photo of the community or sub-district with a path, or None."""
-    return Attachment.objects.filter(thread__kind="face", thread__place_path=path, role=HOME_PHOTO).first()
+    photos = Attachment.objects.filter(thread__kind="face", thread__place_path=path, role=HOME_PHOTO)
+    return photos.filter(audience=Attachment.PUBLIC).order_by("-pk").first()
 
 
 def build_default_logo(place: Place) -> identity.Face:

@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.utils.feedgenerator import Atom1Feed
 from django.utils.translation import gettext as _
 
+from mulin.apps.press.actions.issue_publishing import KIND
 from mulin.apps.press.models.issues import Issue
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
@@ -20,6 +21,7 @@ from mulin.apps.press.views.articles import list_rare_characters
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.days import ZONE
+from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 
 ROWS, LATEST, HOUR = 12, 8, 3600
@@ -45,7 +47,15 @@ def show_newspaper_issue(request: Request, code: str, number: int) -> HttpRespon
     pieces = [(piece, notes.get(piece.key, ())) for piece in queries.strip_hidden_photos(row.pieces)]
     files = {output.kind: output.file for output in row.outputs.select_related("file")}
     signs = list_rare_characters(text for piece, _notes in pieces for text in (piece.title, piece.deck, *piece.text))
-    return render(request, "press/issue.html", {"issue": row, "pieces": pieces, "files": files, "rare": signs})
+    context = {
+        "issue": row,
+        "pieces": pieces,
+        "files": files,
+        "rare": signs,
+        "takedown_text": row.content,
+        "takedown_threads": Thread.objects.filter(kind=KIND, place_path=row.place_path),
+    }
+    return render(request, "press/issue.html", context)
 
 
 @declare_page_access(everybody=True)

@@ -48,10 +48,12 @@ def build_correction_payload(
     return payload
 
 
-def list_notifications_of_step(number: str, step: Step, entries: Sequence[EntryData]) -> QuerySet[Notification]:
-    """Return the messages that told of a step, in its first wording or in a corrected one."""
+def list_notifications_of_step(
+    number: str, step: Step, entries: Sequence[EntryData], *, also_at: Iterable[datetime] = ()
+) -> QuerySet[Notification]:
+    """Return the messages that told of a step, in its first wording or in a corrected one, and those of `also_at`."""
     moments = [entries[position].at for position in step.versions]
-    rows = Notification.objects.filter(about=number, at__in=moments)
+    rows = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
     return rows.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
 
 

@@ -32,6 +32,8 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
+from mulin.core.takedowns.actions import keep_words_hidden, withdraw_replaced_content
+from mulin.core.takedowns.masking import iter_typed_texts
 
 Deadlines = tuple[datetime, dict[str, date]]  # the matter's own, and the days of the commitments that move
 
@@ -134,15 +136,31 @@ def _get_correctable_report(locked: MatterTransaction, entries: Sequence[EntryDa
     return step
 
 
+def _list_report_texts(entry: EntryData) -> list[str]:
+    return [entry.payload[name] for name in ("text", "ground") if name in entry.payload]
+
+
 def _format_report(entry: EntryData) -> str:
-    return "\n".join(entry.payload[name] for name in ("text", "ground") if name in entry.payload)
+    return "\n".join(_list_report_texts(entry))
 
 
-def _withdraw_from_public(locked: MatterTransaction, photos: Sequence[str]) -> None:
-    """Stop showing a report's wrong photos to the public; staff keep them."""
-    Attachment.objects.filter(thread=locked.matter.thread, sha256__in=photos, audience=Attachment.PUBLIC).update(
-        audience=Attachment.STAFF
+def _withdraw_from_public(locked: MatterTransaction, wrong: EntryData, photos: Sequence[Attachment]) -> None:
+    """Stop showing a corrected report's wrong texts and photos anywhere; call it after the correction's entry."""
+    thread = locked.matter.thread
+    standing_entries = corrections.iter_standing_entries(locked.writer.list_thread_entries(thread))
+    standing_texts = [text for _position, entry in standing_entries for text in iter_typed_texts(entry.payload)]
+    withdraw_replaced_content(
+        thread,
+        wrong_texts=_list_report_texts(wrong),
+        standing_texts=standing_texts,
+        photos=photos,
+        now=locked.writer.now,
     )
+
+
+def _list_report_photos(locked: MatterTransaction, hashes: Sequence[str]) -> list[Attachment]:
+    """Return the matter's photos with these hashes, leaving out the same picture where a resident sent it."""
+    return list(locked.matter.thread.attachments.filter(sha256__in=hashes, role__in=("before", "after")))
 
 
 def _tell_reporting_unit(locked: MatterTransaction, step: Step, text: str) -> None:
@@ -190,10 +208,12 @@ def correct_unit_report(
         if by.can("voice.read", locked.matter.place_path):  # staff only: a refusal would reveal the name to a unit
             forbid_exposing_matter_hotline_callers(locked.matter.pk, *right.values())
 
+        earlier_versions = [_format_report(entries[position]) for position in step.versions]
+        right = {name: keep_words_hidden(value, earlier_versions) for name, value in right.items()}
         changed = [name for name, value in right.items() if value != wrong[name]]
         removed = [name for name in wrong.get("photos", ()) if name in remove]
         require(changed or removed or photos, _("没有改什么。"))
-        _withdraw_from_public(locked, removed)
+        wrong_photos = _list_report_photos(locked, removed)
 
         kept = [name for name in wrong.get("photos", ()) if name not in removed]
         role = "after" if step.entry.verb in corrections.RESULT_EVENT_TYPES else "before"
@@ -203,6 +223,7 @@ def correct_unit_report(
         was = _format_report(step.entry) if changed else ""
         payload = correcting.build_correction_payload(Corrected.REPORT, reason, step=step, was=was)
         locked.apply_entry(MATTER_CORRECTED, payload | right | {"removed": removed})
+        _withdraw_from_public(locked, step.entry, wrong_photos)
 
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
         _tell_reporting_unit(locked, step, "社区更正了你们填报的内容，请到事项页面查看。")
@@ -240,7 +261,7 @@ def take_back_unit_result(
             Corrected.REPORT, reason, step=step, was=_format_report(step.entry)
         )
         locked.apply_entry(MATTER_CORRECTED, payload | {"undone": True, "removed": photos})
-        _withdraw_from_public(locked, photos)
+        _withdraw_from_public(locked, step.entry, _list_report_photos(locked, photos))
         publish_event(DeliveryTakenBack(number, tuple(_restore_commitment_rows(locked)), now))
 
         # The calls about the wrong result must not count against the right one.
@@ -251,8 +272,10 @@ def take_back_unit_result(
         )
 
         wrong_news = "“办完了”" if step.entry.verb == "delivered" else "“办不了”"
+        # Nobody judged the result, but its time may have run out, and the closing was announced too.
+        closings = [entry.at for entry in entries[step.versions[0] :] if entry.verb == "settled"]
         retracting.retract_notifications(
-            correcting.list_notifications_of_step(number, step, entries),
+            correcting.list_notifications_of_step(number, step, entries, also_at=closings),
             text=f"“{locked.matter.title}”：更正，先前说的{wrong_news}记错了。事情还在办，期限不变，现在不用评价。",
             now=now,
         )

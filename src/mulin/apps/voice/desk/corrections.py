@@ -15,6 +15,7 @@ from django.utils.translation import pgettext
 from mulin.apps.voice.actions import matter_corrections, voice_corrections
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.forms import corrections as forms
+from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import corrections as queries
 from mulin.apps.voice.queries.response_classes import list_response_class_choices
@@ -22,7 +23,7 @@ from mulin.apps.voice.rules import corrections as rules
 from mulin.apps.voice.rules.corrections import Corrected, Step
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.language import format_short_date, to_local_time
 from mulin.core.people.access_log import log_person_access
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
@@ -121,18 +122,21 @@ def _build_report_part(step: Step, photos: Mapping[str, Attachment], arguments: 
         )
 
     facts = step.entry.payload
+    reported_at = to_local_time(step.entry.at)
     kinds = {"delivered": pgettext("history", "办结"), "explained": _("无法办理")}
     kind = kinds.get(step.entry.verb, pgettext("history", "反馈进展"))
     return Part(
         step.name,
-        f"{kind} · {format_short_date(to_local_date(step.entry.at))}",
+        f"{kind} · {format_short_date(reported_at.date())} {reported_at:%H:%M}",
         partial(
             forms.ReportCorrectionForm,
             is_result=step.entry.verb in rules.RESULT_EVENT_TYPES,
             photos=[photos[name] for name in facts.get("photos", ()) if name in photos],
         ),
         correct_report,
-        _("反映人评价以前可以更正。原来的内容不再公开，社区仍可查看；收到过通知的人会再收到一次。"),
+        _(
+            "反映人评价以前可以更正。原来的内容不再公开，社区仍可查看；收到过通知的人会再收到一次。已经发到群里或回复了热线的，请另外更正。"
+        ),
         {name: facts[name] for name in ("text", "ground") if name in facts},
         offered=not step.undone,
     )
@@ -167,15 +171,26 @@ def build_matter_correction_action(request: Request, matter: Matter, now: dateti
             parts.append(replace(part, offered=part.offered and is_open))
 
     links = list(_list_speaker_links(matter)) if viewer.can("voice.record", matter.place_path) else []
+    if is_worker:
+        links.append(Link(_("隐去公开内容"), reverse("takedown", args=[matter.thread.number])))
     return _build_correction_action(request, parts, entries, links)
 
 
+def _describe_how_speaker_hears(voice: Voice) -> str:
+    if is_pasted_from_group(voice):
+        return _("原来的内容只有社区看得到。这条来自微信群，更正后请把新的回复发到群里。")
+    if voice.speaker is None and not voice.speaker_phone:
+        return _("原来的内容只有社区看得到。反映人没有留电话，只能凭回执看到更正。")
+    return _("原来的内容只有社区看得到。反映人会收到更正通知。")
+
+
 def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: dict[str, Any]) -> Part:
-    def correct_ending(form: forms.CorrectionForm) -> None:
+    def correct_ending(form: forms.CorrectionForm) -> str:
         data = form.cleaned_data
         voice_corrections.correct_voice_ending(
             text=data["text"], back=data["how"] == forms.TAKE_BACK, **form.get_shared_arguments(), **arguments
         )
+        return reverse("group-post", args=[voice.thread.number]) if is_pasted_from_group(voice) else ""
 
     step = queries.find_voice_ending(voice, entries)
     is_answer = voice.state != Voice.State.REFERRED
@@ -184,7 +199,7 @@ def _build_ending_part(voice: Voice, entries: Sequence[EntryData], arguments: di
         _("答复内容") if is_answer else _("转办去向"),
         partial(forms.EndingCorrectionForm, is_answer=is_answer),
         correct_ending,
-        _("原来的内容只有社区看得到。反映人会收到更正通知。"),
+        _describe_how_speaker_hears(voice),
         {"text": queries.read_voice_ending(step) if step else ""},
         offered=step is not None,
     )

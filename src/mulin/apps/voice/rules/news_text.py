@@ -227,8 +227,12 @@ def write_matter_story(
     voices: int,
     today: date,
     overdue: bool = False,
+    history: Sequence[EntryData] = (),
 ) -> MatterStory:
-    """Write a matter's newspaper story, from its opening to its state today."""
+    """Write a matter's newspaper story, from its opening to its state today.
+
+    `history` has the entries as written where `lines` leaves out steps that were taken back.
+    """
     opened = next(line for line in lines if line.verb == "opened")
     on, about = format_chinese_date(to_local_date(opened.at)), ensure_full_stop(description)
     several = f"说这件事的，前后有{format_chinese_count(voices)}位邻居。" if voices > 1 else ""
@@ -251,7 +255,7 @@ def write_matter_story(
     deck, weight = DECK_BUILDERS[turn.verb](turn.payload, (to_local_date(turn.at) - to_local_date(opened.at)).days)
     if overdue:
         deck, weight = (f"{deck}，又晚了" if turn.verb == "reopened" else "过了日子，还没有办完"), max(weight, 5)
-    elif owed := _describe_next_commitment(lines, today):
+    elif owed := _describe_next_commitment(history or lines, today):
         deck, weight = owed
     state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "还在办")
     if turn.payload.get("outcome") == "solved":
