@@ -70,6 +70,13 @@ def build_last_meeting_subquery(body: str) -> Subquery:
     return Subquery(Meeting.objects.filter(which, place=OuterRef("pk")).order_by("-starts_at").values("starts_at")[:1])
 
 
+def find_meetings_under_way(place: Place) -> dict[str, str]:
+    """Return the number of a place's oldest meeting that is planned or sitting, for each procedure's code."""
+    meetings = Meeting.objects.filter(place=place).exclude(state__in=[*HELD_STATES, Meeting.State.CANCELLED])
+    rows = meetings.order_by("-pk").values_list("procedure", "thread__number")
+    return {version.partition("@")[0]: number for version, number in rows}
+
+
 @dataclass(frozen=True)
 class RegularMeeting:
     """A meeting that must be held in every period, with its last date and next deadline."""

@@ -206,6 +206,14 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
             links.append(
                 Link(label, reverse("group", args=[group.uuid]) if group else reverse("group-new"), "users-round")
             )
+
+    def list_regular_meeting_rows() -> list[tuple[queries.RegularMeeting, Cell, str]]:
+        under_way = queries.find_meetings_under_way(place) if may_call else {}
+        return [
+            (regular, build_due_cell(regular.due, context["today"]), under_way.get(regular.procedure.code, ""))
+            for regular in context["regular"]
+        ]
+
     record = Record(
         title=place.title,
         url=request.path,
@@ -214,7 +222,7 @@ def serve_community_staff_page(request: Request, place: Place, context: Mapping[
         context=lambda: {
             **context,
             "may_call": may_call,
-            "regular": [(one, build_due_cell(one.due, context["today"])) for one in context["regular"]],
+            "regular": list_regular_meeting_rows(),
             "demands": [(one, build_demand_status_cell(one)) for one in context["page"]],
         },
     )
