@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.settlements import list_places_viewer_signs_for
-from mulin.apps.timebank.models import Application, Clearing, Help, RuleSet, Signature
+from mulin.apps.timebank.models import Application, Clearing, Help, Holder, RuleSet, Signature
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
 from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
@@ -89,6 +89,14 @@ def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[A
     if viewer.person:
         rows = rows.exclude(Q(person__uuid=viewer.person) | Q(to__uuid=viewer.person))
     return gate.filter_visible(rows, viewer, "desk")
+
+
+def _select_cards_awaiting_closure(viewer: Viewer, _now: datetime) -> QuerySet[Holder]:
+    """Return the cards to close, except those whose closure is applied for and so waits for a second person."""
+    applied_for = Application.objects.filter(
+        person=OuterRef("person"), kind=Application.Kind.CLOSE, state=Application.State.ASKED
+    )
+    return select_cards_to_close(viewer).exclude(Exists(applied_for))
 
 
 def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearing]:
@@ -188,7 +196,7 @@ def register_tasks() -> None:
             "hours.close",
             _("注销储蓄卡"),
             MANAGE_HOURS_PERMISSION,
-            lambda viewer, _now: select_cards_to_close(viewer),
+            _select_cards_awaiting_closure,
             day="person__left_on",
             due=lambda day: day + ADVANCE_NOTICE,
             text="person__name",
