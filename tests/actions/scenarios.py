@@ -170,6 +170,7 @@ def who_may(table: Mapping[Action, str]) -> Callable[[Callable[[Scene], None]], 
             assert not faults, "\n".join(faults)
 
         test.table = table  # type: ignore[attr-defined]
+        test.scenario = scenario  # type: ignore[attr-defined]
         return test
 
     return make_test

@@ -1,0 +1,247 @@
+"""Brings a task about, and lets its assignee work on it through the pages.
+
+The situations are the apps' own scenarios (`test_action_permissions.py`), played until the task appears.
+"""
+
+from __future__ import annotations
+
+import importlib
+import inspect
+import re
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from datetime import timedelta
+from typing import Any
+from urllib.parse import urljoin
+from uuid import uuid4
+
+from django.test import Client
+from django.utils import timezone
+
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.task_assignment import compute_task_hash, find_task_assignees
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import Viewer
+from mulin.core.records.days import to_local_date
+from mulin.core.records.tasks import Task, list_open_tasks
+from tests.actions.permission_lines import Action
+from tests.actions.scenarios import Scene
+from tests.browsers import signed_in
+from tests.trust.crawler import Form, Page, filled
+from tests.world import NOON
+
+
+class Step:
+    """One form that the assignee sends.
+
+    Each of `marks` is a pattern for a link to follow; the last may instead match a form's address or one of its fields
+    (`name=value`). Without marks it is the page's first form. `fields` replace what `fill_in` enters. A name stands
+    for a row's field too (`name-<row>`), and a function is given the field and the task.
+    """
+
+    def __init__(self, *marks: str, **fields: object) -> None:
+        self.marks = marks
+        self.fields = fields
+
+
+class Case:
+    """How a task of one type comes about, and the steps that end it.
+
+    `scenario` is `package:name` of a test, or empty for the bare street. It stops when the task appears, but not
+    earlier than just `before` the action of that name; `then` continues from there. The assignee looks `days` later.
+    `ends_by` says what ends the task if no page does.
+    """
+
+    def __init__(
+        self,
+        scenario: str,
+        *steps: Step,
+        before: str = "",
+        then: Callable[[Scene], object] | None = None,
+        days: int = 0,
+        ends_by: str = "",
+    ) -> None:
+        assert bool(steps) != bool(ends_by)
+        self.scenario = scenario
+        self.steps = steps
+        self.before = before
+        self.then = then
+        self.days = days
+
+
+class _CueReachedError(Exception):
+    """Stops a scenario."""
+
+
+class TaskScene(Scene):
+    """A scene whose staff hold their roles in the database, and in which only the rightful person calls an action."""
+
+    def __init__(self, kind: str, case: Case) -> None:
+        super().__init__({})
+        self.kind = kind
+        self.case = case
+        self.is_playing = False
+
+        world = self.world
+        for name, role, place in (
+            ("gh-worker", "worker", world.gh),
+            ("gh-colleague", "worker", world.gh),
+            ("gh-secretary", "secretary", world.gh),
+            ("yx-worker", "worker", world.yx),
+            ("office-1", "office", world.street),
+            ("steward", "steward", world.street),
+        ):
+            login = Login.objects.get(username=name)
+            RoleGrant.objects.create(login=login, role=role, place=place, starts_on=NOON.date())
+
+    def do(self, action: Action, /, *args: Any, by: Viewer, **kwargs: Any) -> Any:  # type: ignore[override]
+        if self.is_playing and self._is_at_cue(action):
+            raise _CueReachedError
+
+        kwargs.pop("allowed", None)
+        kwargs.pop("succeeded", None)
+        parameters = inspect.signature(action).parameters
+        if "now" in parameters:
+            kwargs.setdefault("now", self.now)
+        if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
+            kwargs.setdefault("key", uuid4().hex)
+        return action(*args, by=by, **kwargs)
+
+    def _is_at_cue(self, action: Action) -> bool:
+        if self.case.before not in {"", action.__name__}:
+            return False
+        return bool(self.case.then or self.find_task())
+
+    def play(self) -> None:
+        """Play the case up to the moment at which the assignee looks."""
+        if self.case.scenario:
+            package, _colon, name = self.case.scenario.partition(":")
+            test = getattr(importlib.import_module(f"tests.{package}.test_action_permissions"), f"test_{name}")
+            self.is_playing = True
+            with suppress(_CueReachedError):
+                test.scenario(self)
+            self.is_playing = False
+
+        if self.case.then:
+            self.case.then(self)
+
+    def find_task(self) -> tuple[Viewer, Task] | None:
+        """Return a task of the type and somebody who sees it, a unit before the staff."""
+        world = self.world
+        now = self.now + timedelta(days=self.case.days)
+        viewers = (world.unit, world.water_unit, self.clerk, self.secretary, self.worker, self.colleague, self.steward)
+        for viewer in viewers:
+            for task in list_open_tasks(viewer, now=now, only=self.kind):
+                return viewer, task
+        return None
+
+
+class Assignee:
+    """The person in whose name a task stands, at her browser."""
+
+    def __init__(self, scene: TaskScene) -> None:
+        sighting = scene.find_task()
+        assert sighting, "nobody has such a task"
+
+        seen_by, task = sighting
+        now = timezone.now()
+        today = to_local_date(now)
+        self.task = task
+
+        # A unit's task names nobody: it is for whoever signs in for the unit.
+        assignee = find_task_assignees([task], seen_by, today, now)[compute_task_hash(task)]
+        ref = assignee.ref if seen_by.grants else seen_by.ref
+        assert ref, "the task is in nobody's name"
+
+        login = Login.objects.get(uuid=ref.removeprefix("login:"))
+        self.viewer = build_login_viewer(login, today=today)
+        self.client: Client = signed_in(login.username, None, scene.world.gh)
+
+    def has_task(self) -> bool:
+        """Return whether the task is in her list."""
+        listed = list_open_tasks(self.viewer, now=timezone.now(), only=self.task.kind.name)
+        return self.task.key in {task.key for task in listed}
+
+    def open_page(self, path: str) -> Page:
+        """Open a page, which must be there for her."""
+        answer = self.client.get(path, follow=True)
+        assert answer.status_code == 200, f"{self.viewer.name} cannot open {path}"
+        return Page(answer.wsgi_request.get_full_path(), {}, answer)
+
+    def take_step(self, step: Step, page: Page) -> Page:
+        """Go from a page to the step's form and send it; return the page that answers."""
+        page, form = self._find_form(step.marks, page)
+        entered = fill_in(form, page)
+        for name, value in step.fields.items():
+            field = next(field for field in form.fields.values() if name in field.name.split("-"))
+            entered[field.name] = value(field, self.task) if callable(value) else value
+
+        answer = self.client.post(form.action, entered, follow=True)
+
+        reply = Page(answer.wsgi_request.get_full_path(), {}, answer)
+        assert answer.status_code == 200, (str(form), read_notices(reply))
+        return reply
+
+    def _find_form(self, marks: Sequence[str], page: Page) -> tuple[Page, Form]:
+        """Follow the marks from a page, or else from the task's page, to which she can always go back."""
+        if marks and not (list_post_forms(page, marks[0]) or list_links(page, marks[0])):
+            page = self.open_page(self.task.url)
+
+        for position, mark in enumerate(marks, start=1):
+            forms = list_post_forms(page, mark)
+            if forms and position == len(marks):
+                return page, forms[0]
+
+            links = list_links(page, mark)
+            assert links, f"{page.path} does not offer {mark} to {self.viewer.name}"
+            page = self.open_page(links[0])
+
+        forms = list_post_forms(page)
+        assert forms, f"{page.path} has no form for {self.viewer.name}"
+        return page, forms[0]
+
+
+def list_links(page: Page, mark: str) -> list[str]:
+    """Return the addresses that a page, apart from its frame, links to and that match a mark."""
+    links = (urljoin(page.path, href) for href in page.tree.xpath("//main//a/@href"))
+    return [link for link in links if re.search(mark, link)]
+
+
+def list_post_forms(page: Page, mark: str = "") -> list[Form]:
+    """Return the forms of a page, apart from its frame, that change something and match a mark."""
+    forms = []
+    for element, form in zip(page.tree.iter("form"), page.forms(), strict=True):
+        fields = [f"{field.name}={field.value or '|'.join(field.options)}" for field in form.fields.values()]
+        is_marked = any(re.search(mark, text) for text in (form.action, *fields))
+        if is_marked and form.method == "post" and element.xpath("ancestor::main"):
+            forms.append(form)
+
+    # A button in a table's row sends an empty form to an address of its own.
+    actions = page.tree.xpath("//main//td//button/@formaction")
+    buttons = [Form(page.path, action, "post", multipart=False) for action in actions if re.search(mark, action)]
+    return forms + buttons
+
+
+def fill_in(form: Form, page: Page) -> dict[str, object]:
+    """Return what a form proposes, with a plausible answer to each required question that it leaves open."""
+    if not form.fields:
+        return {}
+
+    element = list(page.tree.iter("form"))[list(page.forms()).index(form)]
+    proposed = defaultdict[str, list[str]](list)
+    for name, value in element.form_values():
+        proposed[name].append(value)
+
+    entered: dict[str, object] = dict(proposed)
+    plausible = filled(form)
+    for name in element.xpath(".//*[@required or self::button]/@name"):
+        if not "".join(proposed[name]).strip():
+            entered[name] = plausible[name]
+    return entered
+
+
+def read_notices(page: Page) -> list[str]:
+    """Return what a page says about the form that was sent."""
+    notices = page.tree.xpath("//*[@role='alert' or @role='status']")
+    return [" ".join(notice.text_content().split()) for notice in notices]

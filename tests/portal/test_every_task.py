@@ -1,0 +1,287 @@
+"""For every type of task, its assignee can open it and end it through the pages."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from datetime import timedelta
+from functools import partial
+from typing import Any
+
+import pytest
+from django.core.cache import cache
+from django.utils import timezone
+
+from mulin.core.gate import Viewer
+from mulin.core.records.tasks import Task, list_open_tasks, list_task_types
+from tests.apps.care.test_action_permissions import pair_both
+from tests.apps.collective.test_action_permissions import open_books
+from tests.portal import task_situations as situations
+from tests.portal.task_walk import Assignee, Case, Step, TaskScene, read_notices
+from tests.trust.crawler import Field
+from tests.world import NOON
+
+Play = Callable[[str, Case], TaskScene]
+
+ROW = r"[0-9a-f]{12}/$"  # the link to a row of a list
+FINISH_MATTER = Step("do=deliver", text="换好了", without_photo="on")
+AGREE = Step("do=yes")
+POST_STATEMENT = Step("post")
+CLOSE_MEETING = Step("/meetings/GH", "room/", "/end/")
+FOLLOW_UP = Step("do=finish")
+
+
+def choose_first(field: Field, _task: Task) -> str:
+    return next(option for option in field.options if option)
+
+
+def copy_task_text(_field: Field, task: Task) -> str:
+    return task.text
+
+
+def build_setback_case(watch: str) -> Case:
+    return Case("", Step("do=handled"), then=partial(situations.add_setback, watch))
+
+
+CASES = {
+    "care.alone": Case("apps.care:pairing_and_parting", Step("pairing/", "do=propose"), Step("do=adopt")),
+    "care.answers": Case("apps.care:pairing_and_parting", AGREE, AGREE),
+    "care.ask": Case("apps.care:contacts_and_emergencies", Step("back=")),
+    "care.assess": Case("", Step(), then=pair_both, days=365),
+    "care.confirm": Case("apps.care:visits", Step("so=yes")),
+    "care.danger": Case("apps.care:the_week_on_paper_and_absences", FOLLOW_UP),
+    "care.emergency": Case("apps.care:contacts_and_emergencies", Step("do=review")),
+    "care.follow_up": Case("apps.care:pairing_and_parting", FOLLOW_UP),
+    "care.found": Case("apps.care:visits", FOLLOW_UP),
+    "care.paused": Case("apps.care:outcomes_of_an_urgent_follow_up", Step("do=resume"), days=45),
+    "care.slip": Case("apps.care:the_week_on_paper_and_absences", Step(outcome="well", signed="on")),
+    "care.stand_in": Case("apps.care:the_week_on_paper_and_absences", Step(), AGREE, AGREE),
+    "care.training": Case("", Step(trained_until="2027-03-01"), then=situations.let_training_expire),
+    "care.visit": Case("apps.care:pairing_and_parting", Step()),
+    "collective.account": Case("", Step(), POST_STATEMENT, then=open_books, days=45),
+    "collective.ending": Case("apps.collective:contracts", Step("do=draft", ends_on="2027-04-01")),
+    "collective.large": Case("", Step(), POST_STATEMENT, then=situations.receive_large_sum),
+    "collective.missing": Case("", Step(assets=choose_first), then=situations.miss_asset),
+    "collective.paying": Case("apps.collective:members_and_payouts", Step()),
+    "collective.rent": Case("apps.collective:contracts", Step()),
+    "collective.signing": Case(
+        "apps.collective:contracts", Step(), before="propose_draft_to_meeting", then=situations.approve_draft_contract
+    ),
+    "culture.account": Case("apps.culture:an_association", Step(), days=320, before="suspend_or_close_association"),
+    "culture.check": Case("apps.culture:checking_sign_ups_made_without_a_card", Step()),
+    "culture.filing": Case("apps.culture:an_association", Step()),
+    "culture.helpers": Case("apps.culture:the_roll", Step(who="李志强")),
+    "culture.hours": Case("apps.culture:the_roll", Step()),
+    "culture.mend": Case(
+        "apps.culture:a_lesson", Step("do=send"), before="publish_lesson", then=situations.return_lesson
+    ),
+    "culture.offer": Case("apps.culture:places_of_a_course", Step("do=told")),
+    "culture.paste": Case("apps.culture:places_of_a_course", Step(text="1. 王桂芳 3-201"), Step()),
+    "culture.post": Case("apps.culture:places_of_a_course", Step("do=posted")),
+    "culture.review": Case("apps.culture:a_lesson", Step()),
+    "culture.roll": Case("apps.culture:the_roll", Step(m="1")),
+    "culture.setback": build_setback_case("culture.setback"),
+    "district.alarm": Case("project.district:the_district", Step("do=")),
+    "district.offer": Case("project.district:an_offer", Step("do=accept")),
+    "election.login": Case("apps.election:voting_and_counting", Step(display_name=copy_task_text)),
+    "election.next": Case("apps.election:voting_and_counting", Step("do=handed"), before="record_committee_handover"),
+    "election.setback": build_setback_case("election.setback"),
+    "governance.appraisal": Case(
+        "", Step("/meetings/GH", "ratings/", fit="3", fair="0", unfit="0"), then=situations.hold_appraisal
+    ),
+    "governance.assembly": Case("", CLOSE_MEETING, then=situations.hold_village_assembly),
+    "governance.delegates": Case("", CLOSE_MEETING, then=situations.hold_delegates_meeting),
+    "governance.demanded": Case(
+        "apps.governance:demanding_a_meeting", Step(), Step("call/", starts_at="2026-03-20T15:00")
+    ),
+    "grids.worker": Case("", Step(worker=choose_first), then=situations.add_grid_whose_worker_left),
+    "hours.application": Case("apps.timebank:a_card", Step("do=agree")),
+    "hours.approve": Case("apps.timebank:asking_and_helping", Step()),
+    "hours.asked": Case("apps.timebank:asking_and_helping", Step(helper="李志强", day="2026-03-05")),
+    "hours.clearing": Case("apps.timebank:clearing_between_communities", Step("do=sign")),
+    "hours.close": Case("apps.timebank:a_card", Step(), before="freeze_or_thaw_account", then=situations.let_li_die),
+    "hours.objection": Case("apps.timebank:asking_and_helping", Step()),
+    "hours.record": Case("apps.timebank:asking_and_helping", Step()),
+    "hours.report": Case("apps.timebank:deciding_on_claims", Step("do=mark")),
+    "hours.rules": Case(
+        "apps.timebank:a_card",
+        Step("do=choose"),
+        before="freeze_or_thaw_account",
+        then=situations.let_hour_rules_expire,
+    ),
+    "mediation.gone": Case(
+        "apps.mediation:a_case", Step("do=mediation_ended"), before="add_mediation_party", then=situations.let_wang_die
+    ),
+    "mediation.next": Case("apps.mediation:a_case", Step("do=mediation_ended")),
+    "meetings.attend": Case("core.meetings:calling_a_meeting", ends_by="the meeting's beginning"),
+    "meetings.call": Case("core.meetings:calling_a_meeting", Step(), before="call_meeting"),
+    "meetings.confirm": Case("core.meetings:holding_a_meeting", Step(signed=choose_first), before="confirm_minutes"),
+    "meetings.gone": Case(
+        "core.meetings:calling_a_meeting", Step("/off/"), before="set_roll_name_public", then=situations.let_wang_die
+    ),
+    "meetings.hold": Case("core.meetings:holding_a_meeting", Step("room/", "/end/"), before="close_meeting"),
+    "meetings.invitation": Case("core.meetings:calling_a_meeting", Step()),
+    "meetings.minutes": Case("core.meetings:holding_a_meeting", Step()),
+    "meetings.opinions": Case("apps.deliberation:in_the_room", Step("[0-9a-f]{12}")),
+    "meetings.prepare": Case("core.meetings:calling_a_meeting", Step("posted/"), before="record_notice_posted"),
+    "meetings.resolve": Case("", Step(), then=situations.pass_motion),
+    "meetings.setback": build_setback_case("meetings.setback"),
+    "notifications.tell": Case("core.notifications:being_told", Step("/phone/"), Step("said=")),
+    "notifications.unreachable": Case("apps.voice:judging", Step("said=")),
+    "people.guest": Case("", Step("different"), then=situations.add_guest_with_namesake),
+    "people.mark": Case("", Step(), then=situations.add_year_old_mark),
+    "people.mark_kind": Case("core.people:particulars_numbers_and_marks", Step("do=approve")),
+    "people.request": Case("core.people:consents_and_rights", Step("do=give")),
+    "people.vacancy": Case("core.people:the_register_of_residents", Step("do=close")),
+    "press.permit": Case(
+        "",
+        Step("do=", name="桂花通讯", readers="社工", copies="100", ends_on="2027-12-31"),
+        then=situations.enter_permit,
+        days=320,
+    ),
+    "press.praise": Case("apps.press:praise", Step()),
+    "press.proof": Case("apps.press:the_newspaper", Step("do=print")),
+    "press.returned": Case(
+        "apps.press:articles", Step(), before="return_article_to_writer", then=situations.return_article
+    ),
+    "press.review": Case("apps.press:articles", Step("do=publish")),
+    "press.sample": Case("apps.press:the_newspaper", Step()),
+    "press.unreviewed": Case("apps.press:articles", Step()),
+    "privacy.audit": Case("", Step(), then=situations.add_child, days=280),
+    "privacy.sheet": Case("apps.privacy:sheets", Step("do=decide"), Step("do=file")),
+    "records.appraise": Case("", Step("do="), then=situations.let_archives_expire),
+    "records.approve": Case("core.records:calendar_and_retention", Step("do=refuse")),
+    "reporting.report": Case("apps.reporting:a_report", Step()),
+    "resolutions.announced": Case("apps.deliberation:a_resolution", ends_by="the resolution's coming into force"),
+    "resolutions.duty": Case("apps.deliberation:a_resolution", Step()),
+    "resolutions.force": Case("apps.deliberation:a_resolution", Step("do=force"), before="put_resolution_in_force"),
+    "resolutions.objections": Case("apps.deliberation:a_resolution", Step(orders="1")),
+    "resolutions.post": Case("apps.deliberation:a_resolution", Step("do=post"), before="post_resolution"),
+    "resolutions.slips": Case("apps.deliberation:a_resolution", ends_by="the last day of the posting"),
+    "rounds.call": Case("", Step("outcome=reached"), then=partial(situations.plan_round, "call")),
+    "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
+    "rounds.visit": Case("", Step("outcome=reached"), then=partial(situations.plan_round, "visit")),
+    "sharing.asked": Case("apps.sharing:reserving_a_tool", Step(ROW, "do=agree")),
+    "sharing.box": Case("apps.sharing:keeping_a_station", Step(ROW, "do=move")),
+    "sharing.late": Case("apps.sharing:lending_a_book", Step(ROW, "do=look"), days=45),
+    "sharing.setback": build_setback_case("sharing.setback"),
+    "sheets.answer": Case("apps.sheets:a_collection", Step(), Step("do=submit")),
+    "sheets.join": Case("apps.sheets:a_collection", Step("do=close")),
+    "takedown.review": Case("", Step("do=reviewed"), then=situations.ask_for_text_review),
+    "upkeep.night": Case("", then=situations.fail_the_backup, ends_by="the next run of the job that succeeds"),
+    "voice.assign": Case("apps.voice:opening_and_joining", Step()),
+    "voice.assist": Case("", Step(done="on"), then=situations.ask_second_unit),
+    "voice.call": Case("apps.voice:answering", Step()),
+    "voice.danger": Case("apps.voice:urgency_and_later_words", Step("step=attend")),
+    "voice.danger_untaken": Case("", Step("step=attend"), then=situations.leave_danger_untaken),
+    "voice.diary_follow": Case("apps.diary:a_diary", Step("/done/"), Step("/done/")),
+    "voice.diary_watched": Case("apps.diary:a_diary", Step()),
+    "voice.escalated": Case("", Step(), then=situations.fail_to_solve_twice),
+    "voice.judgement": Case("apps.voice:answering", Step("/judge/", "solved=", solved="yes")),
+    "voice.later_day": Case("apps.voice:answering", Step()),
+    "voice.later_words": Case("apps.voice:a_voice", Step("step=handled")),
+    "voice.overdue": Case("apps.voice:answering", FINISH_MATTER, days=45),
+    "voice.petition": Case(
+        "apps.voice:petitions_and_local_rules",
+        Step("do=petition_accepted"),
+        Step("do=petition_served"),
+        Step("do=petition_answered"),
+        Step("do=petition_served"),
+    ),
+    "voice.promise_due": Case("apps.voice:answering", FINISH_MATTER, days=45),
+    "voice.returned": Case("apps.voice:answering", Step()),
+    "voice.survey": Case("apps.surveys:a_survey", Step("publish"), before="publish_survey_results"),
+    "voice.ticket_reply": Case("", Step(replied="on"), then=situations.answer_hotline_ticket),
+    "voice.unheard": Case("", Step("step=heard"), then=situations.leave_recording),
+    "voice.unit_accept": Case("apps.voice:answering", Step("do=accept")),
+    "voice.unit_deliver": Case("apps.voice:answering", FINISH_MATTER),
+    "voice.unit_promise": Case("apps.voice:answering", Step("do=promise")),
+    "voice.urged": Case("", Step("do=reply"), then=situations.remind_unit),
+    "voice.urged_in_vain": Case("", Step("do=urge"), then=situations.remind_unit, days=10),
+    "voice.urged_unit": Case("", Step("do=reply"), then=situations.remind_unit),
+    "voice.waiting": Case("apps.voice:a_voice", Step()),
+    "voice.watched": Case("apps.voice:answering", Step("do=unwatch")),
+}
+
+
+def test_every_task_type_has_a_case() -> None:
+    assert sorted(CASES) == sorted(kind.name for kind in list_task_types())
+
+
+@pytest.fixture
+def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play:
+    """A function that plays a case from a Monday noon, and leaves the clock where its assignee looks."""
+
+    def play_case(kind: str, case: Case) -> TaskScene:
+        settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2"]
+        settings.MULIN_DISTRICT = kind == "district.alarm"
+        cache.clear()
+        time_machine.move_to(NOON)
+
+        scene = TaskScene(kind, case)
+        scene.play()
+        time_machine.move_to(scene.now + timedelta(days=case.days, minutes=1))
+        return scene
+
+    return play_case
+
+
+@pytest.mark.full
+@pytest.mark.once
+@pytest.mark.parametrize("kind", CASES)
+def test_the_assignee_can_open_and_finish_the_task(kind: str, play: Play) -> None:
+    case = CASES[kind]
+    assignee = Assignee(play(kind, case))
+    assert assignee.has_task()
+
+    page = assignee.open_page(assignee.task.url)
+    for step in case.steps:
+        page = assignee.take_step(step, page)
+    assert assignee.has_task() == (not case.steps), read_notices(page)
+
+
+def count_tasks(kind: str, viewer: Viewer) -> int:
+    return len(list_open_tasks(viewer, now=timezone.now(), only=kind))
+
+
+OWN_AFFAIRS = {
+    "press.review": Case("apps.press:praise", Step(), before="decline_praise_article", then=situations.submit_praise),
+    "people.request": Case("core.people:consents_and_rights", Step(), before="grant_erasure_request"),
+}
+
+
+@pytest.mark.parametrize(
+    ("kind", "party"),
+    [
+        ("care.assess", "wang"),
+        ("care.confirm", "li"),
+        ("care.follow_up", "li"),
+        ("culture.filing", "wang"),
+        ("hours.application", "li"),
+        ("hours.approve", "li"),
+        ("hours.objection", "wang"),
+        ("people.request", "wang"),
+        ("press.review", "li"),
+        ("resolutions.objections", "wang"),
+    ],
+)
+def test_staff_get_no_task_about_their_own_affairs(kind: str, party: str, play: Play) -> None:
+    scene = play(kind, OWN_AFFAIRS.get(kind, CASES[kind]))
+    colleague = Assignee(scene).viewer
+    outsider = replace(colleague, person=str(scene.person("赵春兰").uuid))
+    involved = replace(colleague, person=str(getattr(scene.world, party).uuid))
+    assert (count_tasks(kind, outsider), count_tasks(kind, involved)) == (1, 0)
+
+
+def test_a_settlement_is_no_task_of_whoever_drew_it_up(play: Play) -> None:
+    scene = play("hours.clearing", CASES["hours.clearing"])
+    other_clerk = replace(scene.clerk, ref=scene.steward.ref)
+    assert (count_tasks("hours.clearing", other_clerk), count_tasks("hours.clearing", scene.clerk)) == (1, 0)
+
+
+def test_a_card_whose_closure_is_applied_for_waits_only_for_the_second_person(play: Play) -> None:
+    scene = play("hours.close", CASES["hours.close"])
+    applicant = Assignee(scene)
+    applicant.take_step(Step(), applicant.open_page(applicant.task.url))
+    assert count_tasks("hours.application", applicant.viewer) == 0
+    assert (count_tasks("hours.close", scene.clerk), count_tasks("hours.application", scene.clerk)) == (0, 1)
