@@ -221,6 +221,8 @@ def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
     for address in (f"/t/{number}/", f"/t/{number}/large/", f"/api/v1/matters/{number}"):
         text = Client().get(address).text
         assert ("某某" in text, "改写了标题和说明" in text) == (False, True)
+    messages = str(list(Notification.objects.values_list("text", "short")))
+    assert ("某某" in messages, "夜间麻将声扰民" in messages) == (False, True)
     assert "四楼的甲某某举报" in signed_in("gh-worker", "worker", world.gh).get(f"/desk/takedown/{number}/").text
 
 

@@ -31,6 +31,16 @@ def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datet
     return len(heard)
 
 
+def retitle_notifications(about: str, *, was: str, title: str) -> None:
+    """Put a corrected title into the messages about a thread, so that nobody is read or shown the old one."""
+    rows = list(Notification.objects.filter(about=about, text__contains=f"“{was}”"))
+    for row in rows:
+        row.text = row.text.replace(f"“{was}”", f"“{title}”")
+        if row.short.get("title") == was:
+            row.short["title"] = title
+    Notification.objects.bulk_update(rows, ["text", "short"], batch_size=200)
+
+
 def restore_lapsed_notifications(about: Sequence[str], at: datetime) -> None:
     """Requeue the earlier notifications that were made obsolete by the action taken at a given moment."""
     stopped = Notification.objects.filter(about__in=about, at__lt=at, done_at=at, outcome=Outcome.LAPSED)

@@ -28,6 +28,7 @@ from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
+from mulin.core.notifications import retracting
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
@@ -118,6 +119,8 @@ def edit_matter_text(
             locked.matter.where = payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
             locked.matter.save(update_fields=["where"])
         forbid_exposing_matter_hotline_callers(locked.matter.pk, *payload.values())
+        if payload["title"] != locked.matter.title:
+            retracting.retitle_notifications(number, was=locked.matter.title, title=payload["title"])
         locked.apply_entry("edited", payload)
         locked.matter.description = description.strip()
         edited = locked.save_and_notify()

@@ -37,6 +37,11 @@ class CorrectionForm(TokenForm):
         """Return what every correcting action takes from its form."""
         return {name: self.cleaned_data.get(name, "") for name in ("reason", "based_on", "key")}
 
+    def require_unless_taken_back(self, *names: str) -> None:
+        """Require those of the named fields that the form has, unless the whole step is being taken back."""
+        for name in self.fields.keys() & names:
+            self.fields[name].required = self.data.get("how") != TAKE_BACK
+
     def offer_photos(self, photos: Sequence[tuple[str, Attachment]], page: str) -> None:
         """Offer these photos for removal, each under its value and shown as served by the named page."""
         if not photos:
@@ -76,6 +81,7 @@ class EndingCorrectionForm(CorrectionForm):
 
     def __init__(self, *sent: Any, is_answer: bool, **kwargs: Any) -> None:
         super().__init__(*sent, **kwargs)
+        self.require_unless_taken_back("text")
         if is_answer:
             self.fields["text"].label = _("答复内容（不公开）")
         else:
@@ -100,6 +106,7 @@ class ReportCorrectionForm(CorrectionForm):
         if not is_result:
             del self.fields["how"]
         del self.fields["photos" if "ground" in self.initial else "ground"]
+        self.require_unless_taken_back("text", "ground")
 
 
 class PhoneCorrectionForm(CorrectionForm):
