@@ -142,6 +142,15 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     assert (matter.phase, matter.holder) == ("asked", world.property)
 
 
+def test_no_title_is_guessed_for_a_long_letter(world: World) -> None:
+    number = heard(world, "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。").voice.thread.number
+    worker = start_as_worker(world)
+
+    worker.follow(number)
+
+    assert not worker.main.xpath(".//input[@name='title']")[0].value
+
+
 def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
     number = heard(world, "12幢楼道里煤气味很重").voice.thread.number
     worker = start_as_worker(world)

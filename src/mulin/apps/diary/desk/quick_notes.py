@@ -63,7 +63,7 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
             message += advice.sentence
         return message, reverse("voice:voice_desk", args=[number])
     entry = actions.save_diary_entry(note=note, by=by, now=now)
-    warning = describe_unreported_danger(entry.text, entry.place_path)
+    warning = describe_unreported_danger(entry.text, entry.place.path)
     return _("已存入日记，只有您自己看得到。") + warning, reverse("diary:entry", args=[entry.uuid])
 
 

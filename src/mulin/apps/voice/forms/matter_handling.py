@@ -114,6 +114,10 @@ class OpenMatterForm(TokenForm):
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
         self.fields["category"].choices = [("", _("请选一个")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
+    def list_route_sentences(self) -> list[str]:
+        """Return the routing rules that apply, each once: a rule for everything serves many categories."""
+        return list(dict.fromkeys(suggestion.said for suggestion in self.routes.values()))
+
     def clean(self) -> dict[str, Any]:
         """Fill in the routed unit and its reason if routing was chosen."""
         data = super().clean() or {}

@@ -15,6 +15,7 @@ from mulin.apps.voice.rules import titles
 
 # With a building, a title of these would point at somebody who is ill, poor, in a quarrel or a victim.
 PERSONAL_CATEGORIES = frozenset({"care", "health", "noise", "safety", "papers", "resettlement", "school"})
+MAX_TITLED_REPORT = 200  # characters; a letter names too many things for listed words to say what it is about
 
 
 def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> tuple[str, str]:
@@ -34,7 +35,7 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
 
 def propose_title(voice: Voice, category: str) -> str:
     """Return a public title from the place, listed words and the category, in Chinese; "" if nothing is known."""
-    if voice.only_aloud or voice.words.shredded_at:
+    if voice.only_aloud or voice.words.shredded_at or len(voice.words.text) > MAX_TITLED_REPORT:
         return ""
 
     with translation.override("zh-hans"):
