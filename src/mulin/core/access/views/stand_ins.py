@@ -140,7 +140,7 @@ def list_stand_ins(request: Request) -> HttpResponse:
         rows=rows,
         columns=[
             Column(_("请假人"), "absent"),
-            Column(_("代岗人"), "stand_in"),
+            Column(_("代岗人"), lambda row: _("由%(name)s代岗") % {"name": row.stand_in}),
             Column(_("借出的职权"), "lent_role", shown=any(row.lent_role.text for row in rows)),
             Column(_("开始日期"), "starts_on", sort="starts_on"),
             Column(_("结束日期"), "ends_on", sort="ends_on"),
