@@ -23,6 +23,7 @@ HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")
 FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")
 PATTERN = re.compile(r"\(\?|\\")  # a regular expression
 MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")
+PATTERN_MODULE = "src/mulin/apps/voice/rules/danger_words.py"  # nothing but parts of regular expressions
 WRITTEN_SO = {"社区(村)"}  # how a column of somebody's table may be called
 TAG = re.compile(
     r"""\{%\s*translate\s+(?P<quote>["'])(?P<text>.*?)(?P=quote)(?:\s+context\s+["'](?P<context>\w+)["'])?"""
@@ -119,6 +120,7 @@ def test_marks_are_full_width_between_chinese_signs_and_never_so_in_english(node
         f"{where} {text}"
         for where, text in [*written_in_python(nodes), *written_in_files(), *(("msgid", text) for text in KNOWN)]
         if HALF_WIDTH.search(text) and not PATTERN.search(text) and text not in WRITTEN_SO
+        if not where.startswith(PATTERN_MODULE)
     ]
     assert found == []
     assert [english for english in KNOWN.values() if FULL_WIDTH.search(english)] == []

@@ -95,6 +95,13 @@ def _enforce_rate_limit(request: Request, form: AnswerForm, *, coded: bool) -> b
     return not allowed
 
 
+def _warn_of_danger_in_answer(request: Request, answer: SurveyAnswer) -> None:
+    """Say whom to ring if an answer that makes no report speaks of a danger."""
+    free_words = "\n".join(answer.words.values_list("text", flat=True))
+    if warning := describe_unreported_danger(free_words, answer.place_path):
+        messages.warning(request, warning)
+
+
 @declare_page_access(everybody=True, post=True)
 def answer_survey_online(request: Request, number: str, *, coded: bool = True) -> HttpResponse:
     """Show or submit a questionnaire, with a paper's code or, where allowed, without and counted apart."""
@@ -130,9 +137,8 @@ def answer_survey_online(request: Request, number: str, *, coded: bool = True) -
             if voice:
                 remember_receipt_in_session(request, voice, key=answers.build_receipt_token(data["key"]))
                 return redirect("voice:said", number=voice)
-            free_words = "\n".join(kept.words.values_list("text", flat=True))
-            if warning := describe_unreported_danger(free_words, kept.place_path):
-                messages.warning(request, warning)
+            if kept:
+                _warn_of_danger_in_answer(request, kept)
             return redirect("surveys:survey", number=number)
     context = {"survey": one, "form": form, "coded": coded}
     return render(request, "surveys/answer.html", context, status=get_form_status_code(request))

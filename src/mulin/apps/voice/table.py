@@ -49,7 +49,8 @@ def iter_commitment_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object
         far = "已办结" if row.delivered_at else "已终止" if row.dropped_at else "办理中"
         done = to_local_date(row.delivered_at) if row.delivered_at else ""
         what = row.matter.thread.number, row.matter.title, get_community_title(row.matter.place_path)
-        days = to_local_date(row.promised_at), row.due_on
+        promised_on = to_local_date(row.promised_at) if row.promised_at else ""
+        days = promised_on, row.due_on
         yield *what, row.owner.name, row.what, *days, far, done, row.first_on or "", row.wanted_on or ""
 
 

@@ -12,8 +12,10 @@ class PlacesConfig(AppConfig):
     verbose_name = "地方"
 
     def ready(self) -> None:
-        """Register the access policies, and seed the default everyday needs after migrations."""
-        from mulin.core.places import needs, policies  # noqa: PLC0415
+        """Register the access policies and how lists name places, and seed the everyday needs after migrations."""
+        from mulin.core.places import naming, needs, policies  # noqa: PLC0415
+        from mulin.core.workbench.columns import name_instances  # noqa: PLC0415
 
         policies.register_policies()
+        name_instances.register(self.get_model("Place"), naming.name_places_in_list)
         post_migrate.connect(needs.seed_default_needs, sender=self)

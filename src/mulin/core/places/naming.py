@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from functools import reduce
 from operator import or_
 
@@ -50,6 +50,12 @@ def name_places(places: Iterable[Place]) -> dict[str, str]:
         else:
             names[path] = f"{estate.title}{place.title}"
     return names
+
+
+def name_places_in_list(_sample: Place, places: Sequence[Place]) -> dict[Place, str]:
+    """Return the names of the places in the cells of a staff list, for `workbench.columns.name_instances`."""
+    names = name_places(places)
+    return {place: names[place.path] for place in places}
 
 
 def name_place(place: Place) -> str:

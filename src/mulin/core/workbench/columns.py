@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections import defaultdict
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
-from functools import partial
+from functools import partial, singledispatch
 from typing import Any
 
-from django.db.models import F, QuerySet
+from django.db.models import F, Model, QuerySet
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core.i18n.language import format_short_date
-from mulin.core.places.models import Place
-from mulin.core.places.naming import name_places
 from mulin.core.workbench.action_pages import Text
 
 Rows = QuerySet[Any] | Sequence[Any]
@@ -27,13 +26,13 @@ class Cell:
 
     `style` is a class of the text, such as "late", "tag tag--gold", "state state--doing" or "button". `tags` are pairs
     of word and tone. `value` is exported in place of the text: a number for a formatted sum, a day for "逾期 3 天".
-    A `Place` as `text` or `note` is named by the list, with its estate where that is needed.
+    A model instance as `text` or `note` is named by the list: a place with its estate where that is needed.
     `post` makes the cell a button that posts to that address, with the list's own address as `back`.
     """
 
     text: object = ""
     href: str = ""
-    note: Text | Place = ""
+    note: Text | Model = ""
     style: str = ""
     tags: tuple[tuple[Text, str], ...] = ()
     value: object = None
@@ -77,15 +76,27 @@ class Column:
         return value if isinstance(value, Cell) else Cell("" if value is None else value)
 
 
-def name_places_in_cells(rows: list[list[Cell]]) -> list[list[Cell]]:
-    """Replace each place in a table's cells by its name, with at most one query."""
-    parts = (part for cells in rows for cell in cells for part in (cell.text, cell.note))
-    names = name_places(part for part in parts if isinstance(part, Place))
+@singledispatch
+def name_instances(_sample: Model, _instances: Sequence[Any]) -> Mapping[Any, str]:
+    """Return the names of instances of one model, where they depend on each other; `core.places` supplies its own."""
+    return {}
+
+
+def name_instances_in_cells(rows: list[list[Cell]]) -> list[list[Cell]]:
+    """Replace the model instances in a table's cells by their names, asking once for each model."""
+    instances_by_model = defaultdict(list)
+    for part in (part for cells in rows for cell in cells for part in (cell.text, cell.note)):
+        if isinstance(part, Model):
+            instances_by_model[type(part)].append(part)
+
+    names: dict[Model, str] = {}
+    for instances in instances_by_model.values():
+        names.update(name_instances(instances[0], instances))
     if not names:
         return rows
 
     def name_part(part: Any) -> Any:
-        return names[part.path] if isinstance(part, Place) else part
+        return names.get(part, part) if isinstance(part, Model) else part
 
     return [[replace(cell, text=name_part(cell.text), note=name_part(cell.note)) for cell in cells] for cells in rows]
 

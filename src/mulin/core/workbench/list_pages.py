@@ -29,7 +29,7 @@ from mulin.core.workbench.action_pages import (
     get_requested_action,
     serve_action,
 )
-from mulin.core.workbench.columns import Cell, Column, Rows, name_places_in_cells, resolve_attribute_path, sort_rows
+from mulin.core.workbench.columns import Cell, Column, Rows, name_instances_in_cells, resolve_attribute_path, sort_rows
 from mulin.core.workbench.filters import ChoiceFilter, Filter, FilterForm, SearchFilter
 
 EXPORT_BATCH = 2000  # rows whose cells are held in memory at once
@@ -149,7 +149,7 @@ class ListRequest:
         """Build the table rows, with their cells, for some of the list's rows."""
         listing, found = self.listing, list(rows)
         prepared = listing.prepare(found)
-        cells = name_places_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
+        cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
         return [
             TableRow(
                 str(resolve_attribute_path(source, listing.key)) if listing.key else "",
@@ -166,7 +166,7 @@ class ListRequest:
         prepared = self.listing.prepare(list(rows))
         for start in range(0, len(prepared), EXPORT_BATCH):
             batch = [[column.build_cell(row) for column in columns] for row in prepared[start : start + EXPORT_BATCH]]
-            for cells in name_places_in_cells(batch):
+            for cells in name_instances_in_cells(batch):
                 yield [cell.exported for cell in cells]
 
     def is_link_shown(self, href: str) -> bool:

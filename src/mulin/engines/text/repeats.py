@@ -43,8 +43,9 @@ _MAX_UNSORTED_TERMS = 200_000
 _STOCK_PHRASE = re.compile("|".join(sorted(STOCK_PHRASES, key=lambda phrase: (-len(phrase), phrase))))
 _WEAK_WORD = re.compile("|".join(sorted(WEAK_WORDS, key=lambda word: (-len(word), word))))
 _DIGITS = "〇一二三四五六七八九"
-_DIGIT = f"[{_DIGITS[1:]}]"
-_BUILDING = re.compile(rf"(?<![0-9])([0-9]{{1,4}}|{_DIGIT}?十{_DIGIT}?|{_DIGIT}) ?(?:幢|栋|号楼)")
+_BUILDING = re.compile(
+    r"(?<![0-9])([0-9]{1,4}|[一二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九]) ?(?:幢|栋|号楼)"
+)
 _RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
 _LINE = re.compile(r"[0-9]+(?:路|号线)")  # a bus or underground line is a name, not a number
 
@@ -267,7 +268,7 @@ class RepeatIndex:
 
         rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
         weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored[positions])
-        return np.bincount(rows, weights, len(self._item_of_row))
+        return np.bincount(rows, weights, len(self._item_of_row)).astype(np.float64)
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
         rows = np.flatnonzero(shared)

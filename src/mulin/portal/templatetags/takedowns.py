@@ -51,8 +51,9 @@ def takedown_notice(context: template.Context) -> dict[str, Any]:
 
     match = getattr(context.get("request"), "resolver_match", None)
     number = str(match.kwargs.get("number", "")) if match else ""
+    template_name = (context.template.name if context.template else "") or ""
     # An error page must not need the database.
-    if not numbering.PATTERN.fullmatch(number) or (context.template.name or "").startswith("errors/"):
+    if not numbering.PATTERN.fullmatch(number) or template_name.startswith("errors/"):
         return {}
 
     # The pages of a report that joined a matter show that matter.

@@ -33,7 +33,7 @@ class CorrectionForm(TokenForm):
         if asks_reason:
             self.fields["reason"] = forms.CharField(label=_("更正原因（不公开）"), max_length=200)
 
-    def get_shared_arguments(self) -> dict[str, str]:
+    def get_shared_arguments(self) -> dict[str, Any]:
         """Return what every correcting action takes from its form."""
         return {name: self.cleaned_data.get(name, "") for name in ("reason", "based_on", "key")}
 

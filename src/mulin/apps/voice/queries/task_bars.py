@@ -39,7 +39,7 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
     is_own_work = Q(Exists(answers.exclude(payload__contains='"resolution":')))
     if viewer.groups or viewer.person:
         units = Group.objects.filter(match_units_of_viewer(viewer, since=OuterRef(OuterRef("opened_on"))))
-        is_own_work |= Exists(
+        is_own_unit = Exists(
             units.filter(
                 Q(pk=OuterRef("holder"))
                 | Exists(Assistance.objects.filter(unit=OuterRef("pk"), matter=OuterRef(OuterRef("pk"))))
@@ -49,6 +49,7 @@ def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
                 )
             )
         )
+        is_own_work |= Q(is_own_unit)
     return Matter.objects.annotate(opened_on=TruncDate("opened_at", tzinfo=ZONE)).filter(
         is_own_work, phase__in=[*JUDGING]
     )

@@ -21,7 +21,7 @@ _SUPPLIERS = {
     POWER: re.compile("供电|电力|电网|电业|国网"),
     WATER: re.compile("自来水|水务|供水|水厂|水司|排水"),
 }
-_OUTAGE = re.compile(r"[停断][水电气暖]|没有?[水电气]了|水管.{0,3}[爆裂]|爆管")
+_OUTAGE = re.compile(r"[停断][水电气暖]|(?:没|没有)[水电气]了|水管.{0,3}[爆裂]|爆管")
 
 
 def find_utility_in_words(text: str) -> str:
