@@ -306,6 +306,20 @@ def test_quoted_words_come_back_after_consent_was_withdrawn(world: World) -> Non
     assert list_findings() == []
 
 
+def test_an_article_corrected_from_an_older_form_keeps_the_words_hidden(world: World) -> None:
+    article = publish_article(world, ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说灯亮了。"),)))
+    hide(world, article.thread.number, NAME)
+
+    right = ArticleContent(f"{NAME}家的灯", (Paragraph(f"{NAME}说两盏灯都亮了。"),))
+    articles.correct_article(
+        uuid=article.uuid, said=right, correction="是两盏", based_on=article.version, by=world.clerk, now=timezone.now()
+    )
+
+    page = Client().get(f"/news/{article.thread.number}/").text
+    assert (NAME in page, "两盏灯都亮了" in page) == (False, True)
+    assert list_findings() == []
+
+
 def test_an_article_is_shown_without_its_hidden_photo(world: World) -> None:
     now = timezone.now()
     content = ArticleContent("楼道灯亮了", (Picture(1, "笑得真开心"), Paragraph("昨天换好了。")))

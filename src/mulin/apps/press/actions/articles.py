@@ -9,6 +9,7 @@ import json
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import date, datetime
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -35,6 +36,8 @@ from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal
+from mulin.core.takedowns.actions import keep_words_hidden
+from mulin.core.takedowns.masking import rewrite_value
 
 THREAD, WRITE, PUBLISH = "article", "press.write", "press.publish"
 MAX_ARTICLE_LENGTH = 30_000
@@ -124,10 +127,20 @@ def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datet
     return article
 
 
+def _keep_article_words_hidden(article: Article, earlier_words: str) -> None:
+    """Put the placeholders back where a form that was opened before a take-down still holds the hidden words."""
+    keep_hidden = partial(keep_words_hidden, earlier_versions=[earlier_words])
+    for name in ("title", "title_en", "deck", "byline", "blocks"):
+        text = rewrite_value(getattr(article, name), keep_hidden)
+        if text != getattr(article, name):
+            setattr(article, name, text[: getattr(Article._meta.get_field(name), "max_length", None)])  # noqa: SLF001 - documented
+
+
 def _apply_article_content_changes(article: Article, said: ArticleContent, based_on: int) -> bool:
     """Copy new content onto an article and return whether it differs; refuse a concurrent edit."""
     before = (article.words, article.expire_at)
     _set_article_content(article, said)
+    _keep_article_words_hidden(article, before[0])
     if (article.words, article.expire_at) == before:
         return False
     if article.version != based_on:
