@@ -8,6 +8,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records.models import Attachment, Sealed, Thread
+from mulin.core.takedowns.masking import format_placeholder
 
 
 class Ground(models.TextChoices):
@@ -36,6 +37,11 @@ class Takedown(models.Model):
     at = models.DateTimeField()
     restored_by = models.CharField(max_length=60, blank=True)
     restored_at = models.DateTimeField(null=True)
+
+    @property
+    def placeholder(self) -> str:
+        """Return the mark by which a reader finds this take-down in a text."""
+        return format_placeholder(self.pk)
 
     @property
     def words_by_placeholder(self) -> dict[str, str]:
