@@ -17,6 +17,7 @@ from mulin.apps.voice.actions import (
     finishing,
     intake,
     matter_corrections,
+    matter_merging,
     matters,
     unit_actions,
     voice_corrections,
@@ -359,6 +360,18 @@ def test_a_second_unit_does_its_part_while_the_first_stays_responsible(world: Wo
     assert (matter.phase, matter.holder, matter.due_at) == ("asked", world.property, SEVEN_DAYS)
     assert list_task_names(world.water_unit) == []
     assert "自来水营业所协办的部分办完了水管不漏" in read_public_history()
+    assert_verifies()
+
+
+def test_a_second_units_part_follows_a_merge(world: World) -> None:
+    surviving = open_matter(world)
+    merged = open_matter(world)
+    shared = {"by": world.worker, "now": later(hours=1)}
+    assistance.add_assisting_unit(number=merged, unit=world.water, text="查水管", **shared)
+    matter_merging.merge_matters(number=merged, into=surviving, reason="同一件事", **shared)
+
+    assert [task.key for task in tasks.list_open_tasks(world.water_unit, now=later(hours=2))] == [surviving]
+    assert "查水管" in Client().get(f"/t/{surviving}/").text
     assert_verifies()
 
 

@@ -13,7 +13,10 @@ from mulin.apps.voice.actions.confidential import forbid_exposing_matter_hotline
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import Assistance, Matter
+from mulin.apps.voice.queries.assistance import list_assisting_units
+from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
+from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -37,6 +40,25 @@ def _apply_assistance_entry(locked: MatterTransaction, verb: str, unit: Group, t
         Assistance.objects.update_or_create(matter=locked.matter, unit=unit, defaults={"done": part.done})
 
 
+def _ask_unit_to_assist(locked: MatterTransaction, unit: Group, part: str) -> None:
+    _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
+    news = f"请你们协办（主办：{locked.matter.holder.name}）：{part}"
+    correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=locked.writer.by, now=locked.writer.now)
+
+
+def carry_over_assistance(away: MatterTransaction, home: MatterTransaction) -> None:
+    """Ask the units that still assist on a merged matter to do their parts on the matter that absorbs it."""
+    waiting = {uuid for uuid, part in away.state.assistants.items() if not part.done}
+    waiting -= {home.state.holder, *(uuid for uuid, part in home.state.assistants.items() if not part.done)}
+    if not waiting or home.state.phase not in LIVE:
+        return
+
+    history = build_thread_history(away.matter.thread)
+    parts = {unit.uuid: unit.part for unit in list_assisting_units(away.matter, history)}
+    for unit in Group.objects.filter(uuid__in=waiting & parts.keys(), ended_on=None).order_by("pk"):
+        _ask_unit_to_assist(home, unit, parts[str(unit.uuid)])
+
+
 def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "") -> Matter:
     """Ask a second unit to do a part of a matter; the responsible unit and the deadline stay."""
     part = text.strip()[:MAX_PART_LENGTH]
@@ -47,10 +69,7 @@ def add_assisting_unit(*, number: str, unit: Group, text: str, by: Viewer, now: 
         require(
             unit.answers and unit.ended_on is None, _("%(unit)s 现在不承接事项，请另选一家。") % {"unit": unit.title}
         )
-        _apply_assistance_entry(locked, ASSISTANCE_ASKED, unit, part)
-
-        news = f"请你们协办（主办：{locked.matter.holder.name}）：{part}"
-        correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=by, now=now)
+        _ask_unit_to_assist(locked, unit, part)
         return locked.save_and_notify()
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, speaker_marks
+from mulin.apps.voice.actions import assistance, evaluations, speaker_marks
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.deadlines import (
     compute_response_deadline,
@@ -114,6 +114,7 @@ def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: 
         if due and home.state.due and home.state.phase in UNANSWERED and due < home.state.due:
             raise _build_merge_delays_deadline_refusal(due, into)
         _move_voice_links(voices, away=away.matter, home=home.matter, by=by, now=now, reason=reason.strip())
+        assistance.carry_over_assistance(away, home)
         away.save_and_notify()
         return home.save_and_notify()
 
