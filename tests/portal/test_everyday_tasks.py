@@ -135,6 +135,7 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
 
 
 def test_find_what_is_mine_today(world: World, worker: Client) -> None:
+    signed_in("gh-colleague", "worker", world.gh)  # without a role, her task would fall to the worker
     heard(world, "水管漏了")
     heard(world, "铁门夜里响", by=world.colleague)
     walk = Walk(worker)

@@ -28,6 +28,7 @@ OFFLINE_EQUIVALENTS = {
     "voice:judge_more": OfflineEquivalent("voice:judge_desk", "judge"),
     "voice:more": OfflineEquivalent("voice:hers", "own"),
     "voice:again": OfflineEquivalent("voice:hers", "own"),
+    "voice:disagree": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:own_phone": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:own_photos": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:confirm": OfflineEquivalent("voice:hers", "own"),

@@ -88,7 +88,8 @@ def judge(world: World) -> Typing:
     session = client.session
     session[RECEIPTS_SESSION_KEY] = [number]
     session.save()
-    return Typing(client, f"/slip/{number}/", {"solved": "yes", "heard": "yes", "satisfied": "5"})
+    client.post(f"/slip/{number}/judge/", {"solved": "yes"})
+    return Typing(client, "/slip/", {"text": "亮多了", "heard": "yes", "satisfied": "5"})
 
 
 def entry(world: World) -> Typing:
@@ -128,7 +129,7 @@ def stacked(world: World) -> Typing:
 
 CASES: dict[str, Callable[[World], Typing]] = {
     "say": say,
-    "judge-{{ own.voice.thread.number }}": judge,
+    "judge-{{ number }}": judge,
     "hers-{number}": lambda world: worker(
         world, f"/desk/hers/{heard(world, now=later()).voice.thread.number}/", what="more", text="夜里更暗"
     ),

@@ -126,12 +126,14 @@ def test_a_mistaken_press_is_undone(world: World, wrong: str, right: str, phase:
 
 
 def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
-    (phone,), _numbers = start_judging(world)
+    (neighbour, phone), numbers = start_judging(world, speakers=2)
+    neighbour.press("解决了")
     phone.press("没解决")
     Notification.objects.filter(done_at=None).update(done_at=timezone.now(), outcome="told")
     phone.press("点错了，重选")
 
-    assert Notification.objects.filter(done_at=None, text__contains="上一条通知不算").count() == 1
+    corrections = Notification.objects.filter(done_at=None, text__contains="上一条通知不算")
+    assert list(corrections.values_list("number", flat=True)) == [numbers[0]]
 
 
 def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from html import unescape
 from urllib.parse import parse_qs, urlsplit
 
@@ -310,10 +311,9 @@ def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
         session.save()
         said = {"heard": "yes", "solved": solved, "satisfied": "4", "key": number}
         pages.append(client.post(f"/slip/{number}/judge/", said, follow=True).content.decode())
-    assert "您说解决了" in pages[0]
+    assert "还在等别的邻居评" in pages[0]
     assert "这件事算解决了" not in pages[0]
-    assert "您说没有解决" in pages[1]
-    assert "接着办" in pages[1]
+    assert re.search("已告诉社区，现在由.*接着办", pages[1])
 
 
 def test_her_card_leads_from_following_to_judging(world: World) -> None:

@@ -123,6 +123,8 @@ NOBODY = {
     "voice.Decision": "which category a worker chose for a public matter",
     "voice.Learnt": "weights of pieces of up to three characters; emptied the night after words it had read are erased",
     "voice.VoiceLink": "ties a voice to a matter; the voice is covered",
+    "voice.Assistance": "which unit helps with a matter",
+    "takedowns.TextReview": "a register number, and a reference to the login that checked its texts",
     "voice.Commitment": "what a unit promised, in public",
     "imports.Import": "names of files, who brought them, and figures",
     "imports.Made": "keys of rows that a list made; nobody is found in it without them",

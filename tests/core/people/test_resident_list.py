@@ -65,7 +65,7 @@ def test_who_lives_alone_in_a_grid_is_listed_logged_and_saved(world: World, roll
     query = f"mark=alone&grid={second.uuid}&on=2026-06-30"
     with no_query_per_row():
         (row,) = read_rows(worker.get(f"/desk/people/?{query}").text)
-    assert row[:6] == ["沈桂英", "女", "68 岁（1958-02-14）", "301", "第2网格", "独居"]
+    assert row[:6] == ["沈桂英", "女", "68 岁（1958-02-14）", "桂花新村301", "第2网格", "独居"]
     looked = set(Look.objects.filter(field="marks").values_list("subject", flat=True))
     assert looked == {roll["shen68"].uuid, roll["shen91"].uuid}  # the other is counted under her grid
     worker.post(f"/desk/views/?list=/desk/people/%3F{query.replace('&', '%26')}", {"name": "二网格独居"})

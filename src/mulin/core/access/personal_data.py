@@ -232,7 +232,8 @@ def register_personal_data() -> None:
         lines=_list_personal_data_in_register,
         fates=_preview_entry_erasure,
         erase=_erase_submitted_files,
-        covers=["records.Entry", "records.Attachment"],
+        # Words that were taken down stay in their entry, and so does the take-down's copy of them.
+        covers=["records.Entry", "records.EntryMask", "records.Attachment", "takedowns.Takedown"],
         rank=5,
     )
     personal_data.register(

@@ -147,7 +147,7 @@ class VoiceActions:
         classes = response_classes.list_response_class_choices(today)
         category, category_note = propose_category(voice, self.suggested)
         initial: dict[str, Any] = {
-            "title": propose_title(voice, category),
+            "title": propose_title(voice, category, self.suggested),
             "category": category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
             "ask": OpenMatterForm.ROUTED,

@@ -33,14 +33,21 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
     return (suggested[0].code if has_ground else ""), ""
 
 
-def propose_title(voice: Voice, category: str) -> str:
+def _is_mere_guess(category: str, suggested: Sequence[CategorySuggestion]) -> bool:
+    """Return whether only single characters speak for a category, as 手 of 动手 does for that of 扶手."""
+    if not suggested or suggested[0].code != category or suggested[0].sure:
+        return False
+    return all(len(word) == 1 for word in suggested[0].words)
+
+
+def propose_title(voice: Voice, category: str, suggested: Sequence[CategorySuggestion]) -> str:
     """Return a public title from the place, listed words and the category, in Chinese; "" if nothing is known."""
     if voice.only_aloud or voice.words.shredded_at or len(voice.words.text) > MAX_TITLED_REPORT:
         return ""
 
     with translation.override("zh-hans"):
         problem = titles.name_problem(voice.words.text)
-        if not problem and category not in {"", "other"}:
+        if not problem and category not in {"", "other"} and not _is_mere_guess(category, suggested):
             problem = f"{get_category_name(category)}问题"
         if not problem or voice.confidential or category in PERSONAL_CATEGORIES:
             return problem
