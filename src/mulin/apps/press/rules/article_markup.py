@@ -28,6 +28,7 @@ from mulin.core.refusals import Refusal
 MARKED = re.compile(r"【\s*([^【】]{1,12}?)\s*】\s*(.*)")
 POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
 PHOTO = re.compile(r"照片\s*(\d{1,3})")
+FORMER_FIGURE_TITLES = {"办完的承诺": "delivered"}
 DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # only finds a date; `core.parsing` reads it
 HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
 FIRST_YEAR, LAST_YEAR = 2000, 2100
@@ -51,8 +52,17 @@ def _parse_dates(text: str) -> list[date]:
 
 
 def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigure:
+    """Read a figure's title, place and days; a title of an earlier release still counts.
+
+    >>> vocabulary = MarkupVocabulary({"单位办结的次数": "delivered"}, {}, "BG/")
+    >>> _parse_live_statistic_markup("办完的承诺，2026-11-01 到 2026-11-30", vocabulary) == LiveFigure(
+    ...     "delivered", "BG/", "2026-11-01", "2026-11-30"
+    ... )
+    True
+    """
     days = _parse_dates(text)
-    named = max((title for title in known.figures if title in text), key=len, default="")
+    figures = {**FORMER_FIGURE_TITLES, **known.figures}
+    named = max((title for title in figures if title in text), key=len, default="")
     if not named:
         raise Refusal(
             _("不知道要写哪个数字：“%(text)s”。可以写：%(all)s。")
@@ -62,7 +72,7 @@ def _parse_live_statistic_markup(text: str, known: MarkupVocabulary) -> LiveFigu
         raise Refusal(_("“%(text)s”要写明从哪天到哪天，像 2026-11-01 到 2026-11-30。") % {"text": text[:40]})
     where = max((name for name in known.places if name in text.replace(named, "")), key=len, default="")
     since, until = (day.isoformat() for day in days)
-    return LiveFigure(known.figures[named], known.places.get(where, known.here), since, until)
+    return LiveFigure(figures[named], known.places.get(where, known.here), since, until)
 
 
 def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
