@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import io
 import re
-from datetime import timedelta
 
 import openpyxl
 import pytest
@@ -157,13 +156,6 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
 
     page = windows(live_server, "m", cookies=carried(sign_in(Client(), Login.objects.get(username="wuming"))))
     page.goto(f"{url}/unit/matter/{number}/")
-    begin(page, "签收")
-    send(page, "签收")
-    begin(page, "承诺时限")
-    page.get_by_label("承诺内容").fill("换灯")
-    page.get_by_label("承诺办结日期").fill((timezone.localdate() + timedelta(days=2)).isoformat())
-    send(page, "承诺时限")
-    begin(page, "办结")
     page.get_by_label("办理结果").fill("灯换好了")
     page.get_by_label("照片或单据").set_input_files({"name": "lamp.jpg", "mimeType": "image/jpeg", "buffer": photo()})
     send(page, "办结")

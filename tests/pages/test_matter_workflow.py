@@ -36,9 +36,16 @@ def begin(page: Page, step: str) -> None:
     page.wait_for_url("**/?do=*")
 
 
+def begin_instead(page: Page, step: str) -> None:
+    """Open the page of a step that is offered below the unit's form for finishing."""
+    page.locator("main form").get_by_role("link", name=step, exact=True).click()
+    page.wait_for_url("**/?do=*")
+
+
 def send(page: Page, button: str) -> None:
     """Send an action's form and wait for the record."""
-    page.get_by_role("button", name=button, exact=True).click()
+    with page.expect_navigation():
+        page.get_by_role("button", name=button, exact=True).click()
     page.wait_for_url(re.compile(r"/matter/[^/]+/$"))
 
 
@@ -83,13 +90,12 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     assert "雨天滑" not in unit.locator("main").inner_text()
     assert "3 幢门口" in unit.locator("main").inner_text()
     assert unit.locator(".timeline img").count() == 3
-    begin(unit, "签收")
+    begin_instead(unit, "签收")
     send(unit, "签收")
-    begin(unit, "承诺时限")
+    begin_instead(unit, "承诺时限")
     unit.get_by_label("承诺内容").fill("补好台阶")
     unit.get_by_label("承诺办结日期").fill(due)
     send(unit, "承诺时限")
-    begin(unit, "办结")
     unit.get_by_label("办理结果").fill("台阶补平了")
     unit.get_by_label("照片或单据").set_input_files(
         {"name": "after.jpg", "mimeType": "image/jpeg", "buffer": photo(size=(400, 300))}

@@ -27,7 +27,8 @@ _MAX_CHARACTERS = 1000
 _WEAK_WEIGHT = 0.2
 _SINGLE_CHARACTER_WEIGHT = 0.6
 _MAX_SHORT_TEXT = 100  # single characters such as 灯 tell something in a short text; long ones share them by chance
-_SHORT_MESSAGE = 1.3  # a few sentences have few words to share, so what they do share counts more
+_MAX_ONE_LINE = 25  # a line is all subject, and scores high as it is
+_FEW_SENTENCES = 1.3  # a few sentences have few words to share, so what they do share counts more
 _ASSUMED_OTHER_ITEMS = 100  # while few things are open, what two of them say is not yet an everyday word
 _RARITY_POWER = 4
 _LENGTH_POWER = 0.3
@@ -230,7 +231,7 @@ class RepeatIndex:
         query_weight = float(np.fromiter(terms.values(), np.float64) @ self._compute_rarity(columns))
         shared = self._sum_shared_weights(columns)
         buildings = _find_buildings(text)
-        brevity = _SHORT_MESSAGE if len(text) <= _MAX_SHORT_TEXT else 1
+        brevity = _FEW_SENTENCES if _MAX_ONE_LINE < len(text) <= _MAX_SHORT_TEXT else 1
 
         likenesses = []
         for row, item in self._choose_candidates(shared, most):

@@ -17,7 +17,7 @@ from mulin.engines.text.repeats import combine_scores, find_shared_spans
 
 MIN_SIMILARITY = 1.0  # the score from which an item is offered; see `engines/text/repeats.py`
 SAME_ISSUE_SIMILARITY = 3.0  # and from which it is most probably the same thing
-OTHER_COMMUNITY_WEIGHT = 0.3  # what is about another community counts so much: only the very near is shown
+OTHER_COMMUNITY_WEIGHT = 0.25  # what is about another community counts so much: only the very near is shown
 _MIN_TEXT_SIMILARITY = 0.3  # of one text, which may still support another
 _MAX_CANDIDATES = 300  # texts, from which those are taken that the viewer may see
 _MAX_LOADED = 20  # matters, and as many voices
