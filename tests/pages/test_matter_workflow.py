@@ -121,7 +121,8 @@ def test_said_promised_delivered_not_solved_and_reopened(server: LiveServer, win
     unit = windows(server, "m", script=script, cookies=carried(signed_in(staff.username, None, community)), width=1280)
     unit.goto(f"{server.url}/unit/matter/{said}/")
     assert unit.locator("main section").first.inner_text().count(WHY) == 1
-    begin(unit, "答复反映人")
+    unit.locator("summary", has_text="更多操作").click()
+    unit.get_by_role("link", name="答复反映人").first.click()
     unit.get_by_label("答复内容").fill("明天再补一次")
     send(unit, "答复反映人")
     matter = Matter.objects.get(thread__number=said)
