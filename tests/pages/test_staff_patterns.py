@@ -21,7 +21,7 @@ def find_faults(main: lxml.html.HtmlElement) -> Iterator[str]:
     """Name what in the main part of a page departs from the patterns."""
     if main.find_class("page__head"):
         yield "the residents' page head"
-    if len([button for button in main.find_class("button--primary") if "hidden" not in button.attrib]) > 1:
+    if len(main.find_class("button--primary")) > 1:
         yield "several filled buttons"
 
 

@@ -46,6 +46,7 @@
       if (blob) audio.src = URL.createObjectURL(blob); else audio.removeAttribute("src");
       preview.hidden = !blob;
       send.hidden = !blob;
+      send.classList.toggle("button--primary", Boolean(blob));
       key.querySelector("span").textContent = blob ? words.again : words.start;
     }
     function dropKept() { if (findKept()) findKept().remove(); }
