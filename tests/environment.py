@@ -28,4 +28,5 @@ def pytest_configure() -> None:
     options = django.DATABASES["default"]["OPTIONS"]
     if "init_command" in options:
         options["init_command"] = options["init_command"].replace("synchronous=FULL", "synchronous=OFF")
+        options["cached_statements"] = 4000  # one to-do page alone sends more kinds than the 128 that SQLite keeps
     django.WHITENOISE_AUTOREFRESH = True
