@@ -57,7 +57,7 @@ def _settle(url: str, source: str, target: str) -> None:
 def _load(database: str, url: str) -> None:
     """Load the tables into a PostgreSQL database. The first process to ask migrates, on the server of that address.
 
-    This is the one time that the suite migrates PostgreSQL from nothing, so it does it the harder way: in a schema.
+    It migrates the harder way, in a schema, so that other tests can start from a street in one.
     """
     kept = _kept("postgresql")
     with (SHELF / "lock").open("w") as lock:

@@ -16,6 +16,7 @@ import pytest
 from mulin.project.moving.target import replace_url_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
+from tests.schema_dump import furnish
 
 pytestmark = pytest.mark.postgresql
 
@@ -95,8 +96,7 @@ def database(postgres_url: str) -> Iterator[str]:
 @pytest.fixture(scope="module")
 def both(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
     one, two = (Home(tmp_path_factory.mktemp(name), replace_url_schema(database, f"street_{name}")) for name in "ab")
-    first = one.run("migrate")  # makes the schema
-    assert first.returncode == 0, first.stderr
+    furnish(one.folder, database, "street_a")  # from a schema that `mulin migrate` made once for the whole run
     with psycopg.connect(database) as plain:
         before = tables(plain, "street_a")
         assert tables(plain, "public") == tables(plain, "street_b") == set()
