@@ -22,7 +22,8 @@ from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
 from tests.trust.crawler import Form, Page, shape
 
-pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.usefixtures("_unset_paper")]
+# Once: it asks about links and words, and tests/trust walks every page on PostgreSQL.
+pytestmark = [pytest.mark.django_db, pytest.mark.full, pytest.mark.once, pytest.mark.usefixtures("_unset_paper")]
 
 PLACES = """类别,代号,名称,在哪里下面,电话
 社区,GH,桂花社区,,0571-88000001
