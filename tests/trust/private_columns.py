@@ -112,6 +112,7 @@ OPEN = {
     "people.Merge.steps": "what taking two records apart puts back; no page reads it",
     "people.Person.source_list": "the path of a community",
     "records.Entry.payload": "the public register; private texts stand in it as MACs",
+    "records.EntryMask.payload": "the same with less in it, after a take-down",
     **dict.fromkeys(
         [f"culture.Lesson.{name}" for name in ("title", "teacher", "text", "captions", "note")],
         "written for everybody; drafts are the desk's",
