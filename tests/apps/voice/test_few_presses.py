@@ -126,6 +126,19 @@ def test_a_worker_enters_the_units_report_with_who_said_so(world: World) -> None
     assert "accepted" not in list_verbs(number)
 
 
+def test_a_worker_need_not_say_who_reported_work_of_today(world: World) -> None:
+    number = asked(world)
+    worker = start_as_worker(world)
+    worker.open(f"/desk/matter/{number}/?do=deliver")
+
+    worker.fill("without_photo", "on")
+    worker.fill("text", "已更换灯泡")
+    worker.fill("told_by", "")
+    worker.press("办结")
+
+    assert Matter.objects.get().phase == "done"
+
+
 def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     route = {"place": world.gh, "place_path": world.gh.path, "category": "shared", "source": "物业合同"}
     Route.objects.create(**route, unit=world.property, starts_on=NOON.date(), set_by="system", set_at=NOON)

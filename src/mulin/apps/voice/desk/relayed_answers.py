@@ -30,6 +30,11 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     return list(cache["speaking_for_it"])
 
 
+def _is_dated_another_day(form: forms.BaseForm) -> bool:
+    """Return whether a sent form names a day other than today; work that is dated back needs somebody who said so."""
+    return form.is_bound and not str(form.data.get("told_at", "")).startswith(timezone.localdate().isoformat())
+
+
 def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
     """Add fields for who in the unit answered, and when, if a worker acts for another unit.
 
@@ -38,6 +43,7 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_list_unit_contact_choices(matter))
+        form.fields["told_by"].required = action_name != "deliver" or _is_dated_another_day(form)
         when = _("什么时候办好的") if action_name == "deliver" else _("什么时候说的")
         form.fields["told_at"] = MomentField(label=when, initial=timezone.localtime)
     return form
