@@ -138,8 +138,8 @@ def _verify_sealed_texts() -> Iterator[int | Finding]:
         redacted.update(json.loads(payload)["sealed"])
     keys = {str(name): bytes(key) for name, key in SealKey.objects.values_list("sealed__uuid", "secret").iterator()}
     texts = {str(name): text for name, text in Sealed.objects.values_list("uuid", "text").iterator()}
-    told = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
-    for row in told.values_list("seq", "thread__number", "shown", named=True).iterator():
+    entries = Entry.objects.filter(payload__contains='"sealed":"').annotate(shown=SHOWN_PAYLOAD)
+    for row in entries.values_list("seq", "thread__number", "shown", named=True).iterator():
         for value in json.loads(row.shown).values():
             if not (isinstance(value, dict) and "sealed" in value):
                 continue

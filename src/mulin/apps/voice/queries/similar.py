@@ -134,8 +134,10 @@ def _keep_promising_hits(hits: Sequence[SimilarityHit], home: str, viewer: Viewe
     """Return the hits of the few best items of each kind, whose rows are worth loading."""
     hits = [hit for hit in hits if hit.words_of is None or viewer.can("voice.read", hit.path)]
     ranked = list(_score_items(hits, home))
-    kept = {key for kind in ("matter", "voice") for key in [key for key in ranked if key[0] == kind][:_MAX_LOADED]}
-    return [hit for hit in hits if (hit.kind, hit.thread) in kept]
+    best_matters = [key for key in ranked if key[0] == "matter"][:_MAX_LOADED]
+    best_voices = [key for key in ranked if key[0] == "voice"][:_MAX_LOADED]
+    best_items = {*best_matters, *best_voices}
+    return [hit for hit in hits if (hit.kind, hit.thread) in best_items]
 
 
 def _is_still_comparable(hit: SimilarityHit, voices: Mapping[int, Voice]) -> bool:

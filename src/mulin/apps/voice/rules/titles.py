@@ -81,10 +81,10 @@ _READ_CHARACTERS = 120  # what is named later in a long letter is seldom its sub
 def _find_first(vocabulary: dict[str, str], text: str) -> tuple[str, int] | None:
     """Return the entry that a text says first, the longer saying if two begin together, and where it begins."""
     matches = ((name, re.search(pattern, text)) for name, pattern in vocabulary.items())
-    said = [(match.start(), -match.end(), name) for name, match in matches if match]
-    if not said:
+    mentions = [(match.start(), -match.end(), name) for name, match in matches if match]
+    if not mentions:
         return None
-    start, _end, name = min(said)
+    start, _end, name = min(mentions)
     return name, start
 
 
