@@ -44,6 +44,16 @@ def test_a_few_sentences_in_other_words_are_found(index: RepeatIndex, text: str)
     assert set(list_repeated(index, text)) == {"yard"}
 
 
+def test_the_same_trouble_in_another_estate_counts_half(index: RepeatIndex) -> None:
+    index.add("fumes", ["桂花小区烧烤店油烟"])
+    plea = "的烧烤店开到后半夜，划拳声不断，孩子明年高考，根本没法复习。"
+
+    [unnamed] = index.search(f"我们小区{plea}")
+    [elsewhere] = index.search(f"银杏小区{plea}")
+
+    assert elsewhere.score == pytest.approx(unnamed.score / 2, rel=0.1)
+
+
 def test_a_bus_line_counts_as_a_name(index: RepeatIndex) -> None:
     index.add("bus", ["32路撤站"])
 

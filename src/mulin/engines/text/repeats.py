@@ -3,9 +3,8 @@
 A text is its runs of one to three characters outside stock phrases, each weighted by how rare it is among the
 items. Two texts score by the weight that they share. That is divided by only a small power of their lengths,
 not by the square root as in a cosine: a name and a subject in common say as much in a long letter as in a short one.
-Chance likeness grows with the number of items, and so does the score that is asked for.
-
-Source: weaker length normalisation, Singhal, Buckley and Mitra, "Pivoted document length normalization", SIGIR 1996.
+Chance likeness grows with the number of items, and so does the score that is asked for. Texts that name different
+buildings or estates count for less.
 """
 
 from __future__ import annotations
@@ -15,6 +14,7 @@ import zlib
 from array import array
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -27,17 +27,20 @@ _MAX_CHARACTERS = 1000
 _WEAK_WEIGHT = 0.2
 _SINGLE_CHARACTER_WEIGHT = 0.6
 _MAX_SHORT_TEXT = 100  # single characters such as 灯 tell something in a short text; long ones share them by chance
-_MAX_ONE_LINE = 25  # a line is all subject, and scores high as it is
-_FEW_SENTENCES = 1.3  # a few sentences have few words to share, so what they do share counts more
+_SHORT_MESSAGE = 1.3  # a few sentences have few words to share, so what they do share counts more
+_OPENING_CHARACTERS = 60  # a letter names its place and subject first
+_AFTER_OPENING = 0.77
 _ASSUMED_OTHER_ITEMS = 100  # while few things are open, what two of them say is not yet an everyday word
-_RARITY_POWER = 4
-_LENGTH_POWER = 0.3
-_LEAST_EVIDENCE = 0.37  # asked for among few items; it grows with the power below of their number
-_CROWD_POWER = 0.15
+_RARITY_POWER = 6
+_MESSAGE_LENGTH_POWER = 0.2
+_TEXT_LENGTH_POWER = 0.25
+_LEAST_EVIDENCE = 0.67  # asked for among few items; it grows with the power below of their number
+_CROWD_POWER = 0.1
 _FEW_ITEMS = 20
-_LEAST_COSINE = 0.4  # texts this much alike are a repeat, however common their words are
+_LEAST_COSINE = 0.55  # texts this much alike are a repeat, however common their words are
 _SAME_BUILDING = 1.3
 _OTHER_BUILDING = 0.4
+_OTHER_ESTATE = 0.5
 _LONE_TEXT = 1.5  # one text that agrees counts this much when no second one does
 _MAX_UNSORTED_TERMS = 200_000
 
@@ -46,6 +49,11 @@ _WEAK_WORD = re.compile("|".join(sorted(WEAK_WORDS, key=lambda word: (-len(word)
 _DIGITS = "〇一二三四五六七八九"
 _BUILDING = re.compile(
     r"(?<![0-9])([0-9]{1,4}|[一二三四五六七八九]?十[一二三四五六七八九]?|[一二三四五六七八九]) ?(?:幢|栋|号楼)"
+)
+# The last two characters of the name of an estate or a school, unless they are grammar, as in 我们小区.
+_ESTATE = re.compile(
+    r"([^\W\d_a-z我们本该的此这个在是了到和及与各对进入出为给把将从于老旧新住宅居民整全有等些多部内]{2})"
+    r"(?:小区|花园|家园|社区|公寓|大厦|广场|职业技术学院|小学|中学|幼儿园)"
 )
 _RUN = re.compile(r"[a-z0-9]+|[^\W_a-z0-9]+")
 _LINE = re.compile(r"[0-9]+(?:路|号线)")  # a bus or underground line is a name, not a number
@@ -82,8 +90,33 @@ def _parse_building_number(written: str) -> int:
     return (_DIGITS.index(tens or "一") * 10 if ten else 0) + _DIGITS.index(ones or "〇")
 
 
-def _find_buildings(text: str) -> set[int]:
-    return {_parse_building_number(number) for number in _BUILDING.findall(normal(text[:_MAX_CHARACTERS]))}
+class _Places(NamedTuple):
+    """The buildings and estates that some texts name; `text` is kept to look for other texts' estates."""
+
+    buildings: frozenset[int]
+    estates: frozenset[str]
+    text: str
+
+
+def _find_places(texts: Sequence[str]) -> _Places:
+    text = " ".join(normal(text[:_MAX_CHARACTERS]) for text in texts)
+    buildings = frozenset(_parse_building_number(number) for number in _BUILDING.findall(text))
+    estates = frozenset(_ESTATE.findall(text))
+    return _Places(buildings, estates, text if estates else "")
+
+
+def _compare_places(message: _Places, item: _Places) -> float:
+    """Return the factor by which the places that both name raise or lower a score."""
+    factor = 1.0
+    if message.buildings and item.buildings:
+        factor *= _SAME_BUILDING if message.buildings & item.buildings else _OTHER_BUILDING
+
+    if message.estates and item.estates:
+        message_names_it = any(name in message.text for name in item.estates)
+        item_names_it = any(name in item.text for name in message.estates)
+        if not (message_names_it or item_names_it):
+            factor *= _OTHER_ESTATE
+    return factor
 
 
 def _weigh_terms(text: str) -> dict[str, float]:
@@ -109,8 +142,23 @@ def _weigh_terms(text: str) -> dict[str, float]:
     return terms
 
 
-def _hash_terms(text: str) -> dict[int, float]:
-    return {zlib.crc32(term.encode()) % _COLUMNS: weight for term, weight in _weigh_terms(text).items()}
+class _Terms(NamedTuple):
+    """A text's terms in the order of their columns; `emphasis` is already part of `weights`."""
+
+    columns: npt.NDArray[np.int32]
+    weights: npt.NDArray[np.float64]
+    emphasis: npt.NDArray[np.float64]
+
+
+def _hash_terms(text: str) -> _Terms:
+    terms = _weigh_terms(text)
+    opening = normal(text[:_OPENING_CHARACTERS])
+    hashes = np.array([zlib.crc32(term.encode()) % _COLUMNS for term in terms], np.int32)
+    emphasis = np.array([1 if term in opening else _AFTER_OPENING for term in terms], np.float64)
+    weights = np.fromiter(terms.values(), np.float64) * emphasis
+
+    columns, order = np.unique(hashes, return_index=True)
+    return _Terms(columns, weights[order], emphasis[order])
 
 
 def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
@@ -135,7 +183,7 @@ def find_shared_spans(text: str, other: str) -> list[tuple[int, int]]:
 class _Item:
     key: str
     rows: range  # its texts
-    buildings: frozenset[int]
+    places: _Places
     distinct: bool
 
 
@@ -182,12 +230,11 @@ class RepeatIndex:
         """
         self.discard(key)
         first_row = len(self._item_of_row)
-        buildings = frozenset(number for text in texts for number in _find_buildings(text))
-        item = _Item(key, range(first_row, first_row + len(texts)), buildings, distinct)
+        item = _Item(key, range(first_row, first_row + len(texts)), _find_places(texts), distinct)
         for text in texts:
             terms = _hash_terms(text)
-            self._columns.extend(terms)
-            self._weights.extend(terms.values())
+            self._columns.extend(terms.columns.tolist())
+            self._weights.extend(terms.weights.tolist())
             self._starts.append(len(self._columns))
             self._item_of_row.append(item)
 
@@ -224,20 +271,18 @@ class RepeatIndex:
 
         """
         terms = _hash_terms(text)
-        if not terms or not self._items:
+        if not terms.columns.size or not self._items:
             return []
 
-        columns = np.fromiter(terms, np.int32)
-        query_weight = float(np.fromiter(terms.values(), np.float64) @ self._compute_rarity(columns))
-        shared = self._sum_shared_weights(columns)
-        buildings = _find_buildings(text)
-        brevity = _FEW_SENTENCES if _MAX_ONE_LINE < len(text) <= _MAX_SHORT_TEXT else 1
+        query_weight = float(terms.weights @ self._compute_rarity(terms.columns))
+        shared = self._sum_shared_weights(terms)
+        places = _find_places([text])
+        brevity = _SHORT_MESSAGE if len(text) <= _MAX_SHORT_TEXT else 1
 
         likenesses = []
         for row, item in self._choose_candidates(shared, most):
             score = brevity * self._score_text(row, item, float(shared[row]), query_weight)
-            if buildings and item.buildings:
-                score *= _SAME_BUILDING if buildings & item.buildings else _OTHER_BUILDING
+            score *= _compare_places(places, item.places)
             if score >= least:
                 likenesses.append(Likeness(item.key, row - item.rows.start, score))
         return sorted(likenesses, key=lambda likeness: -likeness.score)
@@ -255,11 +300,12 @@ class RepeatIndex:
         rarity: npt.NDArray[np.float64] = share**_RARITY_POWER
         return rarity
 
-    def _sum_shared_weights(self, columns: npt.NDArray[np.int32]) -> npt.NDArray[np.floating]:
+    def _sum_shared_weights(self, terms: _Terms) -> npt.NDArray[np.floating]:
         """Return, for each text, the weight of its terms that are among these."""
         if len(self._columns) - len(self._sorted_columns) > _MAX_UNSORTED_TERMS:
             self.sort_terms()
 
+        columns = terms.columns
         stored = np.frombuffer(self._columns, np.int32)
         sorted_count = len(self._sorted_columns)
         firsts = np.searchsorted(self._sorted_columns, columns, "left")
@@ -269,6 +315,7 @@ class RepeatIndex:
 
         rows = np.searchsorted(np.frombuffer(self._starts, np.int64), positions, "right") - 1
         weights = np.frombuffer(self._weights, np.float32)[positions] * self._compute_rarity(stored[positions])
+        weights *= terms.emphasis[np.searchsorted(columns, stored[positions])]
         return np.bincount(rows, weights, len(self._item_of_row)).astype(np.float64)
 
     def _choose_candidates(self, shared: npt.NDArray[np.floating], most: int) -> list[tuple[int, _Item]]:
@@ -287,8 +334,10 @@ class RepeatIndex:
     def _score_text(self, row: int, item: _Item, shared: float, query_weight: float) -> float:
         span = slice(self._starts[row], self._starts[row + 1])
         rarity = self._compute_rarity(np.array(self._columns[span], np.int32))
-        lengths = query_weight * float(np.array(self._weights[span]) @ rarity)
+        text_weight = float(np.array(self._weights[span]) @ rarity)
+        evidence = shared / (query_weight**_MESSAGE_LENGTH_POWER * text_weight**_TEXT_LENGTH_POWER)
+        cosine = shared / (query_weight * text_weight) ** 0.5
 
         rivals = self._distinct_items if item.distinct else len(self._items) - self._distinct_items
         asked = _LEAST_EVIDENCE * (1 + rivals / _FEW_ITEMS) ** _CROWD_POWER
-        return float(max(shared / lengths**_LENGTH_POWER / asked, shared / lengths**0.5 / _LEAST_COSINE))
+        return float(max(evidence / asked, cosine / _LEAST_COSINE))

@@ -1,7 +1,7 @@
 """Repeated complaints for the benchmark of repeats: found in real messages by their names, or written here.
 
 All labels are model-labelled. The settings of the comparison were chosen on `TUNING_COMPLAINTS` and on the
-everyday complaints; `FRESH_COMPLAINTS` served only as a check.
+everyday complaints; `FRESH_COMPLAINTS` served only as a check. Both draw their unrelated messages from the same rest.
 """
 
 from __future__ import annotations
@@ -79,6 +79,10 @@ FRESH_COMPLAINTS = (
     ("涉外景园", "人防"),
     ("凯乐国际城", "停车|乱停"),
 )
+# Names that recur among the remaining messages. Found by reading false hints, so the list is not complete.
+_NAMES_IN_OTHER_MATTERS = (
+    "茶场村五组", "润和国际", "金域华府", "改签窗口", "三一街区", "王陵", "下柏家塘", "楚龙路", "地质家园", "湖楚财富",
+)  # fmt: skip
 
 # The worker's title, the first report, and what neighbours say later.
 _EVERYDAY_COMPLAINTS = """
@@ -133,6 +137,13 @@ def build_everyday_set() -> RepeatSet:
     rows = (line.split("|") for line in _EVERYDAY_COMPLAINTS.split())
     complaints = [Complaint(title, first, tuple(repeats)) for title, first, *repeats in rows]
     return RepeatSet(complaints, [], _OTHER_EVERYDAY_MESSAGES.replace("|", " ").split())
+
+
+def drop_repeats_of(matters: Sequence[Complaint], messages: Sequence[str]) -> list[str]:
+    """Return the messages without those that are known to repeat one of these matters, and so are not unrelated."""
+    open_texts = " ".join(matter.title + matter.first for matter in matters)
+    open_names = [name for name in _NAMES_IN_OTHER_MATTERS if name in open_texts]
+    return [message for message in messages if not any(name in message for name in open_names)]
 
 
 def find_repeated_complaints(messages: Sequence[Message], patterns: Sequence[tuple[str, ...]]) -> RepeatSet:

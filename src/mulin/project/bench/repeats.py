@@ -40,9 +40,8 @@ def _build_trials(options: Options) -> dict[str, RepeatSet]:
     for prefix, letters in sets.items():
         unrelated = _take_evenly(letters.unrelated, UNRELATED_MESSAGES)
         trials[f"{prefix}few"] = RepeatSet(letters.complaints, [], unrelated)
-        trials[f"{prefix}many"] = RepeatSet(
-            letters.complaints, _take_evenly(letters.other_matters, other_count), unrelated
-        )
+        others = _take_evenly(letters.other_matters, other_count)
+        trials[f"{prefix}many"] = RepeatSet(letters.complaints, others, repeat_data.drop_repeats_of(others, unrelated))
 
     about_other_things = [text for complaint in everyday.complaints[::2] for text in complaint.repeats]
     trials["short"] = RepeatSet(everyday.complaints[1::2], [], [*everyday.unrelated, *about_other_things])
