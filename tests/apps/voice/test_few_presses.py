@@ -139,6 +139,17 @@ def test_a_worker_need_not_say_who_reported_work_of_today(world: World) -> None:
     assert Matter.objects.get().phase == "done"
 
 
+def test_an_earlier_hour_of_today_needs_somebody_who_said_so(world: World, time_machine) -> None:
+    number = asked(world)
+    time_machine.move_to("2026-03-03 15:00 +0800")
+    typed = {"without_photo": "on", "text": "已更换灯泡", "told_by": "", "told_at": "2026-03-03 09:00"}
+
+    response = signed_in("gh-worker", "worker", world.gh).post(f"/desk/matter/{number}/?do=deliver", typed)
+
+    assert list(response.context["form"].errors.keys() & {"told_by", "told_at"}) == ["told_by"]
+    assert Matter.objects.get().phase != "done"
+
+
 def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     route = {"place": world.gh, "place_path": world.gh.path, "category": "shared", "source": "物业合同"}
     Route.objects.create(**route, unit=world.property, starts_on=NOON.date(), set_by="system", set_at=NOON)

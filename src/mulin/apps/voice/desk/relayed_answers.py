@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Any, TypeVar
 
 from django import forms
@@ -17,6 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 
 RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan", "deliver"})
+TIME_TO_FILL_IN = timedelta(minutes=30)
 AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 
@@ -30,9 +32,13 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     return list(cache["speaking_for_it"])
 
 
-def _is_dated_another_day(form: forms.BaseForm) -> bool:
-    """Return whether a sent form names a day other than today; work that is dated back needs somebody who said so."""
-    return form.is_bound and not str(form.data.get("told_at", "")).startswith(timezone.localdate().isoformat())
+def _is_dated_back(form: forms.BaseForm) -> bool:
+    """Return whether a sent form names an earlier time than it proposed; that needs somebody who said so."""
+    try:
+        told_at = form.fields["told_at"].to_python(form["told_at"].data)
+    except forms.ValidationError:
+        return False  # the field shows its own error
+    return told_at is not None and told_at < timezone.now() - TIME_TO_FILL_IN
 
 
 def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
@@ -43,9 +49,9 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
     is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
     if action_name in RELAYABLE_ACTIONS and not is_own_unit and (not form.is_bound or "told_by" in form.data):
         form.fields["told_by"] = forms.ChoiceField(label=_("单位里谁说的"), choices=_list_unit_contact_choices(matter))
-        form.fields["told_by"].required = action_name != "deliver" or _is_dated_another_day(form)
         when = _("什么时候办好的") if action_name == "deliver" else _("什么时候说的")
         form.fields["told_at"] = MomentField(label=when, initial=timezone.localtime)
+        form.fields["told_by"].required = action_name != "deliver" or _is_dated_back(form)
     return form
 
 
