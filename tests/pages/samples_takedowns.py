@@ -23,3 +23,4 @@ def hide_words_of_a_matter() -> dict[str, str]:
 
 
 page("takedown", hide_words_of_a_matter, sign_in=samples_voice.as_worker, desk=True)
+page("takedown-directories", sign_in=samples_voice.as_worker, desk=True)

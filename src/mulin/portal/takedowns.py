@@ -1,4 +1,4 @@
-"""The staff page on which a thread's public texts and photos are read, taken down and restored."""
+"""The staff pages on which the public texts and photos of a thread, or of the directories, are taken down."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.records import idempotency
 from mulin.core.records.models import Thread
 from mulin.core.takedowns import actions, policies, texts
-from mulin.core.takedowns.forms import RestoreForm, TakedownForm
-from mulin.core.takedowns.models import Takedown, TextReview
+from mulin.core.takedowns.forms import DirectoryTakedownForm, RestoreForm, TakedownForm
+from mulin.core.takedowns.models import KIND, Takedown, TextReview
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, ActionSubject, serve_action
@@ -62,7 +62,7 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
     """Show what is or was public of a thread; hide some of it, restore it, or end the check after an erasure."""
     viewer = request.viewer
     thread = gate.get_visible_or_404(Thread.objects.all(), viewer, "read", number=number)
-    grounds = policies.list_allowed_grounds(viewer, thread)
+    grounds = policies.list_allowed_grounds(viewer, thread.place_path)
     if not grounds:
         raise Http404
 
@@ -120,5 +120,49 @@ def edit_public_texts(request: Request, number: str) -> HttpResponse:
         number=number,
         facts="portal/takedown_side.html",
         context=build_context,
+    )
+    return serve_action(request, subject, action)
+
+
+@declare_page_access(verb=policies.WORKER, post=True)
+def edit_directory_texts(request: Request) -> HttpResponse:
+    """Hide or restore words in facilities, catalogue items and the other public rows that have no number."""
+    viewer = request.viewer
+    places = policies.list_directory_places(viewer)
+    if not places:
+        raise Http404
+
+    if request.method == "POST" and get_requested_action(request) == "restore":
+        _restore(request)
+        return redirect(request.path)
+
+    def hide(form: DirectoryTakedownForm) -> str:
+        typed = form.cleaned_data
+        actions.take_down_from_directories(
+            place=typed["place"],
+            ground=typed["ground"],
+            words=typed["words"],
+            by=viewer,
+            now=timezone.now(),
+            key=typed["key"],
+        )
+        return request.path
+
+    grounds = min((policies.list_allowed_grounds(viewer, place.path) for place in places), key=len)
+    action = Action(
+        _("隐去公开内容"),
+        hide,
+        form=partial(DirectoryTakedownForm, places=places, grounds=grounds),
+        note=_(
+            "设施、办事指南、上门服务、借阅目录、邻里技能和联系人里，凡是有这几个字的地方都会隐去。隐错了可以恢复。"
+        ),
+        button=_("隐去"),
+        success=_("已隐去。已经发到群里、印在纸上的，请另外撤回。"),
+    )
+    subject = ActionSubject(
+        title=_("便民信息"),
+        url=reverse("desk"),
+        facts="portal/takedown_side.html",
+        context=lambda: {"takedown_rows": _list_takedown_rows(list(Thread.objects.filter(kind=KIND)), viewer)},
     )
     return serve_action(request, subject, action)

@@ -58,6 +58,7 @@ urlpatterns = [
     path("desk/archives/", archives.list_archive_classes, name="archives"),
     path("desk/archives/<str:name>/", archives.show_archive_class, name="archives-class"),
     path("desk/archives/list/<uuid:uuid>/", archives.show_archive_disposal_list, name="archives-list"),
+    path("desk/takedown/", takedowns.edit_directory_texts, name="takedown-directories"),
     path("desk/takedown/<str:number>/", takedowns.edit_public_texts, name="takedown"),
     path("gallery/", gallery.show_component_gallery, name="gallery"),
 ]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from mulin.core.takedowns import actions
 from mulin.core.takedowns.models import Ground
 from tests.actions.scenarios import Scene, who_may
+from tests.apps.sharing.station_setup import facility
 from tests.core.takedowns.matter_setup import NAME, open_named_matter
 
 UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which has checked its own permission"}
@@ -13,6 +14,7 @@ UNCHECKED = {actions.withdraw_replaced_content: "a step of a correction, which h
 @who_may(
     {
         actions.take_down: "matter.open or press.publish",
+        actions.take_down_from_directories: "matter.open or press.publish",
         actions.restore_taken_down: "matter.open and press.publish",
         actions.finish_text_review: "matter.open or press.publish",
     }
@@ -25,3 +27,5 @@ def test_taking_down(s: Scene) -> None:
     )
     s.do(actions.restore_taken_down, takedown_id=takedown.pk, by=s.secretary)
     s.do(actions.finish_text_review, number=number, by=s.worker)
+    facility(f"{NAME}家的书屋", s.world.gh)
+    s.do(actions.take_down_from_directories, place=s.world.gh, ground=Ground.PERSONAL_DATA, words=[NAME], by=s.worker)

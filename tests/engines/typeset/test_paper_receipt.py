@@ -136,7 +136,7 @@ def test_english_is_added_to_a_slip_and_moves_nothing_over_the_fold(paper, chang
     printed = slip(paper=paper, english=True, **changes)
     drawn = text_of(sheet("slip", printed).pdf)
     assert "3Dec2026" in drawn.replace(" ", "")
-    assert "密码（只给您自己）" in drawn
+    assert "查询码（只给您自己）" in drawn
     assert "only for you" not in text_of(sheet("slip", slip(paper=paper, **changes)).pdf)
     found = {mark["name"]: mark["y"] for mark in marks("slip", printed)}
     assert found["number"] < found["public-end"] <= found["band"] < found["fold"] < found["secret"]

@@ -24,6 +24,7 @@ class CareConfig(AppConfig):
             personal_data,
             policies,
             profile,
+            public_texts,
             retention,
             rounds,
             tasks,
@@ -44,6 +45,7 @@ class CareConfig(AppConfig):
         from mulin.core.people import availability  # noqa: PLC0415
 
         policies.register_policies()
+        public_texts.register_public_texts()
         personal_data.register_personal_data()
         merging.register_merging()
         history.register_history()

@@ -12,9 +12,8 @@ class NearbyConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, entry texts, news, checks and jobs."""
-        from mulin.apps.nearby import checks, entry_text, news, personal_data, policies  # noqa: PLC0415
+        from mulin.apps.nearby import checks, entry_text, news, personal_data, policies, public_texts  # noqa: PLC0415
         from mulin.apps.nearby.actions import map_files, siting  # noqa: PLC0415
-        from mulin.core.takedowns import registry as takedowns  # noqa: PLC0415
 
         policies.register_policies()
         personal_data.register_personal_data()
@@ -23,5 +22,4 @@ class NearbyConfig(AppConfig):
         checks.register_checks()
         siting.register_siting_job()
         map_files.register_map_job()
-        # A study's proof covers its question and answer.
-        takedowns.register(self.label, takedowns.PublicTexts(untouched=("nearby.Study",)))
+        public_texts.register_public_texts()

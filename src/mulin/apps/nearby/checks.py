@@ -14,7 +14,7 @@ from mulin.apps.nearby.rules.siting import FOUND, ROOMS, SITING
 from mulin.core.places.models import Facility
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
-from mulin.core.records.models import Entry
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
 FACILITY_EVENTS = ("place_opened", "place_changed", "place_closed")
 
@@ -22,10 +22,9 @@ FACILITY_EVENTS = ("place_opened", "place_changed", "place_closed")
 def _verify_facilities() -> Iterator[int | Finding]:
     """Compare each manually added or edited facility with the register; imports have no entry per row."""
     told = {}
-    for payload in (
-        Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq").values_list("payload")
-    ):
-        facts = json.loads(payload[0])
+    entries = Entry.objects.filter(thread__kind=KIND, verb__in=FACILITY_EVENTS).order_by("seq")
+    for payload in entries.annotate(shown=SHOWN_PAYLOAD).values_list("shown", flat=True):
+        facts = json.loads(payload)
         told[facts["place"]] = facts
         yield 1
     found = {str(row.uuid): row for row in Facility.objects.filter(uuid__in=list(told))}

@@ -12,7 +12,17 @@ class SharingConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, personal data, tasks, checks, room bookings and event handlers."""
-        from mulin.apps.sharing import arrangements, checks, entry_text, history, news, personal_data, policies, tasks  # noqa: PLC0415
+        from mulin.apps.sharing import (  # noqa: PLC0415
+            arrangements,
+            checks,
+            entry_text,
+            history,
+            news,
+            personal_data,
+            policies,
+            public_texts,
+            tasks,
+        )
         from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines  # noqa: PLC0415
         from mulin.apps.sharing.queries import catalogue, loans  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
@@ -21,6 +31,7 @@ class SharingConfig(AppConfig):
         from mulin.core.places import bookings  # noqa: PLC0415
 
         policies.register_policies()
+        public_texts.register_public_texts()
         personal_data.register_personal_data()
         checks.register_checks()
         entry_text.register_entry_text()

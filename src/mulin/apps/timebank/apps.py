@@ -23,6 +23,7 @@ class TimebankConfig(AppConfig):
             personal_data,
             policies,
             profile,
+            public_texts,
             retention,
             tasks,
         )
@@ -35,6 +36,7 @@ class TimebankConfig(AppConfig):
 
         ledger_store.register_ledger_append_only_triggers()
         policies.register_policies()
+        public_texts.register_public_texts()
         personal_data.register_personal_data()
         merging.register_merging()
         history.register_history()

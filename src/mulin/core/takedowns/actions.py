@@ -23,6 +23,7 @@ from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.core.takedowns import policies, texts
+from mulin.core.takedowns.directories import lock_directory_columns
 from mulin.core.takedowns.fixed_facts import find_hidden_fact
 from mulin.core.takedowns.masking import (
     PLACEHOLDER,
@@ -32,12 +33,12 @@ from mulin.core.takedowns.masking import (
     list_takedown_numbers,
     restore_words,
 )
-from mulin.core.takedowns.models import Ground, Takedown, TextReview
+from mulin.core.takedowns.models import KIND, Ground, Takedown, TextReview
 from mulin.core.takedowns.registry import TextChange
 from mulin.core.takedowns.rewriting import rewrite_copies, rewrite_thread_texts
 from mulin.core.takedowns.texts import PublicText, ThreadTexts
 
-KIND = "takedown"
+TITLE = "隐去记录"
 TAKEN_DOWN = "taken_down"
 RESTORED = "takedown_restored"
 
@@ -49,6 +50,9 @@ CORRECTED_MARK = "〔已更正〕"  # stands in a copy for words that a correcti
 
 def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
     """Return the place whose office the viewer acts for: the thread's community, or the sub-district."""
+    if thread.kind == KIND:
+        return Place.objects.get(path=thread.place_path)
+
     community = find_community_of_path(thread.place_path)
     office = find_subdistrict() if community is None or viewer.can(policies.OFFICE, thread.place_path) else community
     if office is None:
@@ -59,7 +63,7 @@ def _find_acting_office(viewer: Viewer, thread: Thread) -> Place:
 def _record_entry(takedown: Takedown, verb: str, facts: dict[str, Any], *, by: Viewer, now: datetime) -> None:
     # The entry goes on a thread of the office, so that no app's rules meet a verb they do not know.
     office = _find_acting_office(by, takedown.thread)
-    with write_place_register_entries(office.path, kind=KIND, title="隐去记录", by=by, now=now) as entries:
+    with write_place_register_entries(office.path, kind=KIND, title=TITLE, by=by, now=now) as entries:
         entries.add_entry(verb, takedown=takedown.pk, number=takedown.thread.number, office_name=office.name, **facts)
 
 
@@ -141,6 +145,7 @@ def _hide(
     related_threads = texts.list_related_threads(own_threads)
     own_ids = {own.pk for own in own_threads}
     stored = texts.load_thread_texts([*own_threads, *related_threads], lock=True)
+    stored.columns.extend(lock_directory_columns(own_threads))
     public_texts = texts.list_public_texts(stored, own_ids)
 
     finder = Masker(0, words=words, whole_texts=whole_texts, limits={})
@@ -212,7 +217,7 @@ def take_down(
 ) -> Takedown:
     """Take down words, whole texts and photos (by uuid) from everything public of a thread, earlier versions too."""
     thread = Thread.objects.filter(number=number).first()
-    if thread is None or ground not in policies.list_allowed_grounds(by, thread):
+    if thread is None or ground not in policies.list_allowed_grounds(by, thread.place_path):
         raise Http404
 
     with write_to_register(by=by, now=now):
@@ -232,6 +237,14 @@ def take_down(
             raise Refusal(_("没有可以隐去的内容，可能同事刚办过。请看最新情况。"))
         idempotency.store_form_token_result(key, str(takedown.pk))
         return takedown
+
+
+def take_down_from_directories(
+    *, place: Place, ground: Ground, words: Sequence[str], by: Viewer, now: datetime, key: str = ""
+) -> Takedown:
+    """Take down words from the facilities, catalogue items and other public rows without a number at a place."""
+    with write_place_register_entries(place.path, kind=KIND, title=TITLE, by=by, now=now) as entries:
+        return take_down(number=entries.thread.number, ground=ground, words=words, by=by, now=now, key=key)
 
 
 def keep_words_hidden(text: str, earlier_versions: Iterable[str]) -> str:
@@ -306,6 +319,7 @@ def restore_taken_down(*, takedown_id: int, by: Viewer, now: datetime) -> Takedo
         affected_threads = list({*own_threads, *takedown.affected_threads.all()})
         threads = [*affected_threads, *texts.list_related_threads(affected_threads)]
         stored = texts.load_thread_texts(threads, lock=True, private_too=True)
+        stored.columns.extend(lock_directory_columns(own_threads))
         _require_restorable(takedown, threads)
 
         # Words whose speaker has withdrawn her consent meanwhile are no longer among the public ones.
@@ -332,9 +346,7 @@ def on_text_erased(erased: Sealed) -> None:
     for takedown in Takedown.objects.filter(quotes=erased, words__shredded_at=None).select_related("words", "office"):
         if takedown.words is None or now is None:
             continue
-        with write_place_register_entries(
-            takedown.office.path, kind=KIND, title="隐去记录", by=SYSTEM, now=now
-        ) as entries:
+        with write_place_register_entries(takedown.office.path, kind=KIND, title=TITLE, by=SYSTEM, now=now) as entries:
             entries.add_entry("redacted", sealed=[str(takedown.words.uuid)])
             erase_sealed_text(takedown.words, now=now)
 
@@ -349,6 +361,6 @@ def request_text_review(threads: Iterable[Thread], *, now: datetime) -> None:
 def finish_text_review(*, number: str, by: Viewer, now: datetime) -> None:
     """Record that a thread's public texts were checked after an erasure, which ends the task."""
     thread = Thread.objects.filter(number=number).first()
-    if thread is None or not policies.list_allowed_grounds(by, thread):
+    if thread is None or not policies.list_allowed_grounds(by, thread.place_path):
         raise Http404
     TextReview.objects.filter(thread=thread, done_at=None).update(done_by=by.ref, done_at=now)

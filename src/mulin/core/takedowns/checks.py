@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 from mulin.core.records.models import Entry, EntryMask
-from mulin.core.takedowns.actions import KIND, RESTORED, TAKEN_DOWN
+from mulin.core.takedowns.actions import RESTORED, TAKEN_DOWN
 from mulin.core.takedowns.masking import differs_only_in_text
-from mulin.core.takedowns.models import Takedown
+from mulin.core.takedowns.models import KIND, Takedown
 from mulin.core.takedowns.rewriting import compute_sha256
 
 

@@ -7,8 +7,8 @@ from django.utils.translation import gettext as _
 from mulin.core.places.queries import NAMES
 from mulin.core.records import entry_text
 from mulin.core.records.writing import EntryData
-from mulin.core.takedowns.actions import KIND, RESTORED, TAKEN_DOWN
-from mulin.core.takedowns.models import Ground
+from mulin.core.takedowns.actions import RESTORED, TAKEN_DOWN
+from mulin.core.takedowns.models import KIND, Ground
 
 
 def describe_hidden_content(*, has_words: bool, has_photos: bool) -> str:

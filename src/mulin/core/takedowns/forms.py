@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.forms.fields import TokenForm
 from mulin.core.i18n.language import format_short_date
+from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment
@@ -118,6 +119,24 @@ class TakedownForm(TokenForm):
         if not self.errors and not any(self.cleaned_data.get(name) for name in ("words", "texts", "photos")):
             self.add_error("words", _("请写要隐去的字，或者勾一段文字、一张照片。"))
         return self.cleaned_data
+
+
+class DirectoryTakedownForm(TakedownForm):
+    """The form for words to hide in the directories of a place; these are too long to be listed."""
+
+    place = forms.ChoiceField(label=_("范围"))
+    field_order = ("words", "place", "ground")
+
+    def __init__(self, *args: Any, places: Sequence[Place], grounds: Sequence[Ground]) -> None:
+        super().__init__(*args, public_texts=(), public_photos=(), grounds=grounds)
+        self._places_by_path = {place.path: place for place in places}
+        self.fields["place"].choices = [(place.path, place.title) for place in places]  # type: ignore[attr-defined]
+        self.fields["words"].required = True
+        self.fields["words"].help_text = _("比如一个姓名或电话，一行写一个。")
+
+    def clean_place(self) -> Place:
+        """Return the chosen place."""
+        return self._places_by_path[self.cleaned_data["place"]]
 
 
 class RestoreForm(forms.Form):

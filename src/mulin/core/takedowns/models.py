@@ -10,6 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.takedowns.masking import format_placeholder
 
+KIND = "takedown"  # of the thread on which an office records its take-downs
+
 
 class Ground(models.TextChoices):
     """The only grounds on which something public may be taken down."""

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.records.models import Thread
+from mulin.core.places.models import Kind, Place
 from mulin.core.takedowns.models import Ground, Takedown, TextReview
 
 WORKER = "matter.open"  # personal data must go at once, so whoever is at the counter may hide it
@@ -16,13 +16,19 @@ EDITOR = "press.publish"  # the secretary and the office
 OFFICE = "matter.steer"
 
 
-def list_allowed_grounds(viewer: Viewer, thread: Thread) -> list[Ground]:
-    """Return the grounds on which the viewer may take down from a thread; a unit's own staff have none."""
-    if viewer.can(EDITOR, thread.place_path):
+def list_allowed_grounds(viewer: Viewer, path: str) -> list[Ground]:
+    """Return the grounds on which the viewer may take down at a place; a unit's own staff have none."""
+    if viewer.can(EDITOR, path):
         return list(Ground)
-    if viewer.can(WORKER, thread.place_path):
+    if viewer.can(WORKER, path):
         return [Ground.PERSONAL_DATA]
     return []
+
+
+def list_directory_places(viewer: Viewer) -> list[Place]:
+    """Return the sub-district if the viewer may take down everywhere, else the communities in which she may."""
+    places = Place.objects.filter(viewer.build_scope_filter(WORKER, "path")).order_by("path")
+    return list(places.filter(kind=Kind.STREET)) or list(places.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]))
 
 
 class TakedownPolicy:

@@ -30,6 +30,22 @@ class TextChange:
 
 
 @dataclass(frozen=True)
+class Directory:
+    """A model whose public rows belong to a place and to no thread, such as facilities.
+
+    `model` is its `app.Model`, `fields` are its typed texts, and `place` is the lookup of its place's path.
+    `thread_kind` names the place's thread whose entries repeat these texts. The views in `pages` link staff to the
+    take-down.
+    """
+
+    model: str
+    fields: tuple[str, ...]
+    place: str = "place_path"
+    thread_kind: str = ""
+    pages: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
 class PublicTexts:
     """An app's exceptions to the rule that every typed text in a public row or an entry can be taken down.
 
@@ -49,6 +65,8 @@ class PublicTexts:
         The texts outside any thread's rows that can be taken down under a thread, such as a place's newspapers.
     rewrite_copies
         Brings copies outside the thread up to date, in the same transaction.
+    directories
+        The models whose public rows have no register number.
     """
 
     untouched: Collection[str] = ()
@@ -57,6 +75,7 @@ class PublicTexts:
     digests: Callable[[Thread], Iterable[str]] | None = None
     copies: Callable[[Thread], Iterable[str]] | None = None
     rewrite_copies: Callable[[TextChange], None] | None = None
+    directories: Collection[Directory] = ()
 
 
 _declarations: Registry[str, PublicTexts] = Registry()
@@ -69,6 +88,10 @@ def register(app: str, texts: PublicTexts) -> None:
 
 def list_declarations() -> list[PublicTexts]:
     return list(_declarations.values())
+
+
+def list_directories() -> list[Directory]:
+    return [directory for texts in _declarations.values() for directory in texts.directories]
 
 
 def list_untouched_labels() -> set[str]:

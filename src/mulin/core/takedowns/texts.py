@@ -22,6 +22,7 @@ from mulin.core.records import numbering
 from mulin.core.records.models import Attachment, Entry, Sealed, Thread
 from mulin.core.takedowns import registry
 from mulin.core.takedowns.masking import iter_typed_texts
+from mulin.core.takedowns.models import KIND
 
 DEEPEST_PATH = 3  # foreign keys from a row to its thread
 
@@ -124,7 +125,14 @@ def iter_entry_texts(entry: Entry) -> Iterator[str]:
 
 
 def list_own_threads(thread: Thread) -> list[Thread]:
-    """Return a thread and those that continue in it, such as merged matters, whose public page is its page."""
+    """Return a thread and those that continue in it, such as merged matters, whose public page is its page.
+
+    An office's take-down thread stands for the directories at its place, and so for the threads about them.
+    """
+    if thread.kind == KIND:
+        kinds = {directory.thread_kind for directory in registry.list_directories()}
+        return [thread, *Thread.objects.filter(kind__in=kinds, place_path__startswith=thread.place_path)]
+
     threads = [thread]
     numbers = {thread.number}
     while continuing := list(Thread.objects.filter(continues_in__in=numbers).exclude(number__in=numbers)):

@@ -6,10 +6,14 @@ from typing import Any
 
 from django import template
 from django.db.models import Q
+from django.template.loader import render_to_string
+from django.urls import reverse
+from django.utils.safestring import SafeString
 
 from mulin.core import gate
 from mulin.core.records import numbering
 from mulin.core.records.models import Thread
+from mulin.core.takedowns import registry
 from mulin.core.takedowns.entry_text import describe_hidden_content
 from mulin.core.takedowns.masking import list_takedown_numbers
 from mulin.core.takedowns.models import Takedown
@@ -24,11 +28,42 @@ def _is_staff(context: template.Context) -> bool:
     return bool(viewer and viewer.can_somewhere(WORKER))
 
 
-def _is_offered(context: template.Context, number: str) -> bool:
-    return bool(numbering.PATTERN.fullmatch(number)) and _is_staff(context)
+def _get_requested_number(context: template.Context) -> str:
+    """Return the register number in the page's address, or ""."""
+    match = getattr(context.get("request"), "resolver_match", None)
+    number = str(match.kwargs.get("number", "")) if match else ""
+    return number if numbering.PATTERN.fullmatch(number) else ""
 
 
-def _list_notices(condition: Q) -> list[tuple[Takedown, str]]:
+def _find_takedown_url(context: template.Context, number: str) -> str:
+    """Return the address at which staff take down what this page shows; "" for others, and where there is none."""
+    if not _is_staff(context):
+        return ""
+    if numbering.PATTERN.fullmatch(number):
+        return reverse("takedown", args=[number])
+
+    # A page of copies, such as a newspaper, names the thread that they stand under.
+    if "takedown_threads" in context and (thread := context["takedown_threads"].first()):
+        return reverse("takedown", args=[thread.number])
+
+    match = getattr(context.get("request"), "resolver_match", None)
+    if match and any(match.view_name in directory.pages for directory in registry.list_directories()):
+        return reverse("takedown-directories")
+    return ""
+
+
+def _list_notices(number: str, content: str) -> list[tuple[Takedown, str]]:
+    """Return the take-downs of a thread, and those whose placeholders stand in the content."""
+    condition = Q()
+    if placeholders := list_takedown_numbers(content):
+        condition |= Q(pk__in=placeholders)
+    if number:
+        # The pages of a report that joined a matter show that matter.
+        continuation = Thread.objects.filter(number=number).values("continues_in")
+        condition |= Q(affected_threads__number=number) | Q(affected_threads__number__in=continuation)
+    if not condition:
+        return []
+
     takedowns = gate.filter_visible(Takedown.objects.filter(condition), gate.ANONYMOUS, "list").distinct()
     return [
         (takedown, describe_hidden_content(has_words=bool(takedown.words_id), has_photos=bool(takedown.photo_count)))
@@ -36,34 +71,22 @@ def _list_notices(condition: Q) -> list[tuple[Takedown, str]]:
     ]
 
 
-def _build_notice_of_copies(context: template.Context) -> dict[str, Any]:
-    """Return the notice of a page without a number, which names its text and the thread that it stands under."""
-    numbers = list_takedown_numbers(context["takedown_text"])
-    thread = context["takedown_threads"].first() if _is_staff(context) else None
-    return {"notices": _list_notices(Q(pk__in=numbers)), "number": thread.number if thread else ""}
-
-
-@register.inclusion_tag("portal/takedown_notice.html", takes_context=True)
-def takedown_notice(context: template.Context) -> dict[str, Any]:
-    """Say on any page whose address has a register number what was hidden, by which office and why."""
-    if "takedown_text" in context:
-        return _build_notice_of_copies(context)
-
-    match = getattr(context.get("request"), "resolver_match", None)
-    number = str(match.kwargs.get("number", "")) if match else ""
-    template_name = (context.template.name if context.template else "") or ""
+@register.simple_block_tag(takes_context=True)
+def takedown_notice(context: template.Context, content: SafeString) -> str:
+    """Follow the content of a page by what was hidden from it, by which office and why."""
     # An error page must not need the database.
-    if not numbering.PATTERN.fullmatch(number) or template_name.startswith("errors/"):
-        return {}
+    if context.template and (context.template.name or "").startswith("errors/"):
+        return content
 
-    # The pages of a report that joined a matter show that matter.
-    continuation = Thread.objects.filter(number=number).values("continues_in")
-    notices = _list_notices(Q(affected_threads__number=number) | Q(affected_threads__number__in=continuation))
-    return {"notices": notices, "number": number if _is_offered(context, number) else ""}
+    number = _get_requested_number(context)
+    notices = _list_notices(number, content)
+    url = _find_takedown_url(context, number)
+    if not notices and not url:
+        return content
+    return content + render_to_string("portal/takedown_notice.html", {"notices": notices, "url": url})
 
 
 @register.inclusion_tag("portal/takedown_notice.html", takes_context=True)
 def takedown_link(context: template.Context, record: Record) -> dict[str, Any]:
-    """Link a staff record that has a register number to the page for taking down its public texts."""
-    number = str(record.group_post or record.number)
-    return {"number": number if _is_offered(context, number) else ""}
+    """Link a staff record to the page for taking down its public texts."""
+    return {"url": _find_takedown_url(context, str(record.group_post or record.number))}

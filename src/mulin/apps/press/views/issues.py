@@ -52,7 +52,6 @@ def show_newspaper_issue(request: Request, code: str, number: int) -> HttpRespon
         "pieces": pieces,
         "files": files,
         "rare": signs,
-        "takedown_text": row.content,
         "takedown_threads": Thread.objects.filter(kind=KIND, place_path=row.place_path),
     }
     return render(request, "press/issue.html", context)

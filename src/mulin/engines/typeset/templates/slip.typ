@@ -26,7 +26,7 @@
   title((33pt, 30pt, 27pt, 25pt, 23pt, 21pt, 19pt, 17pt, 15pt, 13pt, 11pt, 9pt), it.number)
   v(2.2mm)
   fitted((small, small - 0.5pt, small - 1pt, small - 1.5pt), { set text(cjk-latin-spacing: none); it.said })
-  if it.reissued { v(1.8mm); text(size: small, strong[补发：以前那张的密码已经作废。]) }
+  if it.reissued { v(1.8mm); text(size: small, strong[补发：以前那张的查询码已经作废。]) }
 }
 
 #let about(it) = {
@@ -74,7 +74,7 @@
 // What the secret is good for. It fills the band that the flap covers.
 #let uses(it) = {
   set text(size: main)
-  text(size: small, fill: quiet)[密码能做三件事#also(it)[assess, correct, withdraw]]
+  text(size: small, fill: quiet)[查询码能做三件事#also(it)[assess, correct, withdraw]]
   v(1fr)
   let use(verb, words) = grid(columns: (3.6em, 1fr), strong(verb), words)
   use([评一评], [办完了，办没办好您说了算。])
@@ -90,13 +90,13 @@
   let dots = line(length: 100%, stroke: (paint: quiet, thickness: 1.2pt, dash: "dotted"))
   grid(
     columns: (1fr, auto, 1fr), column-gutter: 2mm, align: horizon,
-    dots, text(size: 9.5pt, fill: quiet)[沿虚线向上折，盖住密码#also(it)[fold up]], dots,
+    dots, text(size: 9.5pt, fill: quiet)[沿虚线向上折，盖住查询码#also(it)[fold up]], dots,
   )
 }
 
 #let flap(it) = {
   let secret = {
-    text(size: small)[密码（只给您自己）#also(it)[Code, only for you]]
+    text(size: small)[查询码（只给您自己）#also(it)[Code, only for you]]
     v(3mm)
     mark("secret")
     mono(text(size: if roll { 33pt } else { 36pt }, strong[#it.secret.first()#h(0.45em)#it.secret.last()]))

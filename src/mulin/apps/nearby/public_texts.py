@@ -1,0 +1,33 @@
+"""What take-downs must know of the walking circle's texts."""
+
+from __future__ import annotations
+
+from mulin.apps.nearby.actions.map_thread import KIND
+from mulin.core.takedowns import registry
+
+DIRECTORIES = (
+    registry.Directory(
+        "places.Facility",
+        ("name", "name_en", "phone", "source"),
+        thread_kind=KIND,
+        pages=("nearby:facility", "nearby:keep"),
+    ),
+    registry.Directory(
+        "nearby.Errand",
+        ("name", "name_en", "other_names", "papers", "papers_en"),
+        place="facility__place_path",
+        thread_kind=KIND,
+        pages=("nearby:everyday",),
+    ),
+    registry.Directory(
+        "nearby.HomeService",
+        ("name", "name_en", "does", "does_en", "phone", "fee", "source"),
+        thread_kind=KIND,
+        pages=("nearby:building",),
+    ),
+)
+
+
+def register_public_texts() -> None:
+    # A study's proof covers its question and answer.
+    registry.register("nearby", registry.PublicTexts(untouched=("nearby.Study",), directories=DIRECTORIES))
