@@ -13,7 +13,7 @@ from django.db.models import Count, Max
 from django.utils import timezone
 
 from mulin.core.people import departures, life_events
-from mulin.core.people.models import Departure, Merge
+from mulin.core.people.models import Departure, Merge, Person
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding
 
@@ -25,6 +25,9 @@ def _get_departure_check_time() -> datetime:
 
 def _find_departure_and_merge_problems() -> Iterator[tuple[Finding, bool]]:
     """Yield each departure or merge problem, and whether this version should have prevented it."""
+    if not (Person.objects.filter(left_on__isnull=False).exists() or Merge.objects.exists()):
+        return  # saves up to two queries for each foreign key to a person
+
     now = _get_departure_check_time()
     recorded = set(Departure.objects.values_list("person__uuid", flat=True))
     merged = Merge.objects.values("other__merged_into")

@@ -55,7 +55,8 @@ def list_integrity_checks() -> list[Check]:
 def run_integrity_checks(progress: Callable[[str, int, int], None] | None = None) -> Iterator[Finding]:
     """Run every integrity check and yield its findings; `progress` receives (check, done, total)."""
     for check in _checks.values():
-        size, done = check.size(), 0
+        size = check.size() if progress else 0
+        done = 0
         for step in check.run():
             if isinstance(step, Finding):
                 yield step
