@@ -103,6 +103,27 @@ def django_db_setup(
         yield empty
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: DjangoDbBlocker) -> None:
+    """PostgreSQL keeps the rows of every test that was rolled back, and the test cluster runs no vacuum."""
+    from django.db import connection  # noqa: PLC0415 - settings first
+
+    if connection.vendor != "postgresql" or connection.connection is None:
+        return
+    empty = request.getfixturevalue("django_db_setup")
+    with django_db_blocker.unblock():
+        if empty.is_bloated():
+            empty.restore()
+
+
+@pytest.fixture(autouse=True)
+def _prebuilt_data_is_replayed() -> Iterator[None]:
+    from tests.prebuilt import track_writes  # noqa: PLC0415 - settings first
+
+    with track_writes():
+        yield
+
+
 @pytest.fixture(scope="session")
 def _folders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """New folders without end."""
@@ -150,3 +171,8 @@ def pytest_collection_finish() -> None:
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 20, 100)
+
+
+def pytest_unconfigure() -> None:
+    """Frozen objects are never freed, which nanobind would report as leaks."""
+    gc.unfreeze()

@@ -15,6 +15,11 @@ EVER_WRITTEN = """
     SELECT relname FROM pg_class WHERE relkind = 'r' AND relnamespace = to_regnamespace(current_schema())
     AND relname <> 'django_migrations' AND pg_relation_size(oid) > 0
 """
+SIZE_OF_TABLES = """
+    SELECT sum(pg_relation_size(oid)) FROM pg_class
+    WHERE relkind = 'r' AND relnamespace = to_regnamespace(current_schema())
+"""
+BLOATED_BYTES = 4 * 2**20
 
 
 class _Pages:
@@ -40,13 +45,22 @@ class _Rows:
         appendonly.remove_append_only_triggers()
         try:
             with transaction.atomic(), self._cursor() as cursor:
-                for name in self._with_rows():
-                    cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
+                if self.is_bloated():
+                    names = [sql.Identifier(row[0]) for row in cursor.execute(EVER_WRITTEN)]
+                    cursor.execute(sql.SQL("TRUNCATE {} CASCADE").format(sql.SQL(", ").join(names)))
+                else:
+                    for name in self._with_rows():
+                        cursor.execute(sql.SQL("DELETE FROM {}").format(sql.Identifier(name)))
                 for name, (columns, rows) in self.kept.items():
                     with cursor.copy(self._copy(name, columns, "FROM STDIN")) as stream:
                         stream.write(rows)
         finally:
             appendonly.install_append_only_triggers()
+
+    def is_bloated(self) -> bool:
+        """Whether dead rows slow down every query by now. Only TRUNCATE, which takes a second, removes them."""
+        with self._cursor() as cursor:
+            return cursor.execute(SIZE_OF_TABLES).fetchone()[0] > BLOATED_BYTES
 
     def _with_rows(self) -> list[str]:
         with self._cursor() as cursor:  # planning a look at all tables costs more than the rest of a restore

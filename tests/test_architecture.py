@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from graphlib import TopologicalSorter
+from importlib import import_module
 from itertools import pairwise
 from pathlib import Path
 from urllib.parse import unquote
@@ -250,6 +251,13 @@ def test_what_a_link_declares_can_be_undone_and_verified() -> None:
 
 def test_every_core_noun_is_in_the_order() -> None:
     assert {model._meta.app_label for model in own_models() if layer(model) == "core"} == set(CORE)
+
+
+def test_every_module_can_be_imported() -> None:
+    paths = [path.relative_to(SOURCE.parent) for path in sources(".py") if path.name != "__main__.py"]
+    names = [".".join(path.with_suffix("").parts).removesuffix(".__init__") for path in paths]
+    assert len(names) > 2000
+    assert [import_module(name).__name__ for name in names] == names
 
 
 def test_no_module_is_named_by_nothing() -> None:

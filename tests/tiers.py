@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from collections.abc import Generator
+from pathlib import Path
 
 import pytest
 
@@ -52,11 +53,28 @@ def _is_full(item: pytest.Item) -> bool:
     )
 
 
+def _uses_database(item: pytest.Item) -> bool:
+    """Whether a quick test may reach the database; pytest-django blocks it for all others."""
+    return item.get_closest_marker("django_db") is not None or "django_db_setup" in getattr(item, "fixturenames", ())
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_collect_file(file_path: Path) -> Generator[None, list[pytest.Collector], list[pytest.Collector]]:
+    """Look for doctests only in files that have some; searching all of them takes a third of the collection."""
+    collectors = yield
+    if file_path.suffix != ".py" or b">>>" in file_path.read_bytes():
+        return collectors
+    return [collector for collector in collectors if type(collector).__name__ != "DoctestModule"]
+
+
 @pytest.hookimpl(tryfirst=True)  # before -m looks at the marks
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Mark the tests of `make test-full`. Those that run only on request are deselected, not skipped."""
-    for item in filter(_is_full, items):
-        item.add_marker(pytest.mark.full)
+    for item in items:
+        if _is_full(item):
+            item.add_marker(pytest.mark.full)
+        if not (item.get_closest_marker("full") or _uses_database(item)):
+            item.add_marker(pytest.mark.once)
     away = {mark for mark, variable in ON_REQUEST.items() if not os.environ.get(variable)}
     left = [item for item in items if any(mark.name in away for mark in item.iter_markers())]
     if left:

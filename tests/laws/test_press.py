@@ -42,7 +42,7 @@ def entered(changes: dict[str, Any], world: World) -> bool:
 
 
 def due(world: World, name: str) -> list[date]:
-    return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320)) if task.kind.name == name]
+    return [task.due for task in tasks.list_open_tasks(world.clerk, now=later(days=320), only=name)]
 
 
 def renewal_in_time(day: date, world: World) -> bool:

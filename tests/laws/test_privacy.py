@@ -19,12 +19,12 @@ from mulin.core.people import personal_data
 from mulin.core.people.actions import data_requests, record_consent
 from mulin.core.people.models import Person
 from mulin.core.records import retention
-from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.laws.rule import Rule
 from tests.laws.test_retention import may_set
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
@@ -52,11 +52,7 @@ def approve(row: Sheet, world: World, ref: str = "login:head") -> None:
 
 
 def tasks(viewer: Viewer) -> list[str]:
-    return [
-        task.kind.name
-        for task in records_tasks.list_open_tasks(viewer, now=DECEMBER)
-        if task.kind.name.startswith(("privacy", "people"))
-    ]
+    return [task.kind.name for task in list_tasks_starting_with(("privacy", "people"), viewer, now=DECEMBER)]
 
 
 def agrees_alone(born: int, world: World) -> bool:

@@ -15,7 +15,6 @@ from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import archive_disposal, retention
-from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import Sitting
@@ -24,6 +23,7 @@ from tests.core.meetings.council_setup import council
 from tests.core.records.test_archive_disposal import DUE, WORDS, answered, night, texts
 from tests.laws.rule import Rule
 from tests.laws.test_petitions import Complaint
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, build
 
 pytestmark = pytest.mark.django_db
@@ -61,7 +61,7 @@ RULES = [
 def tasks(viewer: Viewer) -> list[tuple[str, str]]:
     return [
         (task.kind.name, task.text)
-        for task in records_tasks.list_open_tasks(viewer, now=DUE)
+        for task in list_tasks_starting_with("records.", viewer, now=DUE)
         if "/archives/" in task.url
     ]
 

@@ -8,6 +8,7 @@ from base64 import b32decode
 from collections import Counter, deque
 from collections.abc import Iterator
 from datetime import timedelta
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 import openpyxl
@@ -20,6 +21,7 @@ from django_otp.oath import TOTP
 
 from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
+from tests.browsers import read_logins_once
 from tests.trust.crawler import Form, Page, shape
 
 # Once: it asks about links and words, and tests/trust walks every page on PostgreSQL.
@@ -66,7 +68,7 @@ def open_page(client: Client, path: str) -> Page:
 
 
 def read_text(page: Page) -> str:
-    return " ".join(" ".join(page.tree.xpath("//body//text()")).split())
+    return " ".join(" ".join(page.tree.xpath("//body//text()", smart_strings=False)).split())
 
 
 def find_form(page: Page, field: str) -> Form:
@@ -198,8 +200,9 @@ def crawl(client: Client) -> Iterator[tuple[str, Page]]:
 
 
 def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
-    capsys: pytest.CaptureFixture[str],
+    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
     assert cli.main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0
     steward = sign_in("steward", capsys.readouterr().out.splitlines()[1].split()[-1])
     switch_everything_on(steward)
@@ -219,6 +222,7 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     assert "12345" not in read_text(open_page(visitor, "/near-you/?community=GH"))
     begin_every_practice(roles["office"])
 
+    read_logins_once(monkeypatch)
     faults, count = [], 0
     for role, client in roles.items():
         for origin, page in crawl(client):

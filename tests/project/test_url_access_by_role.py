@@ -6,7 +6,6 @@ import os
 import re
 from collections.abc import Iterator, Sequence
 from datetime import timedelta
-from functools import lru_cache
 
 import pytest
 from django.http import HttpResponse, HttpResponseNotFound
@@ -16,11 +15,10 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import PageAccess
-from tests.browsers import signed_in
+from tests.browsers import read_logins_once, signed_in
 from tests.world import World, build
 
 pytestmark = pytest.mark.once  # whom a page admits is asked of no database
@@ -163,8 +161,7 @@ def look_at(answer: HttpResponse, *, rule: PageAccess, visitor: str, enters: boo
 @pytest.fixture
 def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> None:
     """Each login and its roles are read once, and 404 is bare: most answers are 404, and its page is dear."""
-    monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
-    monkeypatch.setattr("mulin.core.access.viewers.build_login_viewer", lru_cache(build_login_viewer))
+    read_logins_once(monkeypatch)
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
 
 

@@ -28,6 +28,7 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
 from tests.core.records.test_attachments import huge, with_place
+from tests.prebuilt import prebuilt
 from tests.world import World, build, photo
 
 pytestmark = pytest.mark.django_db
@@ -44,6 +45,7 @@ def world() -> World:
 
 
 @pytest.fixture
+@prebuilt
 def number(world: World) -> str:
     """A matter whose unit has promised."""
     now = timezone.now()

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from functools import lru_cache
 from types import SimpleNamespace
 from typing import Any
 
@@ -31,8 +30,7 @@ from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core import gate
 from mulin.core.access import actions as access
-from mulin.core.access.backend import LoginBackend
-from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
+from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.notifications.bare_names import encode_name_only_recipient_number
@@ -43,7 +41,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import fragment_cache
 from mulin.core.records.writing import load_thread_entries
-from tests.browsers import signed_in
+from tests.browsers import read_logins_once, signed_in
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_url_access_by_role import ALL, address
 from tests.trust.crawler import SOAK, WALK, WRITTEN_BY_READING, Ground, checksums, shape
@@ -247,8 +245,7 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
     Parts of pages are cached as in production, so what was built for one visitor may reach the next.
     """
-    monkeypatch.setattr(LoginBackend, "get_user", staticmethod(lru_cache(LoginBackend().get_user)))
-    monkeypatch.setattr("mulin.core.access.viewers.build_login_viewer", lru_cache(build_login_viewer))
+    read_logins_once(monkeypatch)
     monkeypatch.setattr("mulin.project.urls.handler404", lambda _request, exception: HttpResponseNotFound())
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     yield

@@ -7,6 +7,7 @@ import pytest
 from mulin.apps.care.models import Pair
 from tests.apps.care.town import helps, needs, paired
 from tests.browsers import signed_in
+from tests.prebuilt import prebuilt
 from tests.world import World, build
 
 
@@ -16,6 +17,7 @@ def world() -> World:
 
 
 @pytest.fixture
+@prebuilt
 def pair(world: World) -> Pair:
     """李志强 helps 王桂芳. Two workers hold a role in their community."""
     for name in ("gh-colleague", "gh-worker"):

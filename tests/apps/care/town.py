@@ -99,4 +99,4 @@ def news(who: Person) -> str:
 
 def tasks(viewer: Viewer, kind: str, now: datetime = NOON) -> list[records_tasks.Task]:
     """The lines of one kind on Today."""
-    return [task for task in records_tasks.list_open_tasks(viewer, now=now) if task.kind.name == kind]
+    return records_tasks.list_open_tasks(viewer, now=now, only=kind)

@@ -20,11 +20,11 @@ from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.places.actions import add_place
 from mulin.core.records import checks, money
-from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import PAPER, acting, day, file, sign
 from tests.apps.governance.meeting_setup import Sitting, serve
 from tests.core.street_setup import viewer
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import photo
 
 verified = pytest.mark.usefixtures("_verified")
@@ -35,8 +35,8 @@ def page(row, client=None, at="contracts"):
 
 
 def tasks(village):
-    found = records_tasks.list_open_tasks(viewer("secretary", village.place), now=timezone.now())
-    return {task.kind.name.removeprefix("collective."): task for task in found if "collective" in task.kind.name}
+    found = list_tasks_starting_with("collective.", viewer("secretary", village.place), now=timezone.now())
+    return {task.kind.name.removeprefix("collective."): task for task in found}
 
 
 @verified

@@ -17,8 +17,8 @@ def due(world):
     """The due days of the tasks of one kind, as they stand on a day."""
 
     def days(kind, day):
-        tasks = records_tasks.list_open_tasks(world.clerk, now=moment(day))
-        return sorted(str(task.due) for task in tasks if task.kind.name == f"collective.{kind}")
+        tasks = records_tasks.list_open_tasks(world.clerk, now=moment(day), only=f"collective.{kind}")
+        return sorted(str(task.due) for task in tasks)
 
     return days
 

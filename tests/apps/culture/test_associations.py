@@ -21,10 +21,10 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data, search
 from mulin.core.people.models import Person
 from mulin.core.records import checks, money
-from mulin.core.records import tasks as records_tasks
 from mulin.core.records.models import Thread
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, build, later
 
 CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
@@ -60,7 +60,7 @@ def filed(world: World, row: Association, **more: Any) -> None:
 
 
 def tasks(viewer: Viewer, days: int = 0) -> dict[str, date]:
-    return {task.kind.name: task.due for task in records_tasks.list_open_tasks(viewer, now=later(days=days))}
+    return {task.kind.name: task.due for task in list_tasks_starting_with("culture.", viewer, now=later(days=days))}
 
 
 def test_from_the_idea_through_sleep_to_its_end(world: World, choir: Association) -> None:

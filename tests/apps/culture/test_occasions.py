@@ -19,10 +19,10 @@ from mulin.core.people import certificates
 from mulin.core.places import bookings
 from mulin.core.publications import news
 from mulin.core.records import checks, figures
-from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import build
 
 
@@ -33,11 +33,7 @@ def world(db):
 
 
 def tasks(viewer, now):
-    return [
-        task.kind.name
-        for task in records_tasks.list_open_tasks(viewer, now=now)
-        if task.kind.name.startswith("culture.")
-    ]
+    return [task.kind.name for task in list_tasks_starting_with("culture.", viewer, now=now)]
 
 
 def test_whoever_made_the_tea_finds_two_hours_on_her_card(world):

@@ -12,6 +12,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.checks import Finding
+from tests.open_tasks import list_tasks_starting_with
 
 
 def told(who: Person | Group, word: str = "") -> list[str]:
@@ -24,7 +25,8 @@ def told(who: Person | Group, word: str = "") -> list[str]:
 
 
 def tasks(viewer: Viewer) -> dict[str, records_tasks.Task]:
-    return {task.kind.name: task for task in records_tasks.list_open_tasks(viewer, now=timezone.now())}
+    open_tasks = list_tasks_starting_with(("meetings.", "resol"), viewer, now=timezone.now())
+    return {task.kind.name: task for task in open_tasks}
 
 
 def findings() -> list[Finding]:

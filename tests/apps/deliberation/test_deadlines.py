@@ -30,7 +30,7 @@ def sitting(town):
 
 
 def due(town, kind, days=0):
-    return [task.due for task in tasks.list_open_tasks(town.secretary, now=later(days=days)) if task.kind.name == kind]
+    return [task.due for task in tasks.list_open_tasks(town.secretary, now=later(days=days), only=kind)]
 
 
 def on(days):

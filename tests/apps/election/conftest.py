@@ -3,6 +3,7 @@ from __future__ import annotations
 import pytest
 
 from tests.apps.election.election_setup import Poll
+from tests.prebuilt import prebuilt
 from tests.world import World, build
 
 
@@ -12,12 +13,14 @@ def world(db: None) -> World:
 
 
 @pytest.fixture
+@prebuilt
 def hall(world: World) -> Poll:
     """Forty-one representatives have signed in; nobody stands yet."""
     return Poll(world.committee, by=world.clerk).representatives()
 
 
 @pytest.fixture
+@prebuilt
 def town(world: World) -> Poll:
     """Twelve voters are on a list that hangs."""
     return Poll(world.committee, "residents", by=world.clerk).register()

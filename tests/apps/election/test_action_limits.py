@@ -113,11 +113,7 @@ def test_the_next_deadline_is_a_task_from_two_weeks_before(world):
     Poll(world.committee, "residents", days=40)  # the list is due on 9 January
 
     def due(day):
-        return [
-            str(task.due)
-            for task in tasks.list_open_tasks(world.clerk, now=moment(day))
-            if task.kind.name == "election.next"
-        ]
+        return [str(task.due) for task in tasks.list_open_tasks(world.clerk, now=moment(day), only="election.next")]
 
     assert (due("2026-12-25"), due("2026-12-26")) == ([], ["2027-01-09"])
 

@@ -70,9 +70,8 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     matter = Matter.objects.get()  # not the loser's promise, nor one without a day
     assert (matter.title, matter.holder, matter.commitments.get().due_on) == ("装扶手", world.committee, due)
     assert Pledge.objects.exclude(number="").get().number == matter.thread.number
-    assert [
-        task.due for task in tasks.list_open_tasks(world.clerk, now=hall.now) if task.kind.name == "election.next"
-    ] == [hall.today + timedelta(days=10)]
+    next_steps = tasks.list_open_tasks(world.clerk, now=hall.now, only="election.next")
+    assert [task.due for task in next_steps] == [hall.today + timedelta(days=10)]
     results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
     (piece,) = (

@@ -21,6 +21,7 @@ from mulin.engines import typeset
 from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
+from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_rows
 
@@ -160,6 +161,7 @@ def test_the_community_says_who_holds_which_office(hall):
 
 
 @pytest.fixture
+@prebuilt
 def counting_town(world):
     poll = Poll(world.committee, "residents").register(hung=21)
     poll.seven().nominate("𠮷安", note="东院")

@@ -12,10 +12,10 @@ from mulin.apps.governance.actions import appraisals
 from mulin.apps.governance.models import Rating
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
-from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import Sitting, person, serve, supervisor
 from tests.core.street_setup import NOW, TODAY, client, later, viewer
+from tests.open_tasks import list_tasks_starting_with
 
 UNFIT, HALF_UNFIT = (2, 0, 4), (3, 0, 3)
 
@@ -29,7 +29,7 @@ def rate(sitting, votes, **more):
 
 
 def due(by, now=NOW):
-    tasks = [one for one in records_tasks.list_open_tasks(by, now=now) if one.kind.name.startswith("governance.")]
+    tasks = list_tasks_starting_with("governance.", by, now=now)
     return {one.kind.name.removeprefix("governance."): one.due for one in tasks}
 
 

@@ -21,9 +21,11 @@ from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import ACTING, herself, person, serve
 from tests.core.street_setup import NOW, client, group, later, viewer
+from tests.prebuilt import prebuilt
 
 
 @pytest.fixture
+@prebuilt
 def people(town):
     """Twenty-one adults behind eleven doors: three adults or two households are a tenth."""
     return [
@@ -43,7 +45,7 @@ def missing():
 
 
 def waits(town):
-    return any(task.kind.name == "governance.demanded" for task in tasks.list_open_tasks(town.secretary, now=NOW))
+    return bool(tasks.list_open_tasks(town.secretary, now=NOW, only="governance.demanded"))
 
 
 def test_enough_signatures_bring_a_meeting_that_cancelling_does_not_remove(town, people):

@@ -56,9 +56,7 @@ def drafted(how, answer="private"):
 
 
 def due(how):
-    return [
-        task.due for task in records_tasks.list_open_tasks(how["by"], now=NOW) if task.kind.name == "mediation.next"
-    ]
+    return [task.due for task in records_tasks.list_open_tasks(how["by"], now=NOW, only="mediation.next")]
 
 
 def test_the_file_closes_only_after_each_party_has_a_copy(how, wang):

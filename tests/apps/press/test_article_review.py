@@ -12,22 +12,18 @@ from mulin.apps.press.models import Article
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.issue_composition import PieceEdit
 from mulin.core.gate import Viewer
-from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.press import test_issues as paper
 from tests.apps.press.test_articles import SAID, begun, out, wrong
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, later, photo
 
 TODAY = [("press.unreviewed", to_local_date(NOON))]
 
 
 def tasks(viewer: Viewer) -> list[tuple[str, date]]:
-    return [
-        (task.kind.name, task.due)
-        for task in records_tasks.list_open_tasks(viewer, now=NOON)
-        if task.kind.name.startswith("press.")
-    ]
+    return [(task.kind.name, task.due) for task in list_tasks_starting_with("press.", viewer, now=NOON)]
 
 
 def other(world: World) -> Viewer:

@@ -38,7 +38,7 @@ def draft(world: World, voice: str) -> Article:
 
 
 def asked(world: World) -> bool:
-    return "press.praise" in {task.kind.name for task in tasks.list_open_tasks(world.worker, now=NOON)}
+    return bool(tasks.list_open_tasks(world.worker, now=NOON, only="press.praise"))
 
 
 def test_only_her_yes_to_this_article_lets_it_out(world: World, draft: Article) -> None:

@@ -37,9 +37,10 @@ def test_a_returned_sheet_waits_for_its_author_until_it_is_submitted_again():
         return client.post(new, {"subject": subject, "year": 2026, **dict.fromkeys(QUESTIONS["impact"], "查过了")}).url
 
     def returned_to_author():
-        tasks = records_tasks.list_open_tasks(author.get(new).wsgi_request.viewer, now=timezone.now())
+        viewer = author.get(new).wsgi_request.viewer
+        tasks = records_tasks.list_open_tasks(viewer, now=timezone.now(), only="privacy.sheet")
         returned = set(Sheet.objects.filter(approved=False).values_list("subject", flat=True))
-        return {task.text for task in tasks if task.kind.name == "privacy.sheet"} & returned
+        return {task.text for task in tasks} & returned
 
     def prefilled(client, address):
         return client.get(address).context["form"].initial.get("subject")

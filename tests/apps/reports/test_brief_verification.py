@@ -15,6 +15,7 @@ from mulin.core.records import checks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.reports.briefs import ASKING, a_matter, deputy, published
+from tests.prebuilt import prebuilt
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -26,6 +27,7 @@ def found() -> list[tuple[str, str]]:
 
 
 @pytest.fixture
+@prebuilt
 def one(world: World) -> Brief:
     row, _numbers = published(world)
     assert not found()

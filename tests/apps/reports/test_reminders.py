@@ -17,17 +17,17 @@ from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.month import Month
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.reports.briefs import a_matter, delivered
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
 
 
 def tasks(viewer: Viewer, days: int) -> list[tuple[str, date]]:
-    waiting = records_tasks.list_open_tasks(viewer, now=later(days=days))
-    return [(task.kind.name, task.due) for task in waiting if task.kind.name.startswith(("voice.urged", "voice.watch"))]
+    waiting = list_tasks_starting_with(("voice.urged", "voice.watch"), viewer, now=later(days=days))
+    return [(task.kind.name, task.due) for task in waiting]
 
 
 def asked(world: World, days: int = 1) -> dict[str, Any]:

@@ -21,6 +21,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks, tasks
 from tests.boundary_values import day, moment
+from tests.prebuilt import prebuilt
 from tests.world import World, build
 
 DAY = timedelta(days=1)
@@ -123,6 +124,7 @@ class Town:
         return [str(task.due) for task in tasks.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
 
 
+@prebuilt
 def town() -> Town:
     world, now = build(), timezone.now()
     team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)

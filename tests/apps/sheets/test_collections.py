@@ -9,11 +9,11 @@ from django.utils import timezone
 
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.core.people.models import Handover, Mark
-from mulin.core.records import tasks
 from mulin.core.records.days import to_local_date
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
 from tests.apps.sheets.test_count_tables import BY_COMMUNITY, GH, HB, JUNE, QS
 from tests.browsers import signed_in
+from tests.open_tasks import list_tasks_starting_with
 
 ALONE = build_sheet("独居老人名单", "序号 社区 姓名 经办人", note=JUNE)
 
@@ -34,11 +34,7 @@ def start(desk: Desk, path: str) -> None:
 
 
 def list_tasks(viewer) -> list[str]:
-    return [
-        task.kind.name
-        for task in tasks.list_open_tasks(viewer, now=timezone.now())
-        if task.kind.name.startswith("sheets")
-    ]
+    return [task.kind.name for task in list_tasks_starting_with("sheets", viewer, now=timezone.now())]
 
 
 def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):

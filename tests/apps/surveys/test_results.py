@@ -19,10 +19,12 @@ from mulin.apps.surveys.rules.results import CountedAnswer
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
+from tests.prebuilt import prebuilt
 from tests.world import World, later
 
 
 @pytest.fixture
+@prebuilt
 def done(world: World) -> Survey:
     return surveys.finished(world.street, world.clerk, 60)
 

@@ -17,7 +17,7 @@ from tests.world import World, later
 
 
 def to_publish(world: World) -> bool:
-    return any(task.kind.name == "voice.survey" for task in tasks.list_open_tasks(world.clerk, now=later(days=6)))
+    return bool(tasks.list_open_tasks(world.clerk, now=later(days=6), only="voice.survey"))
 
 
 def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:

@@ -9,10 +9,10 @@ import pytest
 from mulin.apps.voice.actions import matters, unit_actions
 from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.core.gate import Viewer
-from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.boundary_values import moment
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -24,8 +24,8 @@ def number(world: World) -> str:
 
 
 def tasks(viewer: Viewer, days: int) -> dict[str, date]:
-    found = records_tasks.list_open_tasks(viewer, now=later(days=days))
-    return {task.kind.name: task.due for task in found if task.kind.name.startswith("voice.")}
+    found = list_tasks_starting_with("voice.", viewer, now=later(days=days))
+    return {task.kind.name: task.due for task in found}
 
 
 def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:

@@ -26,6 +26,7 @@ from mulin.core.records import tasks
 from tests import sounds
 from tests.apps.voice.intake_channels import DOORS, Door, OfficialAccount, Program
 from tests.browsers import signed_in
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World
 
 GAS = "12幢楼道里煤气味很重，快来人"
@@ -61,8 +62,7 @@ def judge(number: str, comment: str) -> None:
 
 
 def list_tasks(viewer: Viewer) -> list[str]:
-    open_tasks = tasks.list_open_tasks(viewer, now=timezone.now())
-    return [task.kind.name for task in open_tasks if task.kind.name.startswith("voice.")]
+    return [task.kind.name for task in list_tasks_starting_with("voice.", viewer, now=timezone.now())]
 
 
 def say_online(world: World, browser: Client, words: str, **fields: str) -> tuple[str, str]:

@@ -18,6 +18,7 @@ from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.days import to_local_date
+from tests.prebuilt import prebuilt
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai
 LONG_AGO = date(2020, 1, 1)  # the pages ask the real clock
@@ -72,6 +73,7 @@ def now() -> datetime:
 
 
 @pytest.fixture
+@prebuilt
 def town(db: None) -> Town:
     street = place(Kind.STREET, "BG", "柏果街道")
     here, there = (place(Kind.COMMUNITY, code, name, street) for code, name in (("GH", "桂花社区"), ("YX", "银杏社区")))

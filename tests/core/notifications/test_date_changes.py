@@ -225,8 +225,8 @@ def test_the_end_of_a_pause_does_not_swallow_the_cancelled_visit(world: World) -
 
 def test_who_cannot_be_reached_becomes_a_task(world: World) -> None:
     def tasks() -> set[str]:
-        found = records_tasks.list_open_tasks(world.worker, now=at(13))
-        return {task.person.replace("-", "") for task in found if task.kind.name == "notifications.unreachable"}
+        found = records_tasks.list_open_tasks(world.worker, now=at(13), only="notifications.unreachable")
+        return {task.person.replace("-", "") for task in found}
 
     Person.objects.filter(pk=world.li.pk).update(phone="", place=world.gh, place_path=world.gh.path, household=None)
     drafts = [

@@ -14,6 +14,7 @@ from mulin.core.people.models import Consent, Mark, MarkKind, Person
 from mulin.core.places import grids
 from mulin.core.refusals import Refusal
 from tests.grids import build_grids
+from tests.prebuilt import prebuilt
 from tests.queries import statements
 from tests.sample_residents import DAY, Roll, build_roll
 from tests.world import NOON, World, build
@@ -23,6 +24,7 @@ STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
 
 
 @pytest.fixture
+@prebuilt
 def world() -> World:
     made = build()
     Person.objects.all().delete()

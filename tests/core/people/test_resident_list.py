@@ -15,6 +15,7 @@ from mulin.core.people.models import Person
 from mulin.core.records.days import to_local_date
 from tests.core.street_setup import client
 from tests.grids import build_grids
+from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
@@ -24,6 +25,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
+@prebuilt
 def world() -> World:
     made = build()
     Person.objects.all().delete()

@@ -10,6 +10,7 @@ from mulin.core.places import address, queries
 from mulin.core.places.actions import format_door_name, get_or_create_door
 from mulin.core.places.models import Kind, Place
 from tests.core.street_setup import NOW, build, place
+from tests.prebuilt import prebuilt
 
 WIDE = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
 NUMBER = st.integers(1, 99999).map(str)
@@ -30,6 +31,7 @@ def test_every_name_of_a_door_is_read_back(building, what, unit, number):
 
 
 @pytest.fixture
+@prebuilt
 def town(db):
     town = build()
     for code, name, english in (("A", "桂花南院", "South Yard"), ("B", "桂花北院", "North Yard")):

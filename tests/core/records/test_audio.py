@@ -62,6 +62,7 @@ def test_what_is_too_long_silent_or_no_sound_is_named(tools: str) -> None:
 
 
 @pytest.mark.full
+@pytest.mark.once
 @pytest.mark.parametrize("name", FORMATS)
 def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     options, content_type = FORMATS[name]
@@ -85,6 +86,7 @@ def test_each_format_is_measured_and_converted(name: str, tmp_path: Path, monkey
 
 
 @pytest.mark.full
+@pytest.mark.once
 def test_compressed_silence_and_a_film_without_sound(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     assert find_refusal(encode(tmp_path, "anullsrc=d=2", FORMATS["chrome"][0])) == "录音里没有声音"
     film = encode(tmp_path, "color=s=32x32:d=1", "-f mp4")

@@ -24,6 +24,7 @@ from mulin.project.imports.plan import ImportPlan
 from mulin.project.spreadsheet import read_spreadsheet
 from mulin.project.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import NOW, TODAY, Street, build, client, group, place
+from tests.prebuilt import prebuilt
 
 pytestmark = pytest.mark.django_db
 LATER = (TODAY + timedelta(days=90)).isoformat()
@@ -63,6 +64,7 @@ def rows_of(data: bytes) -> list[tuple[object, ...]]:
 
 
 @pytest.fixture
+@prebuilt
 def town() -> Street:
     """Two estates with a building 5 each, and somebody on every list."""
     made = build()

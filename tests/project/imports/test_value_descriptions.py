@@ -19,6 +19,7 @@ from mulin.project.imports.remembered_choices import RememberedChoices
 from mulin.project.imports.value_descriptions import build_parsed_preview
 from mulin.project.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
+from tests.prebuilt import prebuilt
 from tests.project.spreadsheet.files import xlsx
 from tests.world import build
 
@@ -83,6 +84,7 @@ NOTES = ("", "注：金额单位为万元", "单位：平方米", "合计,9")
 
 
 @pytest.fixture
+@prebuilt
 def village(db):
     build()
     return Village()

@@ -1,0 +1,171 @@
+"""Test data that is built once and then written again from the recorded SQL, which is several times faster.
+
+`@prebuilt` is for a function or fixture that only writes rows and media files, and whose result can be pickled. Its
+arguments must be plain values or the results of other prebuilt functions. A recording is replayed only into the same
+rows, in a transaction and in the same minute of the clock; otherwise the function simply runs. The time bank's ledger
+writes past Django's cursor, so its rows cannot be recorded.
+"""
+
+from __future__ import annotations
+
+import pickle
+from collections.abc import Callable, Hashable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from functools import wraps
+from pathlib import Path
+from typing import Any, NamedTuple, ParamSpec, TypeVar
+
+from django.conf import settings
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.utils import timezone
+
+Arguments = ParamSpec("Arguments")
+Result = TypeVar("Result")
+
+SET_SEQUENCES = """
+    SELECT name, nextval(name), setval(name, next, false) FROM unnest(%s::text[], %s::bigint[]) AS wanted (name, next)
+"""
+
+
+class Statement(NamedTuple):
+    sql: str
+    rows_of_params: list[Any]
+
+
+@dataclass
+class Recording:
+    """What one call wrote and returned, and the recordings of the calls that came straight after it."""
+
+    statements: list[Statement] = field(default_factory=list)
+    first_ids: dict[str, int] = field(default_factory=dict)  # by PostgreSQL sequence
+    inserted_tables: set[str] = field(default_factory=set)
+    files: dict[Path, bytes] = field(default_factory=dict)
+    result: bytes = b""
+    following: dict[Hashable, Recording] = field(default_factory=dict)
+
+
+EMPTY_DATABASE = Recording()
+
+
+@dataclass
+class Tracker:
+    """An execute wrapper that knows whether a test's database holds nothing but recorded rows."""
+
+    connection: BaseDatabaseWrapper
+    position: Recording | None  # the last recording in the database; None after any other write
+    recording: Recording | None = None
+
+    def __call__(self, execute: Callable[..., Any], sql: str, params: Any, many: bool, context: Any) -> Any:  # noqa: FBT001
+        if isinstance(sql, str) and sql.startswith(("SELECT", "(SELECT", "BEGIN")):
+            return execute(sql, params, many, context)
+
+        self.position = None
+        if self.recording is None:
+            return execute(sql, params, many, context)
+
+        if many:
+            params = list(params)
+        if self.connection.vendor == "postgresql" and sql.startswith('INSERT INTO "'):
+            self._note_first_id(self.recording, sql.split('"')[1])
+        outcome = execute(sql, params, many, context)
+        self.recording.statements.append(Statement(sql, params if many else [params]))
+        return outcome
+
+    def _note_first_id(self, recording: Recording, table: str) -> None:
+        if table in recording.inserted_tables:
+            return
+        recording.inserted_tables.add(table)
+        with self.connection.connection.cursor() as cursor:
+            for sequence in self.connection.introspection.get_sequences(cursor, table):
+                name = self.connection.ops.quote_name(sequence["name"])
+                cursor.execute("SELECT setval(%s, nextval(%s), false)", [name, name])
+                recording.first_ids[name] = cursor.fetchone()[0]
+
+    def replay(self, recording: Recording) -> None:
+        """Write a recording's rows with the ids they had; PostgreSQL's sequences then count on from where they were."""
+        next_ids = self._set_sequences(recording.first_ids)
+        with self.connection.cursor() as cursor:
+            for statement in recording.statements:
+                for params in statement.rows_of_params:
+                    cursor.execute(statement.sql, params)
+        self._set_sequences(next_ids)
+
+    def _set_sequences(self, next_ids: dict[str, int]) -> dict[str, int]:
+        """Set the next id of each sequence, and return those that it replaces."""
+        if not next_ids:
+            return {}
+        with self.connection.cursor() as cursor:
+            cursor.execute(SET_SEQUENCES.strip(), [list(next_ids), list(next_ids.values())])
+            return {name: replaced for name, replaced, _new in cursor.fetchall()}
+
+
+_trackers: list[Tracker] = []
+
+
+@contextmanager
+def track_writes() -> Iterator[None]:
+    """Allow replays during one test."""
+    connection = connections["default"]
+    tracker = Tracker(connection, EMPTY_DATABASE)
+    _trackers.append(tracker)
+    try:
+        with connection.execute_wrapper(tracker):
+            yield
+    finally:
+        _trackers.pop()
+
+
+def _find_tracker() -> Tracker | None:
+    connection = connections["default"]  # each thread has its own
+    if _trackers and _trackers[-1].connection is connection and connection.in_atomic_block:
+        return _trackers[-1]
+    return None
+
+
+def _read_media_files() -> dict[Path, bytes]:
+    folder = Path(settings.MEDIA_ROOT)
+    return {path.relative_to(folder): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def _write_media_files(files: dict[Path, bytes]) -> None:
+    for name, content in files.items():
+        path = Path(settings.MEDIA_ROOT) / name
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(content)
+
+
+def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
+    """Record what the function writes, and replay that on later calls."""
+
+    @wraps(build)
+    def build_or_replay(*args: Arguments.args, **kwargs: Arguments.kwargs) -> Result:
+        tracker = _find_tracker()
+        if tracker is None or tracker.position is None:
+            return build(*args, **kwargs)
+
+        known = tracker.position.following
+        plain_arguments = [value for value in (*args, *kwargs.values()) if isinstance(value, str | int)]
+        minute = timezone.now().replace(second=0, microsecond=0)
+        key = (build, minute, *plain_arguments)
+        if key in known:
+            tracker.replay(known[key])
+            _write_media_files(known[key].files)
+            tracker.position = known[key]
+            return pickle.loads(known[key].result)  # noqa: S301 - written below
+
+        recording = Recording()
+        tracker.position = None  # a prebuilt function that this one calls becomes part of this recording
+        tracker.recording = recording
+        try:
+            result = build(*args, **kwargs)
+        finally:
+            tracker.recording = None
+        recording.files = _read_media_files()
+        recording.result = pickle.dumps(result)
+        known[key] = recording
+        tracker.position = recording
+        return result
+
+    return build_or_replay
