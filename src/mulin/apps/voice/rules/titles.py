@@ -16,6 +16,7 @@ _THINGS = {
     "路灯": "路灯",
     "电梯": "电梯",
     "扶手": "扶手",
+    "台阶": "台阶",
     "单元门": "单元门|楼道门",
     "门禁": "门禁",
     "道闸": "道闸",
@@ -72,6 +73,7 @@ _TROUBLES = {
     "损坏": "坏|断了|裂|破了|碎了|失灵",
 }
 _WHOLE_PROBLEMS = {"停水": "停水|没水", "停电": "停电", "水压低": "水压[^，。,]{0,3}[低小]", "油烟扰民": "油烟"}
+_LANDMARK = re.compile(f"(?:{'|'.join(_THINGS.values())})(?:口|旁|边上|附近|前面|对面)")  # 单元门口 only says where
 _BUILDING = re.compile(r"(?<![\d-])(\d{1,3}) ?(幢|栋|号楼)")
 _HOME = re.compile(r"(?:住在?|我是|我家在?)[^，。,\d]{0,8}\d{1,3} ?(?:幢|栋|号楼)")
 _SENTENCE_END = re.compile(r"[。！？!?；;\n]")
@@ -93,8 +95,10 @@ def name_problem(words: str) -> str:
 
     >>> name_problem("我是王桂芳，楼道的灯又不亮了"), name_problem("电梯里有只猫"), name_problem("想办低保")
     ('楼道灯不亮', '电梯问题', '')
+    >>> name_problem("二单元门口的台阶碎了一块"), name_problem("凉亭旁边的地砖坏了")
+    ('台阶损坏', '')
     """
-    for sentence in _SENTENCE_END.split(words[:_READ_CHARACTERS]):
+    for sentence in _SENTENCE_END.split(_LANDMARK.sub(" ", words[:_READ_CHARACTERS])):
         first = _find_first(_WHOLE_PROBLEMS | _THINGS, sentence) or _find_first(_PLACES, sentence)
         if first is None:
             continue
