@@ -91,6 +91,18 @@ def test_a_name_goes_from_every_directory_and_comes_back(directories: Directorie
     assert list(checks.run_integrity_checks()) == []
 
 
+def test_a_hidden_telephone_is_not_offered_for_dialling(directories: Directories) -> None:
+    world = directories.town.world
+    contacts_page = directories.addresses[-1]
+    assert 'href="tel:13800001234"' in Client().get(contacts_page).text
+
+    post_words(signed_in("gh-worker", "worker", world.gh), "138 0000 1234", world.gh)
+
+    page = Client().get(contacts_page).text
+    assert "13800001234" not in page
+    assert "tel:〔" not in page
+
+
 def test_a_worker_reaches_only_her_own_community(directories: Directories) -> None:
     world = directories.town.world
     elsewhere = add_shop(f"{NAME}家的米店", world.yx)

@@ -71,6 +71,12 @@ def _list_notices(number: str, content: str) -> list[tuple[Takedown, str]]:
     ]
 
 
+@register.filter
+def is_taken_down(text: object) -> bool:
+    """Return whether words were hidden from a text, such as a telephone number, which then cannot be dialled."""
+    return bool(list_takedown_numbers(str(text)))
+
+
 @register.simple_block_tag(takes_context=True)
 def takedown_notice(context: template.Context, content: SafeString) -> str:
     """Follow the content of a page by what was hidden from it, by which office and why."""
