@@ -171,8 +171,3 @@ def pytest_collection_finish() -> None:
     gc.collect()
     gc.freeze()
     gc.set_threshold(100_000, 20, 100)
-
-
-def pytest_unconfigure() -> None:
-    """Frozen objects are never freed, which nanobind would report as leaks."""
-    gc.unfreeze()

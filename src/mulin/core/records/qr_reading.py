@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Iterable
 
 import zxingcpp
 from PIL import Image
 
 from mulin.core.records.attachments import sanitize_upload
 
-QR = zxingcpp.BarcodeFormats([zxingcpp.BarcodeFormat.QRCode])
+QR = (zxingcpp.BarcodeFormat.QRCode,)  # a `BarcodeFormats` that lives until exit would be reported as a leak
 
 
-def read_qr_codes(photo: bytes, formats: zxingcpp.BarcodeFormats = QR) -> list[str]:
+def read_qr_codes(photo: bytes, formats: Iterable[zxingcpp.BarcodeFormat] = QR) -> list[str]:
     """Return the texts of the QR codes (or other `formats`) on a photo, from top to bottom.
 
     Raises
@@ -24,5 +25,5 @@ def read_qr_codes(photo: bytes, formats: zxingcpp.BarcodeFormats = QR) -> list[s
     if kept.startswith(b"%PDF-"):
         return []
     with Image.open(io.BytesIO(kept)) as image:
-        found = zxingcpp.read_barcodes(image.convert("RGB"), formats=formats)
+        found = zxingcpp.read_barcodes(image.convert("RGB"), formats=zxingcpp.BarcodeFormats(list(formats)))
     return [one.text for one in sorted(found, key=lambda one: one.position.top_left.y)]

@@ -23,7 +23,7 @@ from mulin.core.records import qr_reading
 from mulin.core.refusals import Refusal, require
 
 _Format = zxingcpp.BarcodeFormat
-FORMATS = zxingcpp.BarcodeFormats([_Format.QRCode, _Format.Code128, _Format.Code39, _Format.EAN13, _Format.Codabar])
+FORMATS = (_Format.QRCode, _Format.Code128, _Format.Code39, _Format.EAN13, _Format.Codabar)
 _ONE_SCAN = re.compile(r"[!-~]{6,}")
 is_out = Exists(Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT))
 
