@@ -117,10 +117,10 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
 
 
 @pytest.fixture(autouse=True)
-def _prebuilt_data_is_replayed() -> Iterator[None]:
+def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]:
     from tests.prebuilt import track_writes  # noqa: PLC0415 - settings first
 
-    with track_writes():
+    with track_writes(str(request.path)):
         yield
 
 

@@ -2,13 +2,14 @@
 
 `@prebuilt` is for a function or fixture that only writes rows and media files, and whose result can be pickled. Its
 arguments must be plain values or the results of other prebuilt functions. A recording is replayed only into the same
-rows, in a transaction and in the same minute of the clock; otherwise the function simply runs. The time bank's ledger
-writes past Django's cursor, so its rows cannot be recorded.
+rows, in a transaction, under the same settings and in the same minute of the clock; otherwise the function simply runs.
+The time bank's ledger writes past Django's cursor, so its rows cannot be recorded.
 """
 
 from __future__ import annotations
 
 import pickle
+from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
@@ -20,6 +21,7 @@ from django.conf import settings
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils import timezone
+from django.utils.translation import get_language
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
@@ -46,7 +48,8 @@ class Recording:
     following: dict[Hashable, Recording] = field(default_factory=dict)
 
 
-EMPTY_DATABASE = Recording()
+# By test file, so that what one file patches is never replayed into another.
+_empty_databases: dict[str, Recording] = defaultdict(Recording)
 
 
 @dataclass
@@ -105,10 +108,10 @@ _trackers: list[Tracker] = []
 
 
 @contextmanager
-def track_writes() -> Iterator[None]:
-    """Allow replays during one test."""
+def track_writes(test_file: str) -> Iterator[None]:
+    """Allow replays during one test of a file."""
     connection = connections["default"]
-    tracker = Tracker(connection, EMPTY_DATABASE)
+    tracker = Tracker(connection, _empty_databases[test_file])
     _trackers.append(tracker)
     try:
         with connection.execute_wrapper(tracker):
@@ -122,6 +125,11 @@ def _find_tracker() -> Tracker | None:
     if _trackers and _trackers[-1].connection is connection and connection.in_atomic_block:
         return _trackers[-1]
     return None
+
+
+def _describe_settings() -> str:
+    names = [name for name in dir(settings) if name.startswith(("MULIN_", "SECRET_KEY"))]
+    return repr([get_language(), *(getattr(settings, name) for name in names)])
 
 
 def _read_media_files() -> dict[Path, bytes]:
@@ -148,7 +156,7 @@ def prebuilt(build: Callable[Arguments, Result]) -> Callable[Arguments, Result]:
         known = tracker.position.following
         plain_arguments = [value for value in (*args, *kwargs.values()) if isinstance(value, str | int)]
         minute = timezone.now().replace(second=0, microsecond=0)
-        key = (build, minute, *plain_arguments)
+        key = (build, minute, _describe_settings(), *plain_arguments)
         if key in known:
             tracker.replay(known[key])
             _write_media_files(known[key].files)

@@ -31,7 +31,7 @@ def add_street(calls, time_machine):
 def run_and_undo(steps) -> list[tuple[int, str]]:
     """Run the steps as a test of their own, and return the places that they left."""
     with transaction.atomic():
-        with track_writes():
+        with track_writes(__file__):
             steps()
         places = list(Place.objects.order_by("pk").values_list("pk", "code"))
         transaction.set_rollback(True)
@@ -69,6 +69,15 @@ def test_nothing_is_replayed_after_another_write(add_street, calls) -> None:
 def test_nothing_is_replayed_at_another_time(add_street, calls, time_machine) -> None:
     run_and_undo(lambda: add_street("A"))
     time_machine.shift(60)
+
+    run_and_undo(lambda: add_street("A"))
+
+    assert calls == ["A", "A"]
+
+
+def test_nothing_is_replayed_under_other_settings(add_street, calls, settings) -> None:
+    run_and_undo(lambda: add_street("A"))
+    settings.SECRET_KEY = "another key"
 
     run_and_undo(lambda: add_street("A"))
 
