@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
+from tests.fast_hasher import use_quick_hasher
 from tests.network_guard import watched
 
 if TYPE_CHECKING:
@@ -153,7 +154,7 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
 def _quick_passwords(request: pytest.FixtureRequest, settings: Any) -> None:
     """Quick tests hash passwords and PINs with little work. Full ones may share them with a real server."""
     if not request.node.get_closest_marker("full"):
-        settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+        use_quick_hasher(settings)
 
 
 @pytest.fixture

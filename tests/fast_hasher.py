@@ -1,5 +1,7 @@
 """Passwords hashed with little work, so that tests may try often."""
 
+from typing import Any
+
 from django.contrib.auth.hashers import Argon2PasswordHasher
 
 
@@ -7,3 +9,8 @@ class QuickArgon2(Argon2PasswordHasher):
     """The same algorithm, quick."""
 
     time_cost, memory_cost, parallelism = 1, 8, 1
+
+
+def use_quick_hasher(settings: Any) -> None:
+    """Hash passwords and PINs with little work for the rest of a test; `settings` is the fixture."""
+    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]

@@ -17,6 +17,7 @@ from django.views.decorators.cache import cache_control
 from playwright.sync_api import Browser, BrowserContext, Page, ViewportSize, expect
 from pytest_django.live_server_helper import LiveServer
 
+from tests.fast_hasher import use_quick_hasher
 from tests.pages import samples
 from tests.pages.checks import AXE
 from tests.pages.offline_phone import CONTEXT
@@ -53,7 +54,7 @@ def browser_type_launch_args() -> Iterator[dict[str, object]]:
 
 @pytest.fixture(autouse=True)
 def _quick_passwords(settings: Any) -> None:
-    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    use_quick_hasher(settings)
 
 
 @pytest.fixture(autouse=True)

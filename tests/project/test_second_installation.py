@@ -22,6 +22,7 @@ from django_otp.oath import TOTP
 from mulin.core.jobs.running import run_next_job
 from mulin.project import cli
 from tests.browsers import read_logins_once
+from tests.fast_hasher import use_quick_hasher
 from tests.trust.crawler import Form, Page, shape
 
 # Once: it asks about links and words, and tests/trust walks every page on PostgreSQL.
@@ -202,7 +203,7 @@ def crawl(client: Client) -> Iterator[tuple[str, Page]]:
 def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, settings: Any
 ) -> None:
-    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    use_quick_hasher(settings)
     assert cli.main(["steward", "周敏", "--street", "百果街道", "--code", "BG"]) == 0
     steward = sign_in("steward", capsys.readouterr().out.splitlines()[1].split()[-1])
     switch_everything_on(steward)

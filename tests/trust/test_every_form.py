@@ -21,6 +21,7 @@ from hypothesis import strategies as st
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.portal.errors import SECRET_NAMES
+from tests.fast_hasher import use_quick_hasher
 from tests.pages.samples_voice import NUMBERS
 from tests.project.test_url_access_by_role import ALL, address, admission
 from tests.trust.crawler import SOAK, TYPED, WALK, Cookies, Form, Ground, browser, checksums, filled, send, shape
@@ -30,7 +31,7 @@ pytestmark = [pytest.mark.django_db, WALK]
 
 @pytest.fixture(autouse=True)
 def _quick_passwords(settings: Any) -> None:
-    settings.PASSWORD_HASHERS = ["tests.fast_hasher.QuickArgon2", *settings.PASSWORD_HASHERS[1:]]
+    use_quick_hasher(settings)
 
 
 EXTENSION_B = "𠮷𣑊𠀀"

@@ -25,5 +25,5 @@ def read_qr_codes(photo: bytes, formats: Iterable[zxingcpp.BarcodeFormat] = QR) 
     if kept.startswith(b"%PDF-"):
         return []
     with Image.open(io.BytesIO(kept)) as image:
-        found = zxingcpp.read_barcodes(image.convert("RGB"), formats=zxingcpp.BarcodeFormats(list(formats)))
-    return [one.text for one in sorted(found, key=lambda one: one.position.top_left.y)]
+        barcodes = zxingcpp.read_barcodes(image.convert("RGB"), formats=zxingcpp.BarcodeFormats(list(formats)))
+    return [barcode.text for barcode in sorted(barcodes, key=lambda barcode: barcode.position.top_left.y)]
