@@ -18,6 +18,11 @@ from typing import Any
 
 _TABLES = tomllib.loads(Path(__file__).with_suffix(".toml").read_text(encoding="utf-8"))
 MODULES: dict[str, str] = {f"mulin.{old}": f"mulin.{new}" for old, new in _TABLES["modules"].items()}
+# `from old.package import module` looks for the module under the package's path of today.
+for _old, _new in list(MODULES.items()):
+    _package, _dot, _name = _old.rpartition(".")
+    if _package in MODULES and f"{MODULES[_package]}.{_name}" != _new:
+        MODULES[f"{MODULES[_package]}.{_name}"] = _new
 NAMES: dict[str, dict[str, str]] = {f"mulin.{module}": names for module, names in _TABLES["names"].items()}
 
 

@@ -12,13 +12,12 @@ from django.urls import get_resolver
 
 import mulin
 from mulin.apps.collective.rules import measures
-from mulin.core import parsing
+from mulin.core import parsing, spreadsheet
 from mulin.core.parsing import amounts
 from mulin.core.people import phone
 from mulin.core.places import address
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal
-from mulin.project import spreadsheet
 
 LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place may be long
 NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)

@@ -131,7 +131,7 @@ page("nearby:maps", sign_in=as_office, desk=True)
 page("nearby:maps", query="?do=upload", sign_in=as_office, desk=True)
 page("nearby:map_file", lambda: {"uuid": MapFile.objects.earliest("pk").uuid}, sign_in=as_office, desk=True)
 for name in ("facilities", "buildings"):
-    page(f"imports:{name}_from_map", sign_in=as_worker, desk=True)
+    page(f"nearby:{name}_from_map", sign_in=as_worker, desk=True)
 page("nearby:gaps", lambda: {"need": "clinic"}, sign_in=as_worker, desk=True)
 page("nearby:gap", part("clinic"), sign_in=as_worker, desk=True)
 page("nearby:gap", part("pharmacy"), query="?pace=wheelchair", sign_in=as_worker, desk=True)

@@ -28,6 +28,7 @@ from mulin.core.access.models import Login
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office
+from mulin.core.imports import staging
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.attendance import sign_in_attendee
 from mulin.core.meetings.actions.scheduling import call_meeting, create_meeting
@@ -40,7 +41,6 @@ from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from mulin.engines.text.tokens import index_terms
-from mulin.project.imports import staging
 from tests import world
 
 NAME = "𠮷永𪚥芬"  # Extension B

@@ -10,9 +10,11 @@ import openpyxl
 import pytest
 
 from mulin.apps.voice.models import Voice
+from mulin.core import spreadsheet
 from mulin.core.gate import SYSTEM
 from mulin.core.records import checks
-from mulin.project import cli, message_import, spreadsheet
+from mulin.project import cli
+from mulin.project.import_commands import message_import
 from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]

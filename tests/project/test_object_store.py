@@ -16,13 +16,13 @@ from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.culture.models import Lesson
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
+from mulin.core.imports import staging
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.erasure import erase_person
 from mulin.core.records import attachments, file_checks
 from mulin.core.records.models import Attachment
 from mulin.project.backup import creation, restore_drill
 from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
-from mulin.project.imports import staging
 from mulin.project.moving.files import move_stored_files
 from mulin.project.moving.target import NotMoved
 from mulin.project.serving import peer_checks

@@ -22,8 +22,8 @@ from mulin.project.checking import command as checking
 from mulin.project.demo import command as demo
 from mulin.project.district import command as district
 from mulin.project.django_setup import NotReady, prepare
-from mulin.project.imports import command as list_imports
-from mulin.project.imports import holidays, sheet_options, streets
+from mulin.project.import_commands import command as list_imports
+from mulin.project.import_commands import holidays, sheet_options, streets
 from mulin.project.installing import command as installing
 from mulin.project.moving import command as moving
 from mulin.project.serving import command as serving
@@ -58,9 +58,10 @@ def _run_import_messages_command(args: argparse.Namespace) -> int:
     prepare()
     from django.utils import timezone  # noqa: PLC0415
 
+    from mulin.core import spreadsheet  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
-    from mulin.project import message_import, spreadsheet  # noqa: PLC0415
+    from mulin.project.import_commands import message_import  # noqa: PLC0415
 
     place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
     if place is None:

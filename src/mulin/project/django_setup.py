@@ -7,7 +7,7 @@ import gc
 import os
 from importlib import import_module
 
-from mulin.project.gc_tuning import reduce_garbage_collection
+from mulin.core.gc_tuning import reduce_garbage_collection
 
 # A third of a start would go to these, so they are loaded on first use; `import scipy` does that by itself.
 SLOW_LIBRARIES = ("openpyxl", "scipy.optimize", "scipy.sparse", "scipy.sparse.csgraph", "scipy.spatial")

@@ -156,6 +156,7 @@ INSTALLED_APPS = [
     "mulin.core.notifications",
     "mulin.core.meetings",
     "mulin.core.takedowns",
+    "mulin.core.imports",
     "mulin.apps.voice",
     "mulin.apps.surveys",
     "mulin.apps.diary",
@@ -176,7 +177,6 @@ INSTALLED_APPS = [
     "mulin.apps.reporting",
     "mulin.portal",
     "mulin.project",
-    "mulin.project.imports",
     "mulin.project.checklist",
     "mulin.project.district",
     "django.forms",  # last, so that our templates of fields and widgets win

@@ -18,6 +18,7 @@ from mulin.apps.voice.actions import alarms, deadlines, evaluations
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.db import servers
+from mulin.core.imports import staging
 from mulin.core.jobs import queueing
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import arrangement_checks, delivery
@@ -27,7 +28,6 @@ from mulin.core.records.days import record_missing_daily_checksums, to_local_dat
 from mulin.core.storage import StorageUnavailable
 from mulin.project import nightly
 from mulin.project.district import polling
-from mulin.project.imports import staging
 
 log = logging.getLogger(__name__)
 

@@ -30,7 +30,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.core.people.urls")),
     path("", include("mulin.core.records.urls")),
     path("", include("mulin.core.places.urls")),
-    path("", include("mulin.project.imports.urls")),
+    path("", include("mulin.core.imports.urls")),
     path("", include("mulin.project.checklist.urls")),
     path("", include("mulin.project.upkeep.urls")),
     path("", include("mulin.project.district.urls")),

@@ -8,6 +8,7 @@ import pytest
 
 from mulin.apps.collective import board_text, paper
 from mulin.apps.collective.models import Payout, Portion, Stake
+from mulin.core.parsing import amounts
 
 LEASE = {
     "number": "HT-1",
@@ -68,7 +69,7 @@ def test_a_sum_is_shown_to_the_fen(fen, said):
     [(0, ""), (600_00, "600 平方米（0.9 亩）"), (49_99, "49.99 平方米（0.07 亩）"), (50_00, "50 平方米（0.08 亩）")],
 )
 def test_an_area_is_shown_in_mu_as_well(hundredths, said):
-    assert board_text.format_area(hundredths) == said
+    assert amounts.format_area(hundredths) == said
 
 
 @pytest.mark.parametrize(

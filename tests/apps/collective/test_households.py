@@ -11,13 +11,14 @@ from mulin.apps.collective import board, households, paper
 from mulin.apps.collective.actions import members, payouts, resolutions
 from mulin.apps.collective.models import Payout, Stake
 from mulin.apps.deliberation import actions as floor
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list, prepare_import_draft
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.meetings import actions as meetings
 from mulin.core.people.actions import add_person
 from mulin.core.refusals import Refusal
-from mulin.project.imports import history
-from mulin.project.imports.lists import IMPORT_TYPES, import_list, prepare_import_draft
-from mulin.project.spreadsheet import read_spreadsheet
-from mulin.project.spreadsheet.fields import guess_column_mapping
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.apps.collective.village import acting, day
 
 pytestmark = pytest.mark.usefixtures("_verified")

@@ -7,16 +7,16 @@ from datetime import date
 
 import pytest
 
+from mulin.apps.collective.imports import terms as collective_terms
 from mulin.apps.collective.models import Asset, Contract, Stake
+from mulin.core.imports.models import Import
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
-from mulin.project.imports import collective_terms
-from mulin.project.imports.command import add_list_import_parsers
-from mulin.project.imports.models import Import
+from mulin.project.import_commands.command import add_list_import_parsers
 from tests.apps.collective.village import acting, file
-from tests.project.imports import import_runner
-from tests.project.spreadsheet.files import xlsx
+from tests.core.imports import import_runner
+from tests.core.spreadsheet.files import xlsx
 
 verified = pytest.mark.usefixtures("_verified")
 FORM = "编号,类别,名称,原值\n"

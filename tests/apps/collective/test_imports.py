@@ -7,8 +7,8 @@ import pytest
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.models import Asset, Contract, Stake
 from mulin.core.exports.spreadsheets import build_xlsx
+from mulin.core.imports.undo import undoing
 from mulin.core.people.actions import add_person
-from mulin.project.imports import undoing
 from tests.apps.collective.village import ASSETS, acting, file
 
 pytestmark = pytest.mark.usefixtures("_verified")

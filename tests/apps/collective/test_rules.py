@@ -12,10 +12,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from mulin.apps.collective.imports import terms as collective_terms
 from mulin.apps.collective.rules import apportionment, law, measures, rent
 from mulin.core import parsing
 from mulin.core.refusals import Refusal
-from mulin.project.imports import collective_terms
 
 DAY = timedelta(days=1)
 

@@ -14,6 +14,9 @@ from mulin.apps.collective.models import Contract, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
 from mulin.core.gate import SYSTEM
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import CallDetails
 from mulin.core.meetings.rules import ChannelCount
@@ -22,10 +25,8 @@ from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
-from mulin.project.imports import history
-from mulin.project.imports.lists import IMPORT_TYPES, import_list
-from mulin.project.spreadsheet import read_spreadsheet
-from mulin.project.spreadsheet.fields import guess_column_mapping
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import group
 
 PAPER = b"%PDF-1.4 %%EOF"

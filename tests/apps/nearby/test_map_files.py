@@ -19,11 +19,11 @@ from django.utils import timezone
 
 from mulin.apps.nearby.models import MapFile
 from mulin.core import storage
+from mulin.core.imports import staging
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places import walking_network
 from mulin.core.places.models import Place, Survey
 from mulin.core.records import checks
-from mulin.project.imports import staging
 from tests import street_map
 from tests.browsers import signed_in
 from tests.world import World, build

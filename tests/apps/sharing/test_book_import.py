@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from mulin.apps.sharing.models import Copy, Item
-from mulin.project.imports import history, undoing
-from mulin.project.imports.lists import IMPORT_TYPES, import_list
-from mulin.project.imports.models import Import
-from mulin.project.spreadsheet import read_spreadsheet
-from mulin.project.spreadsheet.fields import guess_column_mapping
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.models import Import
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.undo import undoing
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.apps.sharing.station_setup import Town, sound
-from tests.project.imports import import_runner
+from tests.core.imports import import_runner
 
 LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 《红楼梦》,曹雪芹,1996.12,7-02-000220-X,I242.4/1,0001,

@@ -6,14 +6,16 @@ import pytest
 
 from mulin.apps.sharing import news
 from mulin.apps.sharing.actions import boxes, stocktaking
+from mulin.apps.sharing.imports.columns import BOOKS
 from mulin.apps.sharing.models import Box, Copy
 from mulin.apps.sharing.queries import catalogue
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core.gate import SYSTEM
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.publications.news import NewsPeriod
-from mulin.project.imports.lists import IMPORT_TYPES, import_list
-from mulin.project.spreadsheet import read_spreadsheet
-from mulin.project.spreadsheet.fields import BOOKS, guess_column_mapping
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.apps.sharing.station_setup import Town
 from tests.boundary_values import moment, refusal_of
 

@@ -14,6 +14,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, Membership, Office
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.imports.steps.state_words import is_death_remark
 from mulin.core.notifications.models import Notification
 from mulin.core.people import actions, departures, queries
 from mulin.core.people.models import Delegation, Merge, Person, Vacancy
@@ -21,7 +22,6 @@ from mulin.core.records import checks, tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.portal.community import list_public_phone_contacts
-from mulin.project.imports.state_words import is_death_remark
 from tests.browsers import signed_in
 from tests.world import build
 

@@ -13,6 +13,7 @@ from mulin.core.people.facts import Condition, Selection
 from mulin.core.people.models import Consent, Mark, MarkKind, Person
 from mulin.core.places import grids
 from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet.vocabulary import normalize_heading
 from tests.grids import build_grids
 from tests.prebuilt import prebuilt
 from tests.queries import statements
@@ -75,7 +76,7 @@ def test_a_heading_finds_its_fact(world: World, heading: str, key: str | None) -
 
 
 def test_no_heading_names_two_facts(world: World) -> None:
-    keys = [facts.normalize_column_heading(one) for fact in facts.list_facts(world.clerk) for one in fact.headings]
+    keys = [normalize_heading(one) for fact in facts.list_facts(world.clerk) for one in fact.headings]
     assert sorted(keys) == sorted(set(keys))
 
 

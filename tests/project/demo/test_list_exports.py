@@ -8,11 +8,12 @@ import io
 import pytest
 from django.test import Client
 
+from mulin.apps.voice.imports.columns import VOICES
 from mulin.apps.voice.models import Commitment
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Listed
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.project.demo import build
-from mulin.project.spreadsheet.fields import VOICES, guess_column_mapping
 
 SAVED = {
     "/desk/people/": "姓名",

@@ -15,7 +15,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.records import tasks
 from mulin.core.records.days import ZONE
 from mulin.project.upkeep import alerts
-from tests.project.imports.test_import_pages import client
+from tests.core.imports.test_import_pages import client
 from tests.world import build
 
 NIGHT = datetime(2026, 3, 3, 2, tzinfo=ZONE)

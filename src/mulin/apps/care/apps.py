@@ -38,6 +38,7 @@ class CareConfig(AppConfig):
             visits,
             wrong_person,
         )
+        from mulin.apps.care.imports import import_types  # noqa: PLC0415
         from mulin.apps.care.queries import weekly_visits  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.exports import pdf_response  # noqa: PLC0415
@@ -45,6 +46,7 @@ class CareConfig(AppConfig):
         from mulin.core.people import availability  # noqa: PLC0415
 
         policies.register_policies()
+        import_types.register_imports()
         public_texts.register_public_texts()
         personal_data.register_personal_data()
         merging.register_merging()

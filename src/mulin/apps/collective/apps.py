@@ -16,6 +16,7 @@ class CollectiveConfig(AppConfig):
         """Register the app's hooks, voter roll and event handlers with core."""
         from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks  # noqa: PLC0415
         from mulin.apps.collective.actions import resolutions  # noqa: PLC0415
+        from mulin.apps.collective.imports import import_types  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.meetings.actions import eligibility  # noqa: PLC0415
         from mulin.core.meetings.models import Capacity  # noqa: PLC0415
@@ -27,6 +28,7 @@ class CollectiveConfig(AppConfig):
         tasks.register_tasks()
         personal_data.register_personal_data()
         policies.register_policies()
+        import_types.register_imports()
         eligibility.register_roll_source("stakeholders", Capacity.STAKEHOLDER, resolutions.list_voting_members)
         eligibility.register_household_matcher("collective", households.are_in_same_household)
         events.subscribe(events.ResolutionTookEffect, resolutions.on_resolution_took_effect)

@@ -48,15 +48,6 @@ def format_yuan(fen: int) -> str:
     return _("%(n)s 元") % {"n": f"{'−' if fen < 0 else ''}{abs(fen) // 100:,}.{abs(fen) % 100:02d}"}
 
 
-def format_area(hundredths: int) -> str:
-    """Format an area in square metres and in mu; zero gives an empty string."""
-    facts = {
-        "metres": amounts.format_hundredths(hundredths),
-        "mu": amounts.format_hundredths(rent.divide_half_up(hundredths * 3, 2000)),
-    }
-    return _("%(metres)s 平方米（%(mu)s 亩）") % facts if hundredths else ""
-
-
 def format_shares(hundredths: int) -> str:
     """Format hundredths of a share as a number of shares."""
     return _("%(n)s 股") % {"n": amounts.format_hundredths(hundredths)}
@@ -206,7 +197,7 @@ def build_asset_table(board: BoardData) -> tuple[list[str], list[list[str]]]:
         [
             one["name"],
             kinds[one["kind"]],
-            format_area(one["area"]),
+            amounts.format_area(one["area"]),
             format_yuan(one["fen"]) if one["fen"] else "",
             one["where"],
             _describe_asset_use(one),

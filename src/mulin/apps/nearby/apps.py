@@ -14,8 +14,10 @@ class NearbyConfig(AppConfig):
         """Register the app's policies, personal data, entry texts, news, checks and jobs."""
         from mulin.apps.nearby import checks, entry_text, news, personal_data, policies, public_texts  # noqa: PLC0415
         from mulin.apps.nearby.actions import map_files, siting  # noqa: PLC0415
+        from mulin.apps.nearby.imports import import_types  # noqa: PLC0415
 
         policies.register_policies()
+        import_types.register_imports()
         personal_data.register_personal_data()
         entry_text.register_entry_text()
         news.register_news()

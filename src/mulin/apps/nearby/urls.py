@@ -7,6 +7,7 @@ from django.urls import path
 from mulin.apps.nearby.desk import (
     coverage_report,
     facilities,
+    from_map,
     gaps,
     home_services,
     map_corrections,
@@ -73,4 +74,6 @@ urlpatterns = [
     path("desk/nearby/marks/", map_corrections.list_map_corrections, name="marks"),
     path("desk/nearby/marks/new/<slug:kind>/", map_corrections.start_map_correction, name="mark"),
     path("desk/nearby/marks/<uuid:uuid>/end/", map_corrections.confirm_map_correction_end, name="unmark"),
+    path("desk/nearby/from-map/facilities/", from_map.import_map_facilities, name="facilities_from_map"),
+    path("desk/nearby/from-map/buildings/", from_map.import_building_positions, name="buildings_from_map"),
 ]

@@ -24,6 +24,7 @@ class SharingConfig(AppConfig):
             tasks,
         )
         from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines  # noqa: PLC0415
+        from mulin.apps.sharing.imports import import_types  # noqa: PLC0415
         from mulin.apps.sharing.queries import catalogue, loans  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
@@ -31,6 +32,7 @@ class SharingConfig(AppConfig):
         from mulin.core.places import bookings  # noqa: PLC0415
 
         policies.register_policies()
+        import_types.register_imports()
         public_texts.register_public_texts()
         personal_data.register_personal_data()
         checks.register_checks()

@@ -2,6 +2,7 @@
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate
+from django.utils.translation import gettext_lazy as _
 
 
 class TimebankConfig(AppConfig):
@@ -31,6 +32,7 @@ class TimebankConfig(AppConfig):
         from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted  # noqa: PLC0415
         from mulin.apps.timebank.queries import helps, person_lookup  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
+        from mulin.core.imports.undo import handlers  # noqa: PLC0415
         from mulin.core.notifications import appointments  # noqa: PLC0415
         from mulin.core.people import availability, search  # noqa: PLC0415
 
@@ -56,6 +58,7 @@ class TimebankConfig(AppConfig):
         events.subscribe(events.VisitDenied, objections.on_visit_denied)
         events.subscribe(events.VisitMoved, corrections.on_visit_moved)
         search.register_card_number_lookup(self.label, person_lookup.find_person_id_by_card)
+        handlers.register_in_use_reason("timebank.Holder", _("已经有了爱心储蓄卡"))
         availability.register("timebank", helps.list_helper_busy_periods)
         availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)
         appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)

@@ -44,6 +44,7 @@ class VoiceConfig(AppConfig):
             recordings,
             speakers,
         )
+        from mulin.apps.voice.imports import import_types  # noqa: PLC0415
         from mulin.apps.voice.queries import pre_meeting_input, timeline, voices  # noqa: PLC0415
         from mulin.apps.voice.wechat import media  # noqa: PLC0415
         from mulin.core import events  # noqa: PLC0415
@@ -53,6 +54,7 @@ class VoiceConfig(AppConfig):
         from mulin.core.records import entry_text  # noqa: PLC0415
 
         policies.register_policies()
+        import_types.register_imports()
         group_posts.register_group_posts()
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
         kinds.register(notifying.ASSESSMENT)

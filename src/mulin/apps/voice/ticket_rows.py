@@ -9,6 +9,7 @@ from django.urls import reverse
 from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice import hotline_headings
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
@@ -27,26 +28,16 @@ def _build_ticket_export_column(
 
 
 COLUMNS = (
-    _build_ticket_export_column(
-        "ticket", _("工单号"), "工单编号 工单号 工单流水号 受理编号 受理单号 热线编号 诉求编号 办件编号 流水号 单号"
-    ),
-    _build_ticket_export_column(
-        "heard", _("来电时间"), "受理时间 受理日期 来电时间 来电日期 反映时间 诉求时间 登记时间"
-    ),
+    SourceColumn("ticket", _("工单号"), hotline_headings.TICKETS),
+    SourceColumn("heard", _("来电时间"), (*hotline_headings.TIMES, *hotline_headings.DAYS)),
     _build_ticket_export_column("handed", _("交办时间"), "交办时间 交办日期 派单时间 派发时间 转办时间 接收时间"),
-    _build_ticket_export_column(
-        "due", _("热线时限"), "办理期限 办理时限 办结期限 办结时限 回复期限 反馈期限 截止时间 截止日期 要求完成时间"
-    ),
-    _build_ticket_export_column(
-        "words", _("诉求内容"), "诉求内容 反映内容 来电内容 工单内容 问题描述 反映问题 主要内容 诉求事项 投诉内容"
-    ),
-    _build_ticket_export_column(
-        "caller", _("来电人"), "来电人 诉求人 反映人 市民姓名 来电人姓名 诉求人姓名", optional=True, private=True
-    ),
+    SourceColumn("due", _("热线时限"), hotline_headings.DEADLINES),
+    SourceColumn("words", _("诉求内容"), hotline_headings.WORDS),
+    SourceColumn("caller", _("来电人"), hotline_headings.CALLERS, optional=True, private=True),
     _build_ticket_export_column("confidential", _("是否保密"), "是否保密 保密"),
     _build_ticket_export_column("community", _("社区"), "社区 所属社区 所在社区 责任社区"),
-    _build_ticket_export_column("where", _("位置"), "事发地址 事发地点 诉求地址 问题地址", optional=True),
-    _build_ticket_export_column("category", _("类别"), "问题类别 诉求类别 问题分类 类别", optional=True),
+    SourceColumn("where", _("位置"), hotline_headings.SPOTS, optional=True),
+    SourceColumn("category", _("类别"), hotline_headings.CATEGORIES, optional=True),
     _build_ticket_export_column("unit", _("承办单位"), "承办单位 承办部门 办理单位 责任单位 处置单位", optional=True),
     _build_ticket_export_column("handler", _("经办人"), "经办人 承办人 办理人 处理人"),
     _build_ticket_export_column("state", _("状态"), "办理状态 工单状态 办理进度 状态"),

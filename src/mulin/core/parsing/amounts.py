@@ -111,3 +111,12 @@ def format_hundredths(hundredths: int) -> str:
 def format_amount(hundredths: int, unit: str = "") -> str:
     """Format hundredths as a number with its unit, yuan by default."""
     return f"{format_hundredths(hundredths)} {unit}" if unit else _("%(n)s 元") % {"n": format_hundredths(hundredths)}
+
+
+def format_area(hundredths: int) -> str:
+    """Format hundredths of a square metre in square metres and in mu; zero gives an empty string."""
+    if not hundredths:
+        return ""
+    hundredths_of_mu = (hundredths * 3 + 1000) // 2000  # rounded half up; 3 mu are 2,000 square metres
+    figures = {"metres": format_hundredths(hundredths), "mu": format_hundredths(hundredths_of_mu)}
+    return _("%(metres)s 平方米（%(mu)s 亩）") % figures

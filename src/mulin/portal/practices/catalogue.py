@@ -142,7 +142,7 @@ PRACTICES = (
         pgettext_lazy("menu", "十分钟生活圈"),
         _("告诉居民附近哪里能办事、买药、吃饭。"),
         _("准备好设施的清单；算步行时间还要地图。"),
-        "nearby: imports:facilities imports:buildings_from_map search.errands search.places search.coming",
+        "nearby: imports:facilities search.errands search.places search.coming",
     ),
     _build_switchable_feature(
         "activities",

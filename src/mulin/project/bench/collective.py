@@ -52,8 +52,8 @@ def bench_money_apportionment(sums: int) -> Iterator[Figure]:
 def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
     """Import the asset and contract XLSX files into the database, including the data for an undo."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.project.imports import history, lists  # noqa: PLC0415
-    from mulin.project.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
+    from mulin.core.imports import history, lists  # noqa: PLC0415
+    from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
 
     for code, data in files:
         kind, sheet = lists.IMPORT_TYPES[code], read_spreadsheet(data)

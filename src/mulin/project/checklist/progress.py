@@ -8,6 +8,7 @@ from django.conf import settings
 from django.http import Http404
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.translation import gettext as _
 
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -15,6 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.days import to_local_date
+from mulin.core.workbench import Link
 from mulin.project.checklist.models import Setup
 from mulin.project.checklist.steps import list_setup_steps
 
@@ -62,3 +64,10 @@ def choose_landing_page(login: Login) -> str:
         end_installation_setup(now)
         return ""
     return reverse("checklist:steps")
+
+
+def find_checklist_link(viewer: Viewer) -> Link | None:
+    """Return the link back to the checklist for an administrator who is still setting up."""
+    if may_manage_street(viewer) and is_setup_in_progress():
+        return Link(_("回到开通清单"), reverse("checklist:steps"))
+    return None

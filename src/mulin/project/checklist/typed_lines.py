@@ -9,6 +9,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.street.logins import UNIT, get_role_labels, is_role_name
 from mulin.core.parsing import normalize_input
 from mulin.core.places.codes import suggest_place_code
 from mulin.core.places.models import Kind, Place
@@ -16,8 +18,6 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal
 from mulin.project.checklist.steps import list_places_missing_unit
-from mulin.project.imports.logins import UNIT, get_role_labels, is_role_name
-from mulin.project.imports.place_index import PlaceIndex
 
 Cells = dict[str, str]  # by the codes of the list's fields
 

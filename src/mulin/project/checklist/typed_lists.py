@@ -19,8 +19,13 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.plan import ImportPlan
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
 from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 from mulin.project.checklist.pages import (
@@ -32,10 +37,6 @@ from mulin.project.checklist.pages import (
 )
 from mulin.project.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 from mulin.project.checklist.typed_lines import Cells, SetupLineParser
-from mulin.project.imports import history
-from mulin.project.imports.lists import IMPORT_TYPES, ImportType, import_list
-from mulin.project.imports.plan import ImportPlan
-from mulin.project.spreadsheet import Sheet, SheetCell, SheetRow
 
 MAX_TEXT_LENGTH = 20_000
 MAX_LINES = 300

@@ -15,11 +15,11 @@ from django.conf import settings
 from django.core.management import call_command
 from django.db import connection, connections
 
+from mulin.core import gc_tuning
 from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
 from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
-from mulin.project import gc_tuning
 from mulin.project.demo import (
     articles,
     diaries,

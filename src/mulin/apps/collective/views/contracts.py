@@ -19,6 +19,7 @@ from mulin.apps.collective.rules import rent
 from mulin.apps.collective.views import desk_components
 from mulin.apps.collective.views.decisions import build_meeting_decision_context, get_next_approval_step
 from mulin.core import gate
+from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyReversalForm
@@ -217,7 +218,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         "contract": row,
         "books": row.books,
         "said": board_text.build_lease_description(plain),
-        "area": board_text.format_area(row.area),
+        "area": amounts.format_area(row.area),
         "beside": [(one, near[one.pk]) for one in sorted(beside, key=lambda one: near[one.pk])],
         **build_meeting_decision_context(row.thread, waiting),
         "earlier": board_text.describe_untracked_rent(plain) if row.earns else "",

@@ -21,7 +21,9 @@ from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Fact, Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.attachments import BadFile
-from mulin.engines.workbook import BadWorkbookError, Document, Layout, Workbook, read_form
+from mulin.core.spreadsheet import ALL_BYTES, BadTable, SheetRow, read_all_sheets
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+from mulin.engines.workbook import BadWorkbookError, Document, Layout, read_form
 
 FILL_PERMISSION = "people.edit"
 MOBILE_DIGITS = 11
@@ -45,7 +47,7 @@ _PERSONAL_NUMBER = re.compile(r"(?<![\d.])(?:\d{6}(?:19|20)\d{9}[\dXx]|\d{6}\*{4
 
 def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | Document:
     """Parse the layout of an Excel or Word form; raise `BadFile` if it cannot be filled."""
-    headings = {facts.normalize_column_heading(one) for fact in facts.list_facts(viewer) for one in fact.headings}
+    headings = {normalize_heading(one) for fact in facts.list_facts(viewer) for one in fact.headings}
     headings |= {
         one for source in row_sources.list_row_sources(viewer) for part in source.columns for one in part.headings
     }
@@ -56,7 +58,7 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
             head_rows=(setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None,
             example_rows=None if setup.example_rows is None else tuple(setup.example_rows),
             kind=cast("Any", setup.kind or None),
-            knows=lambda heading: facts.normalize_column_heading(heading) in headings,
+            knows=lambda heading: normalize_heading(heading) in headings,
         )
     except BadWorkbookError as error:
         raise BadFile(str(REFUSALS[error.reason])) from error
@@ -89,14 +91,22 @@ def may_contain_personal_data(data: bytes, form: Layout | Document) -> bool:
 
 
 def _has_names_on_other_worksheets(data: bytes, form: Layout | Document) -> bool:
-    """Return whether another worksheet, even a hidden one, has entries under a name heading."""
-    for sheet in Workbook(data).sheets:
-        names: set[int] = set()
-        for row in sorted(sheet.cells) if sheet.name != form.sheet else ():
-            texts = {column: "".join(str(sheet.read_raw(row, column) or "").split()) for column in sheet.cells[row]}
-            if any(texts.get(column) for column in names):
-                return True
-            names |= {column for column, text in texts.items() if text.endswith("姓名")}
+    """Return whether another worksheet, even a hidden one, has entries under a name heading or cannot be read."""
+    try:
+        sheets = read_all_sheets(data, most_bytes=ALL_BYTES)
+        return any(_has_entries_under_name_heading(lines) for name, lines in sheets if name != form.sheet)
+    except BadTable:
+        return True
+
+
+def _has_entries_under_name_heading(lines: list[SheetRow]) -> bool:
+    name_columns: set[int] = set()
+    for line in lines:
+        # A formula that was never computed reads as its own text, and names nobody.
+        texts = {column: cell.text for column, cell in enumerate(line.cells) if not cell.text.startswith("=")}
+        if any(texts.get(column) for column in name_columns):
+            return True
+        name_columns |= {column for column, text in texts.items() if "".join(text.split()).endswith("姓名")}
     return False
 
 

@@ -15,7 +15,6 @@ from mulin.core.people.facts.catalogue import (
     find_fact_by_heading,
     get_facts,
     list_facts,
-    normalize_column_heading,
     register,
     register_fact_source,
 )
@@ -49,7 +48,6 @@ __all__ = [
     "list_facts",
     "load_fact_values",
     "load_household_values",
-    "normalize_column_heading",
     "register",
     "register_builtin_facts",
     "register_fact_source",

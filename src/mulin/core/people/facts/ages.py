@@ -24,6 +24,7 @@ from mulin.core.people.facts.catalogue import (
 )
 from mulin.core.people.facts.criteria import build_range_criterion, parse_date_range, parse_number_range
 from mulin.core.people.models import Person
+from mulin.core.spreadsheet import vocabulary
 
 OLDEST = 200
 BANDS = {"0": (0, 17), "18": (18, 59), "60": (60, 69), "70": (70, 79), "80": (80, None)}
@@ -104,7 +105,7 @@ FACTS = (
         "birth_date",
         gettext_lazy("出生日期"),
         FactType.DAY,
-        ("出生日期", "出生年月", "出生年月日", "出生时间", "出生", "生日"),
+        vocabulary.BIRTH_DATE,
         lambda reading: {one.pk: one.birth_date for one in reading.people},
         build_range_criterion("birth_date", parse_date_range),
     ),
@@ -112,7 +113,7 @@ FACTS = (
         "birth_year",
         gettext_lazy("出生年份"),
         FactType.NUMBER,
-        ("出生年份", "出生年", "生年"),
+        vocabulary.BIRTH_YEAR,
         lambda reading: {one.pk: one.birth_year for one in reading.people},
         build_range_criterion("birth_year"),
         read=parsing.parse_birth_year,

@@ -22,6 +22,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
+from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.core.workbench.action_pages import Text
 
 Value = str | int | bool | date | None  # None is unknown: neither no nor nought
@@ -34,7 +35,6 @@ _SAID_UNKNOWN = frozenset(("", "-", "--", "—", "——", "/", "\\", "不详", 
 _SAID_YES = frozenset(("是", "有", "√", "✓", "✔", "☑", "y", "yes", "true", "1"))
 _SAID_NO = frozenset(("否", "无", "不是", "没有", "×", "n", "no", "false", "0"))
 _CODE = re.compile(r"^\d+[-—_:、]?(?=\D)")  # 01-户主
-_HINT = re.compile(r"\([^()]*\)|[*★※:]")
 
 
 class FactType(StrEnum):
@@ -171,7 +171,7 @@ class Fact:
 
     def _parse_yes_no(self, text: str) -> bool:
         word = _CODE.sub("", build_name_key(text))
-        if word in _SAID_YES or word in map(normalize_column_heading, self.headings):
+        if word in _SAID_YES or word in map(normalize_heading, self.headings):
             return True
         if word in _SAID_NO:
             return False
@@ -234,16 +234,7 @@ def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
     return {key: known[key] for key in wanted if key in known}
 
 
-def normalize_column_heading(heading: str) -> str:
-    """Normalise a column heading for comparison: drop blanks, stars and bracketed text.
-
-    >>> [normalize_column_heading(heading) for heading in ("姓  名", "*出生日期 (YYYYMMDD)", "现住址（社区填）")]
-    ['姓名', '出生日期', '现住址']
-    """
-    return _HINT.sub("", build_name_key(heading))
-
-
 def find_fact_by_heading(heading: str, catalogue: Iterable[Fact]) -> Fact | None:
     """Return the resident attribute with exactly this column heading, or None; the caller decides whose it is."""
-    key = normalize_column_heading(heading)
-    return next((fact for fact in catalogue if key and key in map(normalize_column_heading, fact.headings)), None)
+    key = normalize_heading(heading)
+    return next((fact for fact in catalogue if key and key in map(normalize_heading, fact.headings)), None)

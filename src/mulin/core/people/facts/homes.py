@@ -14,6 +14,7 @@ from mulin.core.places import grids
 from mulin.core.places.models import GridPlace, Kind, Place
 from mulin.core.places.queries import COMMUNITIES, list_path_prefixes
 from mulin.core.places.table import COMPOUNDS
+from mulin.core.spreadsheet import vocabulary
 
 
 def _load_place_names(reading: FactContext) -> dict[int, dict[str, str]]:
@@ -97,22 +98,14 @@ def _build_lives_in_grid_condition(value: str, _reading: FactContext) -> Conditi
     return ConditionMatch(grids.build_within_grid_condition(value), Q(pk__in=vague.values("pk")))
 
 
-_ADDRESS = (
-    "家庭住址", "住址", "现住址", "现居住地址", "现住地址", "居住地址", "家庭地址", "详细地址", "地址", "现住地详址",
-    "现居住地", "现住地", "居住地", "常住地址", "常住地", "实际居住地址", "实际居住地", "实际住址", "联系地址", "门牌",
-    "详细住址", "现居住详细地址", "家庭详细地址", "家庭详细住址", "居住地详址", "现居地址", "楼栋房号",
-)  # fmt: skip
-_COMMUNITY = (
-    "社区", "所在社区", "所属社区", "村", "村居", "社区名称", "所在村", "所属村", "行政村", "居委会", "村委会",
-    "所在村居", "所属村居", "社区或村", "社区/村", "村/社区", "村社区", "村居名称",
-)  # fmt: skip
+_ADDRESS = (*vocabulary.ADDRESS, *vocabulary.RESIDENCE, "联系地址", "门牌")
 FACTS = (
     Fact("address", gettext_lazy("现住址"), FactType.TEXT, _ADDRESS, _load_addresses, of_household=True),
     Fact(
         "street",
         gettext_lazy("街道"),
         FactType.TEXT,
-        ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道", "乡镇/街道"),
+        ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道"),
         _build_place_name_loader(Kind.STREET),
         of_household=True,
     ),
@@ -120,7 +113,7 @@ FACTS = (
         "community",
         gettext_lazy("社区"),
         FactType.TEXT,
-        _COMMUNITY,
+        vocabulary.COMMUNITY,
         _build_place_name_loader(*COMMUNITIES),
         _build_home_place_filter(*COMMUNITIES),
         of_household=True,
@@ -138,7 +131,7 @@ FACTS = (
         "compound",
         gettext_lazy("小区或自然村"),
         FactType.TEXT,
-        ("小区", "小区名称", "所在小区", "所属小区", "居住小区", "自然村"),
+        vocabulary.COMPOUND,
         _build_place_name_loader(*COMPOUNDS),
         _build_home_place_filter(*COMPOUNDS),
         of_household=True,
@@ -147,7 +140,7 @@ FACTS = (
         "building",
         gettext_lazy("楼栋"),
         FactType.TEXT,
-        ("楼栋", "楼栋号", "楼幢", "楼号", "幢号", "栋号", "组别", "村民小组", "村民组"),
+        (*vocabulary.BUILDING, "组别"),
         _build_place_name_loader(Kind.BUILDING),
         _build_home_place_filter(Kind.BUILDING),
         of_household=True,
@@ -156,7 +149,7 @@ FACTS = (
         "door",
         gettext_lazy("房号"),
         FactType.TEXT,
-        ("房号", "室号", "房间号", "门牌号"),
+        (*vocabulary.ROOM, "门牌号"),
         _load_door_numbers,
         of_household=True,
     ),

@@ -19,6 +19,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_natural_sort_key
+from mulin.core.spreadsheet import vocabulary
 
 HouseholdKey = tuple[str, int]
 _RANKS = {relation: rank for rank, relation in enumerate(Relation.values)}
@@ -117,7 +118,7 @@ FACTS = (
         "head_name",
         gettext_lazy("户主姓名"),
         FactType.TEXT,
-        ("户主姓名", "户主"),
+        vocabulary.HEAD_NAME,
         _load_household_head_names,
         of_household=True,
     ),

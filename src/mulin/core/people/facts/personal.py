@@ -21,6 +21,7 @@ from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.spreadsheet import vocabulary
 from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
@@ -63,14 +64,12 @@ def _build_person_column_loader(column: str) -> Callable[[FactContext], dict[int
 
 
 def _build_choice_fact(
-    key: str, label: Text, headings: str, labels: type[TextChoices], spellings: Mapping[str, str]
+    key: str, label: Text, headings: tuple[str, ...], labels: type[TextChoices], spellings: Mapping[str, str]
 ) -> Fact:
     column = "hukou_kind" if key == "hukou" else key
     choices = tuple(FactChoice(one.value, one.label, tuple(spellings[one.value].split())) for one in labels)
     criterion = build_choice_filter_criterion(column, choices)
-    return Fact(
-        key, label, FactType.CHOICE, tuple(headings.split()), _build_person_column_loader(column), criterion, choices
-    )
+    return Fact(key, label, FactType.CHOICE, headings, _build_person_column_loader(column), criterion, choices)
 
 
 def _load_phones(reading: FactContext) -> dict[int, Value]:
@@ -142,26 +141,7 @@ _MISSING_FIELDS = {
     "date": (gettext_lazy("没有出生日期"), Q(birth_date=None)),
     "sex": (gettext_lazy("没有性别"), Q(sex="")),
 }
-_NAME = (
-    "姓名", "居民姓名", "成员姓名", "家庭成员姓名", "人员姓名", "本人姓名", "名字", "老人姓名", "老年人姓名", "申请人",
-    "申请人姓名", "对象姓名",
-)  # fmt: skip
-_NUMBER = (
-    "身份证号", "身份证号码", "公民身份号码", "公民身份证号", "公民身份证号码", "居民身份证号", "居民身份证号码",
-    "身份证", "证件号码", "证件号", "身份证件号码", "身份号码",
-)  # fmt: skip
-_PHONE = (
-    "联系电话",
-    "电话",
-    "手机",
-    "手机号",
-    "手机号码",
-    "电话号码",
-    "联系方式",
-    "本人电话",
-    "本人联系电话",
-    "联系号码",
-)
+_NAME = (*vocabulary.NAME, "老人姓名", "老年人姓名", "申请人", "申请人姓名", "对象姓名")
 _HUKOU_ADDRESS = (
     "户籍地址",
     "户籍地",
@@ -179,12 +159,12 @@ FACTS = (
     Fact(
         "name", gettext_lazy("姓名"), FactType.TEXT, _NAME, _build_person_column_loader("name"), read=clean_typed_name
     ),
-    _build_choice_fact("sex", gettext_lazy("性别"), "性别 男女", Sex, _SEXES),
+    _build_choice_fact("sex", gettext_lazy("性别"), vocabulary.SEX, Sex, _SEXES),
     Fact(
         "id_number",
         gettext_lazy("身份证号"),
         FactType.TEXT,
-        _NUMBER,
+        vocabulary.IDENTITY_NUMBER,
         _load_identity_numbers,
         read=parse_identity_number,
         verb=SENSITIVE,
@@ -194,7 +174,7 @@ FACTS = (
         "phone",
         gettext_lazy("电话"),
         FactType.TEXT,
-        _PHONE,
+        vocabulary.PHONE,
         _load_phones,
         read=lambda text: phone.parse_imported_phone(text) or None,
         verb="people.edit",
@@ -203,7 +183,7 @@ FACTS = (
     _build_choice_fact(
         "relation",
         gettext_lazy("与户主关系"),
-        "与户主关系 与户主的关系 户主关系 家庭关系 关系",
+        vocabulary.RELATION,
         Relation,
         _RELATIONS,
     ),
@@ -221,7 +201,7 @@ FACTS = (
     _build_choice_fact(
         "hukou",
         gettext_lazy("户籍类别"),
-        "户籍类别 户籍类型 户籍性质 户口性质 户口类别 户口类型 人口类型 人口类别",
+        ("户籍类别", "户籍类型", "户籍性质", "户口性质", "户口类别", "户口类型", "人口类型", "人口类别"),
         HukouKind,
         _HUKOUS,
     ),

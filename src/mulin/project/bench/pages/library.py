@@ -17,15 +17,16 @@ from mulin.core.access.actions import issue_neighbour_card, sign_in_by_card
 from mulin.core.exports.spreadsheets import build_xlsx
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.project.bench import Figure, Missing
 from mulin.project.bench.pages import measuring, town
 from mulin.project.bench.pages.simulated_browsers import Browser, build_signed_in_browser
-from mulin.project.imports import history
-from mulin.project.imports.lists import IMPORT_TYPES, import_list
-from mulin.project.spreadsheet import read_spreadsheet
-from mulin.project.spreadsheet.fields import guess_column_mapping
 
 TITLE_CHARACTERS, TIMES, BROKEN_LINES = (
     "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远",

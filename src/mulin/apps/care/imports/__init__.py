@@ -1,0 +1,1 @@
+"""The imports of helpers and of residents who need one."""

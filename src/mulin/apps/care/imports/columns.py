@@ -1,0 +1,67 @@
+"""The columns of lists of helpers and of residents who need one, and the words that say that this has ended."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.imports.quantities import QuantityField, build_count_measure
+from mulin.core.imports.roll.columns import PERSON_FIELDS, RESIDENT_STATUSES, VILLAGE_GROUP
+from mulin.core.imports.steps.state_words import (
+    GONE,
+    MISSING,
+    PRESENT,
+)
+from mulin.core.imports.steps.states import StatusVocabulary
+from mulin.core.spreadsheet import vocabulary
+from mulin.core.spreadsheet.import_field import ImportField
+
+_HOUSEHOLDS = build_count_measure("households", "户")
+_RESIDENT = tuple(
+    replace(
+        field,
+        heads=tuple(head for head in field.heads if head not in VILLAGE_GROUP),  # here it may be a group of helpers
+        offered=field.code in {"name", "community", "door"},
+    )
+    for field in PERSON_FIELDS
+)
+HELPERS: tuple[ImportField, ...] = (
+    *_RESIDENT,
+    ImportField("kind", _("以什么身份"), ("身份", "以什么身份", "类别", "kind")),
+    QuantityField(
+        "capacity", _("最多结对几户"), ("最多结对几户", "几户", "户数", "capacity"), numbered=True, measure=_HOUSEHOLDS
+    ),
+    ImportField("skills", _("会帮什么"), ("会帮什么", "特长", "服务内容", "skills")),
+    ImportField("dialects", _("会说"), ("会说", "会说什么话", "dialects")),
+    ImportField("slots", _("什么时候有空"), ("什么时候有空", "有空", "服务时间", "slots")),
+    ImportField("sex", _("男女"), (*vocabulary.SEX, "sex"), personal=True),
+    ImportField("trained_until", _("培训管到哪天"), ("培训管到哪天", "培训有效期", "trained_until"), required=True),
+)
+HOMES: tuple[ImportField, ...] = (
+    *_RESIDENT,
+    ImportField("needs", _("需要帮什么"), ("需要帮什么", "需要", "需求", "needs"), required=True),
+    ImportField("risk", _("有多要紧"), ("有多要紧", "要紧程度", "risk"), required=True),
+    ImportField("every", _("多久去一次"), ("多久去一次", "走访频率", "every"), required=True),
+    ImportField("tips", _("上门要注意"), ("上门要注意", "注意", "tips")),
+    ImportField("slots", _("什么时候方便"), ("什么时候方便", "方便的时间", "slots")),
+    ImportField("expires_on", _("哪天以前要重新看过"), ("哪天以前要重新看过", "重新评估", "expires_on")),
+    ImportField("agreed", _("本人签了字"), ("本人签了字", "签字", "本人同意", "agreed"), required=True),
+)
+
+_STOPPED = "退出|退队|离队|除名|终止|停止|取消|解除|结案|不再(?:参加|服务|需要|帮扶|做)|暂停|停用"
+
+
+def _build_care_import_status_words(label: str | Promise, harmless: str) -> StatusVocabulary:
+    gone = replace(GONE, label=label)
+    stopped = replace(gone, words=f"{_STOPPED}|{MISSING}", default="", default_elsewhere="")
+    return replace(RESIDENT_STATUSES, harmless=f"{PRESENT}|{harmless}", endings=(gone, stopped))
+
+
+HELPER_STATUSES = _build_care_import_status_words(
+    _("记为不再做帮扶人；没登记过的不登记"), "在[岗队]|活跃|服务中|已注册|[已未待]结对|空闲|可服务"
+)
+HOME_STATUSES = _build_care_import_status_words(
+    _("记为不再需要帮扶；没登记过的不登记"), "[帮扶服务进行]{2}中|在[保管]|[已未待](?:结对|帮扶|评估)"
+)

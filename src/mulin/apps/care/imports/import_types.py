@@ -1,0 +1,55 @@
+"""The import types of helpers and of residents who need one."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.care.imports import columns
+from mulin.apps.care.imports.importers import CareNeedsImport, HelpersImport
+from mulin.apps.care.imports.undo import register_undo_handlers
+from mulin.core.imports import registry
+from mulin.core.imports.hints import format_choices_hint
+from mulin.core.imports.registry import Hints, ImportType
+
+MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}
+
+
+def _build_care_import_column_hints(reader: type[HelpersImport | CareNeedsImport]) -> Hints:
+    coded = {
+        code: format_choices_hint(words.values(), several=code in MULTIPLE_CHOICE_FIELDS)
+        for code, words in reader.coded.items()
+    }
+    return {**coded, "agreed": _("签了字写“是”")}
+
+
+HELPERS = ImportType(
+    "helpers",
+    gettext_lazy("帮扶人名单"),
+    "care.work",
+    columns.HELPERS,
+    HelpersImport,
+    columns.HELPER_STATUSES,
+    rank=50,
+    hints=lambda: _build_care_import_column_hints(HelpersImport),
+    value_labels=lambda: HelpersImport.coded,
+    template_page="imports:care_form",
+)
+HOMES = ImportType(
+    "homes",
+    gettext_lazy("帮扶登记表"),
+    "care.work",
+    columns.HOMES,
+    CareNeedsImport,
+    columns.HOME_STATUSES,
+    rank=51,
+    hints=lambda: _build_care_import_column_hints(CareNeedsImport),
+    value_labels=lambda: CareNeedsImport.coded,
+    template_page="imports:care_form",
+)
+
+
+def register_imports() -> None:
+    """Register the import types and how to undo them."""
+    registry.register(HELPERS, HOMES)
+    register_undo_handlers()

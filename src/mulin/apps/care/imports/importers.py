@@ -1,0 +1,275 @@
+"""Imports for paired care: a team's list of helpers, and the signed forms of residents who need help.
+
+Everybody listed must already be a resident. Anybody else is reported, and has to be imported with the
+list of residents first.
+"""
+
+from __future__ import annotations
+
+import re
+from abc import ABC, abstractmethod
+from collections.abc import Mapping
+from datetime import datetime
+from types import MappingProxyType
+from typing import Any
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.apps.care.actions import assessments, pair_ending
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
+from mulin.apps.care.forms.assessments import CONSENT_WORDING, HALF_YEAR
+from mulin.apps.care.imports.columns import HELPERS, HOMES
+from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
+from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
+from mulin.core import parsing
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.roll.person_columns import PersonRowParser
+from mulin.core.imports.roll.resident_index import ResidentIndex
+from mulin.core.imports.steps.states import ENDED
+from mulin.core.parsing import convert_chinese_numerals, normalize_input
+from mulin.core.people.matching import MatchDoubt
+from mulin.core.people.models import Person
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records.days import to_local_date
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import ImportField
+
+_SEPARATORS = re.compile(r"[,，、;；/ ]+")
+_YES = {"是", "是的", "同意", "已签", "已签字", "签了", "yes", "y", "√", "✓"}
+_SEX = {"f": "女", "m": "男"}
+_CAPACITIES = {1: "1", 2: "2", 3: "3"}
+_SYNONYMS = {"志愿者": "volunteer", "女性": "f", "男性": "m"}
+
+
+def _normalize_choice_text(text: str) -> str:
+    """Normalise a choice's text for comparison, so that 每周1次 equals 每周一次 and 两户 equals 2."""
+    return build_name_key(
+        re.sub(r"(?<=\d)(?:\.0|户)$", "", convert_chinese_numerals(normalize_input(_SEPARATORS.sub(" ", text))))
+    )
+
+
+class ChoiceParser:
+    """A parser of a field's choices, by their label in Chinese or the current language, or by their code."""
+
+    def __init__(self, field: str, codes: Mapping[Any, Any]) -> None:
+        self._field, self._names = field, [str(name) for name in codes.values()]
+        self._codes = {_normalize_choice_text(str(name)): code for code, name in codes.items()}
+        with translation.override("zh-hans"):
+            self._codes |= {_normalize_choice_text(str(name)): code for code, name in codes.items()}
+        self._codes |= {_normalize_choice_text(str(code)): code for code in codes}
+        self._codes |= {_normalize_choice_text(name): code for name, code in _SYNONYMS.items() if code in codes}
+
+    def parse_choice(self, text: str) -> Any:
+        """Return the code of the choice that a text names.
+
+        Raises
+        ------
+        Wrong
+            There is none of that name.
+        """
+        found = self._codes.get(_normalize_choice_text(text))
+        if found is None:
+            said = {"text": text[:40], "names": _("；").join(self._names)}
+            raise Wrong(self._field, _("没有“%(text)s”；可以写：%(names)s。") % said)
+        return found
+
+    def parse_choices(self, text: str) -> list[Any]:
+        """Return the codes of all choices in a text, in any order; a label may itself contain a separator."""
+        found: list[Any] = []
+        words = _SEPARATORS.sub(" ", text).split()
+        while words:
+            longest = next(
+                (n for n in range(len(words), 1, -1) if _normalize_choice_text(" ".join(words[:n])) in self._codes), 1
+            )
+            found.append(self.parse_choice(" ".join(words[:longest])))
+            del words[:longest]
+        return found
+
+
+class _CareImport(ABC):
+    """The base of both care importers, which finds the resident of each row."""
+
+    fields: tuple[ImportField, ...]
+    coded: Mapping[str, Mapping[Any, Any]]
+    pair_side: str  # the lookup from a pair to the person of a row
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now, self._today = by, now, to_local_date(now)
+        self._reader = PersonRowParser(by=by, now=now, community=community, verb=assessments.CARE_PERMISSION)
+        self._words = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
+        self._living = Person.objects.filter(left_on=None).in_bulk()
+        self._rows: list[tuple[Person, Any]] = []
+        self._taken: set[int] = set()
+        self._ending: list[Person] = []
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self._rows, self._taken, self._ending = [], set(), []
+        self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
+        return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
+
+    def _plan_care_row_import(self, row: ImportRow) -> str:
+        if not row.text(ENDED):
+            return self._validate_and_queue_row(row)
+        for code in row.faults.keys() - {one.code for one in PEOPLE}:  # only the person's identity matters now
+            del row.faults[code]
+        person = self._find_row_resident(row)
+        if person is None or not self._has_active_record(person):
+            return "same"
+        if Pair.objects.filter(**{self.pair_side: person}, state__in=OPEN).exists():
+            raise Wrong("name", _("这一位还结着对。请在“帮扶”里办，好让另一方有人接着管。"))
+        # Ending a helper deletes the photo, which undoing the import could not bring back.
+        if Helper.objects.filter(person=person).exclude(photo=None).exists() and self.fields is HELPERS:
+            raise Wrong("name", _("这一位放了照片，结束以后照片找不回来。请在“帮扶”里办。"))
+        row.note_change(person.name, _("帮扶"), "", _("结束了"))
+        self._taken.add(person.pk)
+        self._ending.append(person)
+        return "changed"
+
+    def _find_row_resident(self, row: ImportRow) -> Person | None:
+        someone = self._reader.parse_person(row)
+        if someone is None:
+            return None
+        answer = self._residents.match_row(someone.said, gone=bool(row.text(ENDED)))
+        if answer.ask:
+            asked = self._residents.format_match_question(answer, someone.name, self._reader)
+            raise Wrong("door" if answer.why == MatchDoubt.SEVERAL else "name", asked)
+        person = self._living.get(answer.person.pk) if answer.person else None
+        if person is None and row.text(ENDED):
+            return None
+        if person is None:
+            raise Wrong("name", _("没有登记这位居民。请先登记，或者核对名字和门牌。"))
+        self._reader.require_edit_at(person.place_path)
+        if person.pk in self._taken:
+            raise Wrong("name", _("和前面一行重复了。"))
+        return person
+
+    def _queue_row(self, person: Person, said: Any) -> None:
+        self._rows.append((person, said))
+        self._taken.add(person.pk)
+
+    def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
+        return row.parse_field(name, [], self._words[name].parse_choices, row.text(name))
+
+    def _list_affected_person_ids(self) -> list[int]:
+        return [person.pk for person in (*self._ending, *(person for person, _said in self._rows))]
+
+    @abstractmethod
+    def _has_active_record(self, person: Person) -> bool:
+        """Return whether a person has a current helper record or assessment that could be ended."""
+
+    @abstractmethod
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
+        """Validate one row and queue it for writing; return its outcome for the preview."""
+
+
+class HelpersImport(_CareImport):
+    """The importer that enrols the members of a volunteer team as helpers."""
+
+    fields, pair_side = HELPERS, "helper__person"
+    coded = MappingProxyType(
+        {
+            "kind": dict(Helper.Kind.choices),
+            "capacity": _CAPACITIES,
+            "skills": NEEDS,
+            "dialects": DIALECTS,
+            "slots": SLOTS,
+            "sex": _SEX,
+        }
+    )
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        super().__init__(by=by, now=now, community=community)
+        self._helpers = {row.person_id: row for row in Helper.objects.filter(left_at=None)}
+
+    def _has_active_record(self, person: Person) -> bool:
+        return person.pk in self._helpers
+
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
+        person = row.parse_field("name", None, self._find_row_resident, row)
+        kind = row.parse_field("kind", "", self._words["kind"].parse_choice, row.text("kind") or "volunteer")
+        capacity = row.parse_field("capacity", 1, self._words["capacity"].parse_choice, row.text("capacity") or "1")
+        skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
+        sex = row.parse_field("sex", "", self._words["sex"].parse_choice, row.text("sex")) if row.text("sex") else ""
+        until = row.parse_field("trained_until", self._today, parsing.parse_typed_date, row.text("trained_until"))
+        if row.faults or person is None:
+            return ""
+        said = HelperOffer(kind, until, capacity, skills, dialects, slots, sex)
+        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, said, self._today)
+        before = self._helpers.get(person.pk)
+        if before and _is_helper_unchanged(before, said):
+            return "same"
+        self._queue_row(person, said)
+        return "changed" if before else "new"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Enrol or update the validated helpers, and end those marked as having left."""
+        journal.track_changes(
+            Helper, Helper.objects.filter(person__in=self._list_affected_person_ids()).values_list("pk", flat=True)
+        )
+        for person in self._ending:
+            pair_ending.retire_helper(helper=self._helpers[person.pk], by=self._by, now=self._now)
+        journal.track_created(assessments.enlist_helpers(listed=self._rows, by=self._by, now=self._now))
+
+
+def _is_helper_unchanged(row: Helper, said: HelperOffer) -> bool:
+    codes = (join_codes(said.skills, NEEDS), join_codes(said.dialects, DIALECTS), join_codes(said.slots, SLOTS))
+    now = (row.kind, row.capacity, row.sex, row.trained_until, row.skills, row.dialects, row.slots)
+    return now == (said.kind, said.capacity, said.sex, said.trained_until, *codes)
+
+
+class CareNeedsImport(_CareImport):
+    """The importer that records residents' care needs from forms signed at home."""
+
+    fields, pair_side = HOMES, "person"
+    coded = MappingProxyType({"needs": NEEDS, "risk": RISKS, "every": VISIT_INTERVALS, "tips": TIPS, "slots": SLOTS})
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        super().__init__(by=by, now=now, community=community)
+        standing = Assessment.objects.filter(ended_at=None)
+        columns = ("person", "needs", "risk", "every", "tips", "slots", "expires_on")
+        self._standing = {person: facts for person, *facts in standing.values_list(*columns)}
+
+    def _has_active_record(self, person: Person) -> bool:
+        return person.pk in self._standing
+
+    def _validate_and_queue_row(self, row: ImportRow) -> str:
+        person = row.parse_field("name", None, self._find_row_resident, row)
+        risk = row.parse_field("risk", 1, self._words["risk"].parse_choice, row.text("risk"))
+        every = row.parse_field("every", 7, self._words["every"].parse_choice, row.text("every"))
+        needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
+        until = self._today + HALF_YEAR
+        if row.text("expires_on"):
+            until = row.parse_field("expires_on", until, parsing.parse_typed_date, row.text("expires_on"))
+        row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
+        if row.faults or person is None:
+            return ""
+        said = AssessmentInput(needs, risk, every, until, tips, slots)
+        before = self._standing.get(person.pk)
+        facts = [join_codes(needs, NEEDS), risk, every, join_codes(tips, TIPS), join_codes(slots, SLOTS)]
+        if before and before[:-1] == facts and (before[-1] == until or not row.text("expires_on")):
+            return "same"
+        row.parse_field("expires_on", None, assessments.validate_assessment, person, said, self._today)
+        self._queue_row(person, said)
+        return "changed" if before else "new"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated needs assessments, and end those marked as ended."""
+        standing = Assessment.objects.filter(person__in=self._list_affected_person_ids(), ended_at=None)
+        journal.track_changes(Assessment, standing.values_list("pk", flat=True))
+        for person in self._ending:
+            pair_ending.record_help_not_needed(person=person, by=self._by, now=self._now)
+        journal.track_created(
+            assessments.record_assessments(listed=self._rows, wording=str(CONSENT_WORDING), by=self._by, now=self._now)
+        )
+
+
+def _require_signed_consent(text: str) -> None:
+    if _normalize_choice_text(text) not in _YES:
+        raise Wrong("agreed", _("本人在表上签了字，才能登记。签了请写“是”。"))

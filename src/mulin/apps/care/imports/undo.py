@@ -1,0 +1,33 @@
+"""Undoing an import of helpers or of residents who need one."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.care.actions.import_undo import delete_imported_rows, restore_imported_row
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import Values
+from mulin.core.imports.undo import handlers
+from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
+
+
+def _remove_imported_care_rows(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+    return delete_imported_rows(rows=rows, by=by, now=now, but=IMPORT_MODELS)
+
+
+def _revert_care_row(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    restore_imported_row(row=row, values=old, by=by, now=now)
+
+
+def register_undo_handlers() -> None:
+    """Register how imported helpers, assessments and their consents are taken back."""
+    for model in ("care.Helper", "care.Assessment", "people.Consent"):
+        handlers.register(model, UndoHandler(_remove_imported_care_rows, _revert_care_row))
+
+    handlers.register_in_use_reason("care.Assessment", _("已经登记了需要帮扶"))
+    handlers.register_in_use_reason("care.Helper", _("已经登记为帮扶人"))
+    handlers.register_in_use_reason("care.Pair", _("已经结了对"))

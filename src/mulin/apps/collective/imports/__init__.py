@@ -1,0 +1,1 @@
+"""The imports of a collective's assets, contracts and members."""

@@ -1,0 +1,349 @@
+"""The import of a collective's assets from the accountant's list."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from copy import copy
+from typing import Any, NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective import board_text
+from mulin.apps.collective.actions import assets
+from mulin.apps.collective.imports import terms
+from mulin.apps.collective.imports.books import CollectiveImport, OwnerResolver, clean_cell_text, parse_optional_cell
+from mulin.apps.collective.imports.columns import ASSETS
+from mulin.apps.collective.models import Asset, Books
+from mulin.core import parsing
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
+from mulin.core.imports.quantities import format_measurement_unit_key
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.row_numbers import NameAgreement, find_row_numbers
+from mulin.core.parsing import amounts
+from mulin.core.places.normalization import build_name_key
+from mulin.core.refusals import Refusal, require
+from mulin.core.spreadsheet import Sheet, SheetRow
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+MAX_NAMES_SHOWN = 10
+NUMBERS, SAME_LIST, OTHER_LIST = "numbers", "same", "other"
+EXTENT, WHOLE, PART = "extent", "whole", "part"
+_COUNT_OR_AREA = {"数量或建筑面积", "数量或面积", "数量面积"}
+_HAVE_AREA = {Asset.Kind.LAND, Asset.Kind.BUILDING, Asset.Kind.SHOP, Asset.Kind.POND}
+_USES = {"自用": "自用", "闲置": "闲置", **dict.fromkeys(("出租", "出租或出借", "对象", "出租对象"), "出租")}
+_UNTICKED = {"", "否", "×", "x", "0", *EMPTY_WORDS}
+
+
+def read_asset_inventory_columns(draft: ImportDraft) -> None:
+    """Read two parts of the state's asset inventory form (清产核资): ticked uses, and quantity or floor area."""
+    keys = [normalize_heading(head) for head in draft.sheet.head]
+    uses = {column: _USES[key] for column, key in enumerate(keys) if key in _USES}
+    if "state" not in draft.mapped and len(set(uses.values())) > 1:
+        for line in draft.sheet.lines:
+            ticked = {use for column, use in uses.items() if line.cells[column].text.lower() not in _UNTICKED}
+            draft.set_text(line.number, "state", "、".join(sorted(ticked)))
+        draft.mark_columns_read(*uses)
+    columns = [column for column, key in enumerate(keys) if key in _COUNT_OR_AREA]
+    if "area" not in draft.mapped and columns:
+        _choose_area_column(draft, columns)
+    if draft.mapped.get("area") in columns:
+        for line in draft.sheet.lines:
+            if _is_quantity_not_area(draft, line):
+                draft.set_text(line.number, "area", "")
+
+
+def _choose_area_column(draft: ImportDraft, columns: list[int]) -> None:
+    alike = all(len({line.cells[column].text for column in columns}) == 1 for line in draft.sheet.lines)
+    question = ImportQuestion(
+        "column:area",
+        _("面积读哪一列？只读土地、房屋、店面和水面的，别的资产在这一列写的是数量。"),
+        (*((str(column), draft.sheet.head[column]) for column in columns), ("none", _("不读面积"))),
+        preselected=str(columns[0]) if alike else "",
+        evidence="" if alike else _("这几列的数不一样。"),
+    )
+    if (answer := draft.ask_question(question)).isdecimal():
+        draft.mapped["area"] = int(answer)
+
+
+def _is_quantity_not_area(draft: ImportDraft, line: SheetRow) -> bool:
+    """Return whether a figure in the quantity-or-area column (数量或建筑面积) is a count of items."""
+    text = draft.get_row_text(line, "area")
+    if parsing.find_area_unit(text):
+        return False
+    with suppress(Refusal):
+        return (
+            text == "1"
+            or terms.parse_asset_kind(draft.get_row_text(line, "kind"), draft.get_row_text(line, "name"))
+            not in _HAVE_AREA
+        )
+    return False
+
+
+class AssetRow(NamedTuple):
+    """The cells of an import row that identify an asset."""
+
+    line: int
+    code: str
+    name: str
+    where: str
+
+
+class AssetMatcher:
+    """A matcher of one collective's import rows to its stored assets.
+
+    A code identifies an asset. A number that may only be a row number of its form identifies the asset
+    together with the name.
+    """
+
+    def __init__(self, books: Books, rows: list[AssetRow]) -> None:
+        self.inventory, self.rows = assets.AssetIndex(books), rows
+        self.numbers = find_row_numbers(row.code for row in rows)
+        self._names, self._codes = (
+            {build_name_key(row.name) for row in rows},
+            {build_name_key(row.code) for row in rows},
+        )
+        self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
+        for asset in (one for one in self.inventory.rows if one.code):
+            self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
+        self._unmoved = {asset.pk for row in rows for asset in self._find_exact_matches(row)}
+        self._mostly_known = 2 * sum(bool(self.inventory.list_by_name(row.name)) for row in rows) > len(rows)
+
+    def _find_exact_matches(self, row: AssetRow) -> list[Asset]:
+        return self._by_both.get((build_name_key(row.code), build_name_key(row.name)), [])
+
+    def _find_renumbered_assets(self, row: AssetRow) -> list[Asset]:
+        """Return same-named assets that had no number, or had another before the form's rows shifted."""
+        taken = bool(self.inventory.list_by_code(row.code))
+        return [
+            asset
+            for asset in self.inventory.list_by_name(row.name)
+            if asset.pk not in self._unmoved
+            and _is_asset_location_compatible(asset, row.where)
+            and (not asset.code or (self._mostly_known and (taken or build_name_key(asset.code) in self._codes)))
+        ]
+
+    def _find_renamed_assets(self, row: AssetRow) -> list[Asset]:
+        """Return the stored assets that have the row's number and a name that appears nowhere in the list."""
+        return [
+            asset for asset in self.inventory.list_by_code(row.code) if build_name_key(asset.name) not in self._names
+        ]
+
+    def find_asset(self, row: AssetRow, *, other_list: bool) -> Asset | None:
+        """Return the stored asset that a row refers to, or None for a new asset."""
+        if row.code not in self.numbers:
+            return self.inventory.find_matching_asset(row.code, row.name, row.where)
+        exact = self._find_exact_matches(row)
+        found = [asset for asset in exact if _is_asset_location_compatible(asset, row.where)] or (
+            [] if other_list else exact
+        )
+        found = found or self._find_renumbered_assets(row) or ([] if other_list else self._find_renamed_assets(row))
+        require(len(found) < 2, _("叫“%(name)s”的资产不止一项，请写编号。") % {"name": row.name})
+        return found[0] if found else None
+
+    def find_number_clashes(self) -> Iterator[tuple[AssetRow, Asset]]:
+        """Yield (row, asset) where a row with a new name has the number of a different stored asset."""
+        for row in self.rows:
+            if row.code in self.numbers and not (self._find_exact_matches(row) or self._find_renumbered_assets(row)):
+                yield from ((row, asset) for asset in self._find_renamed_assets(row)[:1])
+
+    def looks_like_another_list(self) -> bool:
+        """Return whether a list seems to be a different one: too few rows match the asset stored under their number."""
+        return NameAgreement(len(self._unmoved), sum(1 for _clash in self.find_number_clashes())).is_another_list
+
+    def find_unlisted_assets(self, *, other_list: bool) -> list[Asset]:
+        """Return the stored assets that no row of the list refers to."""
+        meant = set()
+        for row in self.rows:
+            with suppress(Refusal):  # reported with its row
+                meant.add(self.find_asset(row, other_list=other_list))
+        return [asset for asset in self.inventory.rows if asset not in meant and asset.state != Asset.State.GONE]
+
+
+def _is_asset_location_compatible(asset: Asset, where: str) -> bool:
+    return not (where and asset.where) or build_name_key(where) == build_name_key(asset.where)
+
+
+def _build_asset_matchers(
+    sheet: Sheet, text_of: Callable[[SheetRow, str], str], owners: OwnerResolver
+) -> dict[Books, AssetMatcher]:
+    rows: dict[Books, list[AssetRow]] = defaultdict(list)
+    for line in sheet.lines:
+        with suppress(Wrong):  # reported with its row
+            listed = AssetRow(line.number, *(text_of(line, code) for code in ("code", "name", "where")))
+            rows[owners.get_owner_books(text_of(line, "owner"))].append(listed)
+    return {books: AssetMatcher(books, some) for books, some in rows.items()}
+
+
+def ask_about_stored_assets(draft: ImportDraft) -> None:
+    """Ask whether the list's row numbers are those of the stored assets, and whether it holds all assets."""
+    matchings = _build_asset_matchers(
+        draft.sheet, draft.get_row_text, OwnerResolver(draft.by, draft.community, PlaceIndex(doors=False))
+    ).values()
+    other_list = False
+    if clashes := [clash for one in matchings for clash in one.find_number_clashes()]:
+        another = any(one.looks_like_another_list() for one in matchings)
+        other_list = draft.ask_question(_build_asset_number_clash_question(clashes, another=another)) == OTHER_LIST
+    missing = {one: one.find_unlisted_assets(other_list=other_list) for one in matchings if not draft.sheet.partial}
+    if lacking := [asset for some in missing.values() for asset in some]:
+        stored = sum(asset.state != Asset.State.GONE for one in missing for asset in one.inventory.rows)
+        shared_numbers = any(
+            one.inventory.list_by_code(asset.code)[1:] for one, some in missing.items() for asset in some
+        )
+        draft.ask_question(
+            _build_unlisted_assets_question(lacking, part=other_list or shared_numbers or len(lacking) == stored)
+        )
+
+
+def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *, another: bool) -> ImportQuestion:
+    row, asset = clashes[0]
+    text = _(
+        "第 %(line)s 行的 %(code)s 号是“%(name)s”，已经登记的 %(code)s 号是“%(stored)s”"
+        "（这样的有 %(n)s 行）。是同一项吗？"
+    )
+    return ImportQuestion(
+        NUMBERS,
+        text % {"line": row.line, "code": row.code, "name": row.name[:40], "stored": asset.name, "n": len(clashes)},
+        ((OTHER_LIST, _("不是：另外登记，原来的不动")), (SAME_LIST, _("是：照这份表改名"))),
+        preselected=OTHER_LIST if another else SAME_LIST,
+        evidence=_("编号和名称多数对不上，像是另一份表。") if another else _("别的行的编号和名称多数对得上。"),
+        remember=False,
+    )
+
+
+def _build_unlisted_assets_question(lacking: list[Asset], *, part: bool) -> ImportQuestion:
+    names = _("、").join(asset.name for asset in lacking[:3]) + ("…" if lacking[3:] else "")
+    return ImportQuestion(
+        EXTENT,
+        _("已经登记的 %(n)s 项（%(names)s）不在这份表上。这份表是全部资产吗？") % {"n": len(lacking), "names": names},
+        ((WHOLE, _("是全部：不在表上的要查去向")), (PART, _("只是一部分：别的不动"))),
+        preselected=PART if part else WHOLE,
+        evidence=_("它们像是记在另一份表上的。") if part else "",
+        remember=False,
+    )
+
+
+class AssetsImport(CollectiveImport):
+    """The importer of assets, matched by code or else by name; an empty cell keeps the stored value."""
+
+    fields = ASSETS
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row, and note the stored assets that a complete list no longer contains."""
+        answers, fields = sheet.answers or {}, {one.code: one for one in ASSETS}
+
+        def get_cell_text(line: SheetRow, code: str) -> str:
+            return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
+
+        self.other_list = answers.get(NUMBERS) == OTHER_LIST
+        self.matchings = _build_asset_matchers(sheet, get_cell_text, self.owners)
+        self.strange = {books for books, one in self.matchings.items() if one.looks_like_another_list()}
+        self.rows: dict[Books, list[Asset]] = defaultdict(list)
+        self.seen: set[object] = set()
+        plan = super().check(sheet, mapped, progress)
+        self.missing = {
+            books: one.find_unlisted_assets(other_list=self.other_list)
+            for books, one in self.matchings.items()
+            if not sheet.partial and answers.get(EXTENT) == WHOLE
+        }
+        if lacking := [one.name for some in self.missing.values() for one in some]:
+            said = _("原来的 %(n)s 项不在这份表上：%(names)s。它们不会被删掉，存好以后请说明去向。")
+            names = _("、").join(lacking[:MAX_NAMES_SHOWN]) + ("…" if lacking[MAX_NAMES_SHOWN:] else "")
+            plan.notes.append(said % {"n": len(lacking), "names": names})
+        return plan
+
+    def _find_stored_asset(self, row: ImportRow, books: Books) -> Asset | None:
+        """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
+        matching, listed = self.matchings[books], AssetRow(row.line, *map(row.text, ("code", "name", "where")))
+        known = row.parse_field("name", None, lambda: matching.find_asset(listed, other_list=self.other_list))
+        by_name = build_name_key(f"{listed.name}@{listed.where}")
+        new = (build_name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
+        mark = known.pk if known else (books.pk, new)
+        if mark in self.seen:
+            row.faults.setdefault("name", _("和前面一行重复了。"))
+        self.seen.add(mark)
+        return known
+
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
+        """Validate one asset row and queue it for writing; return its outcome."""
+        known = self._find_stored_asset(row, books)
+        said = {
+            code: row.parse_field(code, "", clean_cell_text, row.text(code), most)
+            for code, most in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40))
+        }
+        facts = said | {
+            "kind": parse_optional_cell(row, "kind", "", terms.parse_asset_kind, row.text("name")),
+            "state": parse_optional_cell(row, "state", "", terms.parse_asset_state),
+            "area": parse_optional_cell(
+                row, "area", None, _parse_area_hundredths, row.text(format_measurement_unit_key("area"))
+            ),
+            "fen": parse_optional_cell(
+                row, "fen", None, _parse_amount_in_fen, row.text(format_measurement_unit_key("fen"))
+            ),
+        }
+        if row.faults:
+            return ""
+        given = {name: value for name, value in facts.items() if value not in (None, "")}
+        if known is None:
+            self.rows[books].append(Asset(**given))
+            return "new"
+        after = _build_updated_asset(row, known, given)
+        if row.changes and self.other_list and books in self.strange and known.code:
+            why = _(
+                "另一份表的 %(code)s 号也叫这个名字。是同一项，请把这一行单独再传一次；是另一项，请写上不同的名称。"
+            )
+            raise Wrong("name", why % {"code": known.code})
+        if row.changes:
+            self.rows[books].append(after)
+        return "changed" if row.changes else "same"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated assets, and flag those missing from the list."""
+        for books in self.matchings:
+            rows, missing = self.rows[books], self.missing.get(books, [])
+            journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
+            assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
+            journal.track_created(rows)
+
+
+def _parse_area_hundredths(text: str, unit: str) -> int:
+    return parsing.parse_area(text, unit).hundredths
+
+
+def _parse_amount_in_fen(text: str, unit: str) -> int:
+    return parsing.parse_money(text, unit).hundredths
+
+
+def _build_updated_asset(row: ImportRow, known: Asset, given: dict[str, Any]) -> Asset:
+    """Return a copy of an asset with the row's values, noting each difference for the preview."""
+    after = copy(known)
+    for name, value in given.items():
+        if name != "state" or known.state != Asset.State.GONE or not known.note:  # the keeper's word stands
+            setattr(after, name, value)
+    for field in ASSETS:
+        if field.code in given:
+            row.note_change(
+                known.name, field.label, _format_asset_field(known, field.code), _format_asset_field(after, field.code)
+            )
+    if known.missing_on:
+        row.note_change(known.name, _("使用情况"), _("会计的新表上没有了"), _("还在，照旧"))
+        after.missing_on = None
+    return after
+
+
+def _format_asset_field(row: Asset, name: str) -> str:
+    value = getattr(row, name)
+    ways: dict[str, Any] = {
+        "area": amounts.format_area,
+        "fen": board_text.format_yuan,
+        "kind": Asset.Kind,
+        "state": Asset.State,
+    }
+    shown = ways.get(name)
+    said = shown(value) if shown and value else value or ""
+    return str(getattr(said, "label", said))

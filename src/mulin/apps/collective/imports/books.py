@@ -1,0 +1,96 @@
+"""The shared base of the accountant's imports, in which each row belongs to one collective's accounts."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from datetime import datetime
+from functools import cache
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective.imports.columns import STAKES
+from mulin.apps.collective.models import Books
+from mulin.apps.collective.policies import KEEPER_PERMISSION
+from mulin.core import parsing
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require_max_length
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import ImportField
+
+
+def clean_cell_text(text: str, most: int) -> str:
+    """Collapse a text's whitespace and require it to be at most `most` characters long."""
+    return require_max_length(collapse_whitespace(text), most)
+
+
+def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
+    """Parse a cell with the given parser; return the given fallback if the cell is empty or invalid."""
+    return row.parse_field(code, otherwise, read, row.text(code), *more) if row.text(code) else otherwise
+
+
+class OwnerResolver:
+    """A lookup of the village collective's ledger for an import row: by name, or the only one in its village."""
+
+    def __init__(self, by: Viewer, community: Place | None, atlas: PlaceIndex) -> None:
+        self._by, self._community, self._atlas = by, community, atlas
+        self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
+        self._found: dict[str, Books] = {}
+
+    def get_owner_books(self, text: str) -> Books:
+        """Return the collective's accounts that the text in a row's owner column refers to.
+
+        Raises
+        ------
+        Wrong
+            There are none, or several, or the user may not keep them.
+        """
+        if text not in self._found:
+            self._found[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
+        return self._found[text]
+
+    def _find_owning_collectives_accounts(self, text: str) -> Books:
+        found = [one for one in self._all if text and one.group.name_key == build_name_key(text)]
+        if not found:
+            place = self._atlas.find_place_by_name(text) if text else self._community
+            found = [one for one in self._all if place and one.place_path.startswith(place.path)]
+            if not text and place is None:
+                found = [one for one in self._all if self._by.can(KEEPER_PERMISSION, one.place_path)]
+        if not found:
+            raise Wrong("owner", _("这里还没有开始记账。请先在“集体资产”里给这个组织开始记账，名字要写得一样。"))
+        if len(found) > 1:
+            raise Wrong("owner", _("看不出是哪个组织的。请加一列“所属组织”写上全名，或者在下面选一个村。"))
+        if self._by.ref != SYSTEM.ref and not self._by.can(KEEPER_PERMISSION, found[0].place_path):
+            raise Wrong("owner", _("%(name)s不归您登记。") % {"name": found[0].group.title})
+        return found[0]
+
+
+class CollectiveImport:
+    """The base importer for lists whose rows each belong to one collective's accounts."""
+
+    fields: tuple[ImportField, ...]
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self.by, self.now, self.today = by, now, to_local_date(now)
+        self.atlas = PlaceIndex(doors=self.fields is STAKES)
+        self.owners = OwnerResolver(by, community, self.atlas)
+        self.day = cache(parsing.parse_typed_date)  # many contracts begin and end on the same days
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        return validate_import_rows(sheet, self.fields, mapped, self._plan_row_with_owner, progress)
+
+    def _plan_row_with_owner(self, row: ImportRow) -> str:
+        books = self.owners.get_owner_books(row.text("owner"))
+        row.values["owner"] = books.group.title
+        return self.validate_and_queue_row(row, books)
+
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
+        """Validate one row against a collective's accounts; return its outcome."""
+        raise NotImplementedError

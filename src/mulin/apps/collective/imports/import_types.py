@@ -1,0 +1,96 @@
+"""The import types of a collective's assets, contracts and members."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.collective.imports import assets, columns, contracts, members
+from mulin.apps.collective.imports.undo import register_undo_handlers
+from mulin.apps.collective.models import Asset, Contract
+from mulin.apps.collective.policies import KEEPER_PERMISSION
+from mulin.core.imports import registry
+from mulin.core.imports.hints import format_choices_hint, format_enum_hint
+from mulin.core.imports.quantities import format_money_with_scale
+from mulin.core.imports.registry import Hints, ImportType
+from mulin.core.parsing import amounts
+
+
+def _build_asset_import_column_hints() -> Hints:
+    return {
+        "kind": format_enum_hint(Asset.Kind),
+        "state": format_enum_hint(Asset.State),
+        "area": _("带上单位，像 3.5亩 或 120平方米"),
+    }
+
+
+def _build_contract_import_column_hints() -> Hints:
+    return {
+        "assets": _("资产的编号或名称，几项用顿号隔开"),
+        "months": format_choices_hint(label for _months, label in Contract.MONTHS),
+        "rise": _("像 每年3%、每3年5% 或 每年500元；不涨就空着"),
+        "paid_through": _("不写就只管今天以后到期的"),
+        "found": format_enum_hint(Contract.Found),
+        "ground": _("农户的承包地写“家庭承包”，别的空着"),
+    }
+
+
+def _format_rent_increase(rise: int, years: int, fen: int) -> str:
+    if fen:
+        return _("每 %(n)s 年涨 %(sum)s") % {"n": years, "sum": format_money_with_scale(fen)}
+    said = _("每年涨 %(rise)s%%") if years == 1 else _("每 %(n)s 年涨 %(rise)s%%")
+    return said % {"n": years, "rise": amounts.format_hundredths(rise)} if rise else _("不涨")
+
+
+ASSETS = ImportType(
+    "assets",
+    gettext_lazy("资产清单"),
+    KEEPER_PERMISSION,
+    columns.ASSETS,
+    assets.AssetsImport,
+    columns.ASSET_STATUSES,
+    rank=90,
+    has_total_rows=True,
+    previews_all_rows=True,
+    steps=(assets.read_asset_inventory_columns,),
+    last_steps=(assets.ask_about_stored_assets,),
+    hints=_build_asset_import_column_hints,
+    value_labels=lambda: {"kind": dict(Asset.Kind.choices), "state": dict(Asset.State.choices)},
+    template_page="imports:form",
+)
+CONTRACTS = ImportType(
+    "contracts",
+    gettext_lazy("合同清单"),
+    KEEPER_PERMISSION,
+    columns.CONTRACTS,
+    contracts.ContractsImport,
+    columns.CONTRACT_STATUSES,
+    rank=91,
+    has_total_rows=True,
+    previews_all_rows=True,
+    steps=(contracts.read_contract_asset_names,),
+    hints=_build_contract_import_column_hints,
+    value_labels=lambda: {"months": dict(Contract.MONTHS), "found": dict(Contract.Found.choices)},
+    value_formats={"rise": lambda increase: _format_rent_increase(*increase)},
+    template_page="imports:form",
+)
+STAKES = ImportType(
+    "stakes",
+    gettext_lazy("成员名册"),
+    KEEPER_PERMISSION,
+    columns.STAKES,
+    members.StakesImport,
+    columns.STAKE_STATUSES,
+    rank=92,
+    has_total_rows=True,
+    previews_all_rows=True,
+    steps=(members.detect_shares_in_ten_thousands, members.assign_row_households),
+    last_steps=(members.choose_household_payees, members.ask_about_rounded_bank_accounts),
+    template_page="imports:form",
+)
+
+
+def register_imports() -> None:
+    """Register the import types and how to undo them."""
+    registry.register(ASSETS, CONTRACTS, STAKES)
+    register_undo_handlers()

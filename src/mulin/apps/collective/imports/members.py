@@ -1,0 +1,254 @@
+"""The import of a collective's members, listed by household and including members who live elsewhere."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from contextlib import suppress
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.collective import households
+from mulin.apps.collective.actions import members
+from mulin.apps.collective.imports.books import CollectiveImport, clean_cell_text, parse_optional_cell
+from mulin.apps.collective.imports.columns import STAKES
+from mulin.apps.collective.models import Books, Stake
+from mulin.apps.collective.rules import measures
+from mulin.core import gate, parsing
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
+from mulin.core.imports.quantities import append_column_measurement_unit, format_measurement_unit_key
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.states import ENDED
+from mulin.core.people.models import Person
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.queries import get_community_path
+from mulin.core.refusals import Refusal, require
+from mulin.core.spreadsheet import Sheet, SheetRow
+from mulin.core.spreadsheet.fields import Mapped
+
+SPREADSHEET_PRECISION = 15  # of a number in a spreadsheet
+PAYEE_KEY = "paid"  # under which a row says that it is its household's payee
+_COLLECTIVE = re.compile(r"[村组社]?集体股?|.*[（\(]集体股[）\)]")
+
+
+def detect_shares_in_ten_thousands(draft: ImportDraft) -> None:
+    """Treat share figures as units of 10,000 (万股) where the column heading or the sheet's title says so."""
+    head = draft.sheet.head[draft.mapped["shares"]]
+    if "万股" in head or re.search(r"单位[:：]\s*万股", draft.sheet.title):
+        for line in (*draft.sheet.lines, *draft.sheet.totals):
+            draft.set_text(line.number, format_measurement_unit_key("shares"), "万")
+
+
+def _passes_luhn(digits: str) -> bool:
+    """Return whether a bank card number has a valid Luhn check digit."""
+    return sum(sum(divmod(int(digit) * (1 + at % 2), 10)) for at, digit in enumerate(reversed(digits))) % 10 == 0
+
+
+def ask_about_rounded_bank_accounts(draft: ImportDraft) -> None:
+    """Ask about bank accounts with only zeros from the 16th digit on, which a spreadsheet may have rounded."""
+    written = {line.number: draft.get_row_text(line, "account") for line in draft.sheet.lines}
+    long = {line: text for line, text in written.items() if text.isdecimal() and len(text) > SPREADSHEET_PRECISION}
+    noughts = {line: text for line, text in long.items() if not text[SPREADSHEET_PRECISION:].strip("0")}
+    # One card in ten ends in one nought of its own.
+    lines = [
+        line
+        for line, text in noughts.items()
+        if text[SPREADSHEET_PRECISION + 2 :] or (len(noughts) == len(long) and not _passes_luhn(text))
+    ]
+    if not lines:
+        return
+    why = _("表格软件只留 15 位数字，后面的会变成 0。请对着存折或银行卡核对。")
+    text = _("有 %(n)s 行的银行账号最后几位都是 0（第一处在第 %(line)s 行），可能不对。这些行怎么办？")
+    choices = (("back", _("退回来核对")), ("keep", _("核对过了，账号就是这样")))
+    question = ImportQuestion(
+        "rounded:account", text % {"n": len(lines), "line": lines[0]}, choices, "back", why, remember=False
+    )
+    if draft.ask_question(question) == "back":
+        for line in lines:
+            draft.reject_row(line, "account", why)
+
+
+def _is_household_head(draft: ImportDraft, line: SheetRow) -> bool:
+    named = build_name_key(draft.get_row_text(line, "head")) == build_name_key(draft.get_row_text(line, "name"))
+    return draft.get_row_text(line, "relation") in {"户主", "本人", "户代表"} or named
+
+
+def _ask_about_blank_households(draft: ImportDraft, code: str, lines: Sequence[SheetRow]) -> bool:
+    """Ask whether rows without a household belong to the one above, if no relation column settles it."""
+    filled = [bool(draft.get_row_text(line, code)) for line in lines]
+    if "relation" in draft.mapped or True not in filled or all(filled[filled.index(True) :]):
+        return False
+    text = _("有些行的“%(column)s”空着。这些人算哪一户？") % {"column": draft.sheet.head[draft.mapped[code]]}
+    choices = (("above", _("和上一行是一户")), ("alone", _("各自领自己的")))
+    return draft.ask_question(ImportQuestion("blank:household", text, choices, remember=False)) == "above"
+
+
+def assign_row_households(draft: ImportDraft) -> None:
+    """Assign each row a household: by number, by the head's name, or from one head (户主) down to the next."""
+    code = next((code for code in ("household", "head", "relation") if code in draft.mapped), None)
+    if code is None:
+        return
+    lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
+    above, heads, current, before, team = _ask_about_blank_households(draft, code, lines), Counter[str](), "", "", ""
+    for line in lines:
+        head, team = _is_household_head(draft, line), draft.get_row_text(line, "team") or team
+        written = draft.get_row_text(line, code) if code != "relation" else ""
+        written = written or (draft.get_row_text(line, "name") if head else "")
+        if not written:
+            current = current if above or draft.get_row_text(line, "relation") else ""
+        elif code == "household":
+            current = f"{team}-{written}" if team else written  # numbers begin anew in each team
+        elif written != before or (head and code == "relation"):
+            heads[written] += 1  # two heads may have one name
+            current = written if heads[written] == 1 else f"{written}{heads[written]}"
+        before = written or before
+        draft.set_text(line.number, "household", current)
+
+
+def _choose_payee(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
+    living = [line for line in lines if not draft.get_row_text(line, ENDED)]
+    holders = [line for line in living if draft.get_row_text(line, "account")]
+    accounts = {draft.get_row_text(line, "account").replace(" ", "") for line in holders}
+    named = {build_name_key(draft.get_row_text(line, "payee")) for line in living} - {""}
+    candidates = (
+        [line for line in living if build_name_key(draft.get_row_text(line, "name")) in named] if named else holders
+    )
+    require(
+        sum(_is_household_head(draft, line) for line in lines) < 2,
+        _("这个户号下有两位户主。是两户的，请写不同的户号。"),
+    )
+    said = _("这一户写了几个账号或领款人。一户只留一个；各领各的，请不要对应户号、户主和关系这几列。")
+    require(len(accounts) < 2 and len(named) < 2, said)
+    require(candidates or not named, _("领款人不是这一户在世的成员。"))
+    payee = min(candidates or living, key=lambda line: not _is_household_head(draft, line), default=None)
+    for line in lines:
+        draft.set_text(line.number, "account", next(iter(accounts), "") if line is payee else "")
+        draft.set_text(line.number, PAYEE_KEY, "1" if line is payee else "")
+
+
+def choose_household_payees(draft: ImportDraft) -> None:
+    """Give each household one payee and account: the person named, else the account holder, else the head."""
+    groups: dict[tuple[str, str], list[SheetRow]] = defaultdict(list)
+    for line in draft.sheet.lines:
+        if household := draft.get_row_text(line, "household"):
+            groups[draft.get_row_text(line, "owner"), household].append(line)
+    for lines in groups.values():
+        try:
+            _choose_payee(draft, lines)
+        except Refusal as refusal:
+            for line in lines:
+                draft.reject_row(line.number, "name", str(refusal))
+
+
+def _parse_birth_year(text: str) -> int:
+    found = re.match(r"(?:19|20)\d\d", parsing.normalize_input(text))
+    return int(found[0]) if found else parsing.parse_birth_year(text)
+
+
+class StakesImport(CollectiveImport):
+    """The importer of a collective's members, resident or not; an import never changes an existing stake."""
+
+    fields = STAKES
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self.rolls = members.StakeValidator()
+        self.rows: dict[Books, list[Stake]] = defaultdict(list)
+        self.payees: dict[Books, dict[str, Stake]] = {}
+        self.people: dict[str, list[Person]] = defaultdict(list)
+        everybody = Person.objects.only("uuid", "name", "name_key", "place_path")
+        for person in everybody if self.by.ref == SYSTEM.ref else gate.filter_visible(everybody, self.by, "list"):
+            self.people[person.name_key].append(person)
+        return super().check(sheet, mapped, progress)
+
+    def _find_resident(self, row: ImportRow, books: Books) -> Person | None:
+        """Return the resident with the row's name, if any; an address that is not a local door is ignored."""
+        if members.NON_RESIDENT_SUFFIX.search(row.text("name")) or _COLLECTIVE.fullmatch(row.text("name")):
+            return None
+        home = self.atlas.by_path[get_community_path(books.place_path)]
+        with suppress(Wrong, Refusal):
+            home = (
+                self.atlas.get_community(collapse_whitespace(row.text("community")), "community")
+                if row.text("community")
+                else home
+            )
+        found = [
+            one for one in self.people.get(build_name_key(row.text("name")), ()) if one.place_path.startswith(home.path)
+        ]
+        door = None
+        with suppress(Wrong, Refusal):
+            door = self.atlas.resolve_address(home, row.text("door"), "door") if found and row.text("door") else None
+        if door:
+            row.values["door"], found = door, [one for one in found if one.place_path.startswith(door.path)]
+            require(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
+        require(len(found) < 2, _("同名的不止一位，请写门牌。"))
+        return found[0] if found else None
+
+    def _build_collective_member_stake(self, row: ImportRow, books: Books) -> Stake:
+        person = row.parse_field("name", None, self._find_resident, row, books)
+        name = (
+            person.name
+            if person
+            else row.parse_field(
+                "name", "", clean_place_name, members.NON_RESIDENT_SUFFIX.sub("", row.text("name")), 120
+            )
+        )
+        kind = Stake.Kind.COLLECTIVE if _COLLECTIVE.fullmatch(name) else row.text(ENDED)
+        if not person and kind != Stake.Kind.COLLECTIVE:
+            row.values["name"] = _("%(name)s（没有居民档案）") % {"name": name}
+        return Stake(
+            person=person,
+            name=name,
+            kind=kind,
+            household=parse_optional_cell(row, "household", "", clean_cell_text, 40),
+            payee=bool(row.text(PAYEE_KEY)),
+            birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
+            shares=row.parse_field(
+                "shares",
+                0,
+                measures.parse_shares,
+                append_column_measurement_unit(row.text("shares"), row.text(format_measurement_unit_key("shares"))),
+            ),
+            starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
+            why=row.parse_field("why", "", clean_cell_text, row.text("why"), 120) or "成员名册",
+            account="" if kind else row.parse_field("account", "", members.parse_bank_account, row.text("account")),
+        )
+
+    def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
+        """Validate one member row and queue it for writing; return its outcome."""
+        stake = self._build_collective_member_stake(row, books)
+        if row.faults:
+            return ""
+        if books not in self.payees:
+            self.payees[books] = households.get_household_payees(books)
+        payee = self.payees[books].get(stake.household)
+        changed = _("份额或账号和登记的不一样。这两样不能用表格改：请在“成员和份额”里改，本人会得到通知。")
+        require(not payee or stake.account in {"", payee.account}, changed)
+        if found := self.rolls.list_same_member_stakes(books, stake):
+            there = found[-1]
+            require(there.pk, _("和前面一行重复了。是另一位同名的，请写户号，并在姓名后面写“不在册”。"))
+            require(not there.ends_on, _("这一位的成员身份已经终止了。要恢复，请在“成员和份额”里登记。"))
+            require(there.shares == stake.shares and (payee or stake.account in {"", there.account}), changed)
+            require(stake.kind in {"", there.kind}, _("成员去世，请在“成员和份额”里登记。"))
+            require(stake.household in {"", there.household}, _("户号和登记的不一样，请在“成员和份额”里改。"))
+            return "same"
+        # Nobody may register their own shares or bank account.
+        hers = (
+            str(stake.person.uuid) == self.by.person
+            if stake.person
+            else build_name_key(stake.name) == build_name_key(self.by.name)
+        )
+        require(not hers, _("自己的份额和账号要由别人来登记。"))
+        self.rolls.validate_new_stake(books, stake)
+        self.rows[books].append(stake)
+        return "new"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated members and their stakes."""
+        for books, rows in self.rows.items():
+            members.admit_members(books=books, rows=rows, by=self.by, now=self.now)
+            journal.track_created(rows)

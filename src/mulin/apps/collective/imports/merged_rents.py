@@ -1,0 +1,52 @@
+"""Joining the rows of a list of contracts that share one merged rent cell."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.quantities import RowGroups
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.spreadsheet import SheetRow
+
+MAX_SPANS_SHOWN = 10
+
+
+def join_rows_sharing_rent(draft: ImportDraft, groups: RowGroups) -> RowGroups:
+    """Join each group of rows that is one contract for several assets; return the other groups."""
+    kept_numbers = {line.number for line in draft.sheet.lines}
+    contracts: RowGroups = []
+    other_groups: RowGroups = []
+    for group in groups:
+        if all(line.number in kept_numbers for line in group) and _are_rows_one_contract(draft, group):
+            contracts.append(group)
+        else:
+            other_groups.append(group)
+
+    if contracts:
+        _join_contract_rows(draft, contracts)
+    return other_groups
+
+
+def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
+    """Return whether rows differ only in their assets; later rows may leave the terms empty."""
+    first, assets = group[0], draft.mapped["assets"]
+    terms = [code for code in draft.mapped if code != "assets"]
+    return all(
+        line.cells[assets].text
+        and not line.cells[assets].fault
+        and draft.get_row_text(line, "ended") == draft.get_row_text(first, "ended")
+        and all(draft.get_row_text(line, code) in {"", draft.get_row_text(first, code)} for code in terms)
+        for line in group
+    )
+
+
+def _join_contract_rows(draft: ImportDraft, groups: Sequence[Sequence[SheetRow]]) -> None:
+    for group in groups:
+        for code in ("assets", "asset_names"):
+            draft.set_text(group[0].number, code, "\n".join(draft.get_row_text(line, code) for line in group))
+    draft.skip_rows(line.number for group in groups for line in group[1:])
+    spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MAX_SPANS_SHOWN]]
+    said = _("第 %(lines)s 行合用一格租金，算一份合同，租的是这几行的资产。")
+    draft.add_note(said % {"lines": _("、").join(spans) + ("…" if groups[MAX_SPANS_SHOWN:] else "")})

@@ -1,0 +1,52 @@
+"""Undoing an import of a collective's assets, contracts or members."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.collective.actions import assets, contracts, members
+from mulin.apps.collective.models import Asset, Books, Contract
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import Values
+from mulin.core.imports.undo import handlers
+from mulin.core.imports.undo.handlers import UndoHandler, build_row_by_row_undo
+
+
+def _build_collective_rows_undo_handler(
+    remove: Callable[..., Sequence[Any]], why: str | Promise
+) -> Callable[..., dict[int, str]]:
+    def remove_per_collective(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+        stay: dict[int, str] = {}
+        for books in Books.objects.filter(pk__in={row.books_id for row in rows}).order_by("pk"):
+            some = [row for row in rows if row.books_id == books.pk]
+            stay |= {row.pk: str(why) for row in remove(books=books, rows=some, by=by, now=now)}
+        return stay
+
+    return remove_per_collective
+
+
+def _revert_asset(row: Asset, old: Values, by: Viewer, now: datetime) -> None:
+    for name, value in old.items():
+        setattr(row, name, value)
+    assets.save_assets(books=row.books, rows=[row], by=by, now=now)
+
+
+def _drop_imported_contract(row: Contract, *, by: Viewer, now: datetime) -> None:
+    """Mark an imported contract as dropped; it keeps its number."""
+    contracts.void_contract(contract=row, why="导入有误，撤销了", by=by, now=now)
+
+
+def register_undo_handlers() -> None:
+    """Register how imported assets, contracts and stakes are taken back."""
+    remove_assets = _build_collective_rows_undo_handler(assets.undo_asset_import, _("已经有合同"))
+    remove_contracts = build_row_by_row_undo(_drop_imported_contract)
+    remove_stakes = _build_collective_rows_undo_handler(members.delete_mistaken_stakes, _("已经公示过或者分过钱"))
+
+    handlers.register("collective.Asset", UndoHandler(remove_assets, _revert_asset))
+    handlers.register("collective.Contract", UndoHandler(remove_contracts, checks_itself=True))
+    handlers.register("collective.Stake", UndoHandler(remove_stakes))

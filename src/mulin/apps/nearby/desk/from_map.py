@@ -1,0 +1,133 @@
+"""Staff pages that import facilities and building positions from the current map."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.db import transaction
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.nearby.actions.positions import set_building_position
+from mulin.apps.nearby.imports import map_matching
+from mulin.apps.nearby.queries.map_features import load_current_map_features
+from mulin.core.forms.fields import TickedKeysField, TokenForm
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_permitted_communities
+from mulin.core.records import idempotency
+from mulin.core.refusals import Refusal, require
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, ActionSubject, serve_action
+
+MAP_PERMISSION = "map.edit"
+MAX_CHOICES = 300  # ticks on one page; the others follow when these are taken
+
+
+class MapSelectionForm(TokenForm):
+    """A form for ticking map features to import and, where needed, choosing their community."""
+
+    def __init__(
+        self, *args: Any, label: str, rows: Sequence[tuple[str, str]], homes: Sequence[Place] = (), **kwargs: Any
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        if homes:
+            choices = [(home.code, home.title) for home in homes]
+            unchosen = [("", _("请选择"))] if homes[1:] else []
+            self.fields["community"] = forms.ChoiceField(label=_("社区或村"), choices=[*unchosen, *choices])
+        more = (
+            _("共 %(all)s 处，先列出 %(n)s 处。") % {"all": len(rows), "n": MAX_CHOICES} if rows[MAX_CHOICES:] else ""
+        )
+        self.fields["ticked"] = TickedKeysField(label=label, choices=rows[:MAX_CHOICES], help_text=more)
+
+
+def _build_facility_overview_page_link() -> ActionSubject:
+    return ActionSubject(title=_("十分钟生活圈"), url=reverse("nearby:overview"))
+
+
+def _redirect_with_message(request: Request, why: str) -> HttpResponse:
+    messages.info(request, why)
+    return redirect("nearby:overview")
+
+
+@declare_page_access(verb=MAP_PERMISSION, post=True)
+def import_map_facilities(request: Request) -> HttpResponse:
+    """Register the ticked map facilities for one community, as an import that can be undone."""
+    by, found = request.viewer, load_current_map_features()
+    offered = map_matching.list_unregistered_facilities(found.facilities) if found else []
+    homes = {home.code: home for home in list_permitted_communities(by, MAP_PERMISSION)}
+    if not (offered and homes):
+        return _redirect_with_message(request, _("正在用的地图上，没有还可以取用的设施。图上没有的，请按“新增设施”。"))
+
+    def import_ticked_facilities(form: MapSelectionForm) -> str:
+        chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
+        require(chosen, _("勾的这些已经登记过了。"))
+        sheet, now = map_matching.build_facilities_sheet(chosen, homes[form.cleaned_data["community"]]), timezone.now()
+        mapped = {code: n for n, code in enumerate(sheet.head)}
+        with transaction.atomic():
+            if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
+                return reverse("nearby:facilities")
+            data = repr(sheet.lines).encode()
+            source = history.create_import_record(kind="facilities", name=_("图上的设施"), data=data, by=by, now=now)
+            plan = import_list(IMPORT_TYPES["facilities"], sheet, mapped, by=by, now=now, source=source)
+            if plan.problems:
+                first = plan.problems[0]
+                raise Refusal(f"{map_matching.describe_map_facility(chosen[first.line - 1])} · {first.what}")
+            history.mark_import_done(source)
+            idempotency.store_form_token_result(form.cleaned_data["key"], str(source.uuid))
+        counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
+        messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)
+        return reverse("nearby:facilities")
+
+    rows = [(one.facility.key, map_matching.describe_map_facility(one)) for one in offered]
+    action = Action(
+        _("取用图上的设施"),
+        import_ticked_facilities,
+        partial(MapSelectionForm, label=_("勾上在这个社区、现在还开着的"), rows=rows, homes=list(homes.values())),
+        note=_("设施信息全部公开，来源写 OpenStreetMap。已经登记的同名设施只补位置。勾错了，可以在“导入记录”里撤销。"),
+        button=_("保存"),
+        success="",
+    )
+    return serve_action(request, _build_facility_overview_page_link(), action)
+
+
+@declare_page_access(verb=MAP_PERMISSION, post=True)
+def import_building_positions(request: Request) -> HttpResponse:
+    """Set the positions of registered buildings that match a named building on the map."""
+    by, found = request.viewer, load_current_map_features()
+    pairs = map_matching.match_map_buildings(found.buildings) if found else []
+    own = {str(row.uuid): (row, drawn) for row, drawn in pairs if by.can(MAP_PERMISSION, row.path)}
+    if not own:
+        return _redirect_with_message(
+            request, _("还没有定位的楼栋里，没有和图上的小区名、楼号对得上的。请用“在地图上定位”。")
+        )
+
+    def place_ticked_buildings(form: MapSelectionForm) -> None:
+        chosen = [pair for key, pair in own.items() if key in form.cleaned_data["ticked"]]
+        require(chosen, _("勾的这些已经登记过了。"))
+        with transaction.atomic():
+            for row, drawn in chosen:
+                set_building_position(building=row, point=(drawn.lon7, drawn.lat7), by=by, now=timezone.now())
+
+    said = _("%(house)s · 图上写的是 %(drawn)s")
+    rows = [
+        (key, said % {"house": map_matching.format_building_name(row), "drawn": f"{drawn.estate} {drawn.name}".strip()})
+        for key, (row, drawn) in own.items()
+    ]
+    action = Action(
+        _("取用图上的楼栋位置"),
+        place_ticked_buildings,
+        partial(MapSelectionForm, label=_("对得上的楼栋"), rows=rows, initial={"ticked": list(own)}),
+        note=_("只给还没有定位的楼栋补上位置。不对的，可以到“在地图上定位”里移动或取消。"),
+        button=_("保存"),
+    )
+    return serve_action(request, _build_facility_overview_page_link(), action)

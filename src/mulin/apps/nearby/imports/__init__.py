@@ -1,0 +1,1 @@
+"""The import of facilities, from a list or from the map."""

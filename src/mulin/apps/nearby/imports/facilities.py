@@ -1,0 +1,215 @@
+"""The import of neighbourhood facilities: shops, clinics, canteens and activity rooms."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from datetime import datetime, timedelta
+from functools import cached_property
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.nearby.actions.facilities import (
+    SPREADSHEET_KEY,
+    FacilityDetails,
+    close_facility,
+    import_facilities,
+    update_facility,
+)
+from mulin.apps.nearby.imports.columns import FACILITIES
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.coordinates import parse_coordinates
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.steps.states import ENDED
+from mulin.core.notifications import arrangement_checks
+from mulin.core.people import phone as phones
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.models import Facility, Need, Place, StepFree
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.opening_hours import OpeningHours, describe_opening_hours
+from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.records.days import to_local_date
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+_STEP_FREE_WORDS = {
+    "是": StepFree.YES,
+    "能": StepFree.YES,
+    "有": StepFree.YES,
+    "yes": StepFree.YES,
+    "否": StepFree.NO,
+    "不能": StepFree.NO,
+    "无": StepFree.NO,
+    "没有": StepFree.NO,
+    "no": StepFree.NO,
+}
+SOURCE = "名单"
+_NEED_SYNONYMS = {
+    "market": "菜场 菜市场 农贸市场 集贸市场 生鲜店 生鲜超市",
+    "pharmacy": "药房 大药房",
+    "clinic": "诊所 门诊部 卫生室 卫生所 卫生院 卫生服务站 卫生服务中心 社区卫生服务站 社区卫生服务中心 医院",
+    "canteen": "食堂 社区食堂 长者食堂 助餐点 老年助餐点 长者饭堂",
+    "service": "办事大厅 便民服务中心 便民服务站 党群服务中心 社区服务中心 政务服务中心",
+    "kindergarten": "托幼",
+    "activity": "文化活动室 老年活动室 老年活动中心 文化活动中心 文化站",
+    "park": "公园 广场 小游园 口袋公园 健身点 健身广场 体育场地",
+    "bus": "公交车站 公交站点 公交站台 车站",
+    "library": "图书馆 阅览室 农家书屋 书屋",
+    "toilet": "公厕 公共卫生间 厕所 卫生间",
+    "parcel": "快递驿站 快递柜 菜鸟驿站 驿站",
+    "repair": "维修点 修理铺 修鞋 配钥匙",
+}  # what lists call the usual needs
+
+
+class FacilitiesImport:
+    """The importer of facilities, which updates a stored one with the same community, category and name."""
+
+    def __init__(
+        self,
+        *,
+        by: Viewer,
+        now: datetime,
+        community: Place | None = None,
+        coordinates: str = CoordinateSystem.WGS84,
+    ) -> None:
+        self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
+        self._atlas = PlaceIndex()
+        self._needs: dict[str, str] = {}
+        known = list(Need.objects.order_by("starts_on"))
+        self._names = list(dict.fromkeys(need.title for need in known if need.ends_on is None))
+        for need in known:
+            self._needs |= {build_name_key(text): need.code for text in _NEED_SYNONYMS.get(need.code, "").split()}
+        for need in known:  # a street's own names come first
+            self._needs |= {build_name_key(text): need.code for text in (need.code, need.name, need.name_en) if text}
+        rows = Facility.objects.filter(ends_on=None)
+        self._known = {(row.place_path, row.need, build_name_key(row.name)): row for row in rows}
+        closed = Facility.objects.exclude(ends_on=None).values_list("place_path", "need", "name")
+        self._closed = {(path, need, build_name_key(name)) for path, need, name in closed}
+        self._closing: list[Facility] = []
+        self._phones = {row.phone for row in self._known.values()}
+        self._new: list[Facility] = []
+        self._changed: list[tuple[Facility, FacilityDetails]] = []
+        self._seen: set[tuple[str, str, str]] = set()
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self._new, self._changed, self._closing, self._seen = [], [], [], set()
+        return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
+
+    def _parse_facility_category(self, text: str) -> str:
+        code = self._needs.get(build_name_key(text), "")
+        if not code:
+            said = {"text": text[:40], "names": _("、").join(self._names)}
+            raise Wrong("need", _("没有“%(text)s”这一样；可以写：%(names)s。") % said)
+        return code
+
+    def _resolve_community_path(self, text: str) -> str:
+        place = self._atlas.find_place_by_name(text) if text else self._community
+        if place is None or get_community_path(place.path) not in self._atlas.by_path:
+            raise Wrong("community", _("请写在哪个社区。") if not text else _("没有这个社区或村。"))
+        path = get_community_path(place.path)
+        if self._atlas.by_path[path].kind not in COMMUNITIES:
+            raise Wrong("community", _("请写在哪个社区。"))
+        if self._by.ref != SYSTEM.ref and not self._by.can("map.edit", path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+        return path
+
+    def _plan_facility_row(self, row: ImportRow) -> str:
+        name = row.parse_field("name", "", clean_place_name, row.text("name"))
+        need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
+        path = row.parse_field(
+            "community", "", self._resolve_community_path, collapse_whitespace(row.text("community"))
+        )
+        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
+        hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
+        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
+        wheels = row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free"))
+        if row.faults:
+            return ""
+        key = path, need, build_name_key(name)
+        if key in self._seen:
+            raise Wrong("name", _("和前面一行重复了。"))
+        self._seen.add(key)
+        before = self._known.get(key)
+        if row.text(ENDED) and before:
+            row.note_change(before.name, _("开放时间"), before.hours, _("已经关了"))
+            self._closing.append(before)
+            self._note_dependent_arrangements(row, before)
+            return "changed"
+        if row.text(ENDED) and key in self._closed:
+            return "same"
+        lon, lat = point or (before.point if before else None) or (None, None)
+        said = FacilityDetails(
+            need=need,
+            name=name,
+            place_path=path,
+            lat_e7=lat,
+            lon_e7=lon,
+            source=collapse_whitespace(row.text("source"))[:200] or (before.source if before else SOURCE),
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
+            phone=phone or (before.phone if before else ""),
+            hours=_merge_opening_hours(hours, before.hours if before else ""),
+            capacity=before.capacity if before else None,
+            step_free=wheels or (before.step_free if before else ""),
+            checked_on=before.checked_on if before else None,
+        )
+        if before is None:
+            today = to_local_date(self._now)
+            ends_on = today - timedelta(days=1) if row.text(ENDED) else None  # its last day: today it is not there
+            self._new.append(Facility(**vars(said), key=SPREADSHEET_KEY, starts_on=ends_on or today, ends_on=ends_on))
+            return "new"
+        if all(getattr(before, field) == value for field, value in vars(said).items()):
+            return "same"
+        self._changed.append((before, said))
+        if said.hours != before.hours:
+            self._note_dependent_arrangements(row, before)
+        return "changed"
+
+    @cached_property
+    def _arrangements(self) -> list[arrangement_checks.Arrangement]:
+        """All scheduled events and other promised plans that may depend on a facility."""
+        return [one for _watch, one in arrangement_checks.list_all_arrangements(self._now)]
+
+    def _note_dependent_arrangements(self, row: ImportRow, facility: Facility) -> None:
+        """Add to the import preview the scheduled events and other plans that depend on a facility."""
+        if titles := [
+            one.title for one in self._arrangements if arrangement_checks.get_dependency_key(facility) in one.rests_on
+        ]:
+            row.note_change(facility.name, _("相关的安排"), _("、").join(dict.fromkeys(titles)), _("办不成的列入待办"))
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated facilities, all or none."""
+        new = defaultdict[str, list[Facility]](list)
+        for row in self._new:
+            new[row.place_path].append(row)
+        with transaction.atomic():
+            journal.track_changes(
+                Facility, [old.pk for old in (*self._closing, *(old for old, _said in self._changed))]
+            )
+            for facility in self._closing:
+                close_facility(facility=facility, by=self._by, now=self._now)
+            for path, rows in new.items():
+                import_facilities(rows=rows, source=SOURCE, place_path=path, by=self._by, now=self._now)
+            journal.track_created(self._new)
+            for facility, said in self._changed:
+                update_facility(facility=facility, said=said, by=self._by, now=self._now)
+
+
+def _merge_opening_hours(written: OpeningHours | None, before: str) -> str:
+    """Return the imported opening hours, or the stored text if none are given or both mean the same."""
+    if written is None or (
+        before and describe_opening_hours(parse_opening_hours(before)) == describe_opening_hours(written)
+    ):
+        return before
+    return written.text
+
+
+def _parse_wheelchair_access(text: str) -> str:
+    said = build_name_key(text)
+    if said and said not in _STEP_FREE_WORDS:
+        raise Wrong("step_free", _("轮椅进不进得去，请写“是”或“否”。"))
+    return _STEP_FREE_WORDS[said].value if said else ""

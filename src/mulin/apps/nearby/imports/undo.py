@@ -1,0 +1,33 @@
+"""Undoing an import of facilities."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import fields
+from datetime import datetime
+
+from mulin.apps.nearby.actions.facilities import FacilityDetails, close_facility, reopen_facility, update_facility
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import Values
+from mulin.core.imports.undo import handlers
+from mulin.core.imports.undo.handlers import UndoHandler
+from mulin.core.places.models import Facility
+
+
+def _close_imported_facilities(rows: Sequence[Facility], by: Viewer, now: datetime) -> dict[int, str]:
+    """Close imported facilities instead of deleting them, because the register recorded their opening."""
+    for row in rows:
+        close_facility(facility=row, by=by, now=now)
+    return {}
+
+
+def _revert_facility(row: Facility, old: Values, by: Viewer, now: datetime) -> None:
+    was = {one.name: old.get(one.name, getattr(row, one.name)) for one in fields(FacilityDetails)}
+    update_facility(facility=row, said=FacilityDetails(**was), by=by, now=now)
+    if "ends_on" in old:
+        reopen_facility(facility=row, by=by, now=now)
+
+
+def register_undo_handlers() -> None:
+    """Register how imported facilities are taken back."""
+    handlers.register("places.Facility", UndoHandler(_close_imported_facilities, _revert_facility))

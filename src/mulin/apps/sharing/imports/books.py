@@ -1,0 +1,193 @@
+"""The import of a reading room's books, from its previous software or its spreadsheet."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from datetime import datetime
+
+from django.db.models import Count
+from django.utils.translation import gettext as _
+
+from mulin.apps.sharing.actions.cataloguing import (
+    MOST_COPIES,
+    ItemDetails,
+    NewCopy,
+    add_copies_to_catalogue,
+    update_copy_state_and_barcode,
+)
+from mulin.apps.sharing.imports.columns import BOOKS
+from mulin.apps.sharing.models import OPEN_STATES, Copy, Station
+from mulin.apps.sharing.queries import stations
+from mulin.apps.sharing.rules import call_numbers, codes
+from mulin.core import parsing
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
+from mulin.core.imports.steps.states import ENDED, ENDED_WORDS
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import require_max_length
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+ENDED_STATES = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
+_PARTIAL_COUNT = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
+
+
+class BooksImport:
+    """The importer of library books; a repeated import adds only the missing copies.
+
+    A copy is known by its barcode. Rows without one say how many copies of a title there are, alone or together.
+    """
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now, self._community = by, now, community
+        today = to_local_date(now)
+        self._stations = list(
+            stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
+        )
+        self._lines: list[NewCopy] = []
+        self._labelled: dict[tuple[int, str], tuple[str, int]] = {}  # title, and line of the list (0: listed before)
+        self._there = Counter[tuple[int, str]]()
+        self._ended = Counter[tuple[int, str, str]]()  # of these, the lost, withdrawn and broken ones, by state
+        self._changing: list[tuple[Copy, str]] = []
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        copies, self._lines = Copy.objects.filter(home__in=self._stations), []
+        listed = copies.values_list("home", "barcode", "item__title")
+        self._labelled = {(home, code): (title, 0) for home, code, title in listed}
+        counts = copies.values_list("home", "item__key").annotate(Count("pk"))
+        self._there = Counter({(home, key): count for home, key, count in counts})
+        ended = copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
+        self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
+        self._listed_before, self._changing = set(self._there), []
+        self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
+        plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
+        if self._row_numbers:
+            said = _("“%(column)s”只是这份表的行号，没有当作条码。这些书会得到新的条码，过后打印标签。")
+            plan.notes.append(said % {"column": sheet.head[mapped["barcode"]]})
+        return plan
+
+    def _find_row_numbers_in_barcodes(self, sheet: Sheet, mapped: Mapped) -> set[str]:
+        """Return barcode values that are only row numbers from 1: too short, or already used by other books."""
+        lines = reversed(sheet.lines) if "barcode" in mapped else ()  # of two rows with one number, the first has it
+        cells = ((line.cells[mapped["barcode"]], line.cells[mapped["title"]]) for line in lines)
+        titles = {code.text: build_name_key(codes.normalize_book_title(title.text)) for code, title in cells}
+        numbers = {number for number in find_row_numbers(titles) if number.isdecimal()}
+        if 1 not in map(int, numbers):
+            return set()
+        homes = {one.pk for one in self._stations if not self._community or one.place_path == self._community.path}
+        known = self._labelled.items()
+        stored = {
+            code: build_name_key(title) for (home, code), (title, _line) in known if code in numbers and home in homes
+        }
+        return numbers if {"1", "2"} <= numbers or compare_names_by_number(titles, stored).is_another_list else set()
+
+    def _get_lending_station(self, text: str) -> Station:
+        if text:
+            found = [one for one in self._stations if build_name_key(one.facility.name) == build_name_key(text)]
+        else:
+            found = [one for one in self._stations if not self._community or one.place_path == self._community.path]
+            found = [one for one in found if one.facility.need == stations.LIBRARY] or found
+        if len(found) != 1:
+            names = _("、").join(map(str, self._stations))
+            said = _("请写是哪个借用点的书：%(names)s。") if names else _("请先在“借和还”里开一个借用点。")
+            raise Wrong("station", said % {"names": names})
+        return found[0]
+
+    def _plan_book_row_import(self, row: ImportRow) -> str:
+        facts = ItemDetails(
+            title=row.parse_field("title", "", _parse_book_title, row.text("title")),
+            author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), 120),
+            publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), 120),
+            year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
+            isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
+            call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
+        )
+        label = "" if row.text("barcode") in self._row_numbers else row.text("barcode")
+        code = row.parse_field("barcode", "", codes.parse_barcode, label)
+        count = row.parse_field("count", 1, _parse_copy_count, row.text("count"))
+        station = row.parse_field("station", None, self._get_lending_station, collapse_whitespace(row.text("station")))
+        if row.faults or station is None:
+            return ""
+        if code and code != facts.isbn:  # some lists call the ISBN the barcode
+            if count != 1:
+                raise Wrong("count", _("一个条码只能登记一件。有好几件，条码请空着。"))
+            return self._plan_barcoded_book_import(
+                NewCopy(facts, station, code, row.text(ENDED) or Copy.State.KEPT), row
+            )
+        if row.text(ENDED):
+            return self._plan_lost_or_withdrawn_copies(NewCopy(facts, station, state=row.text(ENDED)), count, row)
+        known = (station.pk, facts.compute_key(station))
+        new = max(0, count - self._there[known])
+        self._there[known] -= count - new
+        self._lines += [NewCopy(facts, station)] * new
+        return "new" if new else "same"
+
+    def _plan_lost_or_withdrawn_copies(self, line: NewCopy, count: int, row: ImportRow) -> str:
+        """Plan the import of a row of book copies without barcodes that are lost, withdrawn or broken."""
+        if count > 1 and _PARTIAL_COUNT.search(row.text(ENDED_WORDS)):
+            said = _("“%(text)s”说的是其中几册。请把这几册另写一行。")
+            raise Wrong("count", said % {"text": row.text(ENDED_WORDS)[:20]})
+        known = (line.station.pk, line.facts.compute_key(line.station))
+        if known not in self._listed_before:
+            self._lines += [line] * count
+            return "new"
+        if self._ended[*known, line.state] < count:
+            raise Wrong("barcode", _("这种书已经登记了，看不出说的是哪一册。请写上条码。"))
+        self._ended[*known, line.state] -= count
+        self._there[known] = max(0, self._there[known] - count)
+        return "same"
+
+    def _plan_copy_state_change(self, line: NewCopy, row: ImportRow) -> str:
+        """Plan the change of an existing copy to lost, withdrawn or broken."""
+        copy = Copy.objects.filter(home=line.station, barcode=line.barcode).select_related("home").earliest("pk")
+        if copy.state == line.state:
+            return "same"
+        if copy.state == Copy.State.TRAVELLING or copy.loans.filter(state__in=OPEN_STATES).exists():
+            raise Wrong("barcode", _("这一册借出去了、留给了别人或者在书箱里。请在“借和还”里办。"))
+        row.note_change(line.facts.title, line.barcode, copy.get_state_display(), Copy.State(line.state).label)
+        self._changing.append((copy, line.state))
+        return "changed"
+
+    def _plan_barcoded_book_import(self, line: NewCopy, row: ImportRow) -> str:
+        known = (line.station.pk, line.barcode)
+        title, earlier = self._labelled.get(known, ("", 0))
+        if earlier:
+            raise Wrong("barcode", _("和第 %(line)s 行是同一个条码。") % {"line": earlier})
+        if title and build_name_key(title) != build_name_key(line.facts.title):
+            raise Wrong("barcode", _("这个条码已经是《%(title)s》的。") % {"title": title})
+        self._labelled[known] = (line.facts.title, row.line)
+        if title:
+            counted = (line.station.pk, line.facts.compute_key(line.station))
+            self._there[counted] = max(0, self._there[counted] - 1)
+            return self._plan_copy_state_change(line, row) if row.text(ENDED) else "same"
+        self._lines.append(line)
+        return "new"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated book copies, all or none."""
+        journal.track_changes(Copy, [copy.pk for copy, _state in self._changing])
+        for copy, state in self._changing:
+            update_copy_state_and_barcode(copy=copy, state=state, barcode=copy.barcode, by=self._by, now=self._now)
+        items, copies = add_copies_to_catalogue(lines=self._lines, by=self._by, now=self._now, imported=True)
+        journal.track_created([*items, *copies])
+
+
+def _clean_text_with_max_length(text: str, most: int) -> str:
+    return require_max_length(collapse_whitespace(text), most)
+
+
+def _parse_book_title(text: str) -> str:
+    return codes.normalize_book_title(_clean_text_with_max_length(text, 200))
+
+
+def _parse_copy_count(text: str) -> int:
+    count = parsing.parse_int(text.removesuffix(".0").rstrip("本册 ")) if text else 1
+    if not 1 <= count <= MOST_COPIES:
+        raise Wrong("count", _("册数要在 1 到 200 之间。"))
+    return count

@@ -1,0 +1,41 @@
+"""The import type of books."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.sharing.imports import columns
+from mulin.apps.sharing.imports.books import BooksImport
+from mulin.apps.sharing.imports.undo import register_undo_handlers
+from mulin.core.imports import registry
+from mulin.core.imports.hints import format_example_hint
+from mulin.core.imports.registry import Hints, ImportType
+
+
+def _build_book_import_column_hints() -> Hints:
+    return {
+        "call_number": format_example_hint("I247.5/12"),
+        "barcode": _("空着就给一个新的，过后打印标签"),
+        "station": _("只有一个图书室的不用写"),
+    }
+
+
+BOOKS = ImportType(
+    "books",
+    gettext_lazy("书单"),
+    "things.lend",
+    columns.BOOKS,
+    BooksImport,
+    columns.BOOK_STATUSES,
+    rank=70,
+    has_total_rows=True,
+    previews_all_rows=True,
+    hints=_build_book_import_column_hints,
+)
+
+
+def register_imports() -> None:
+    """Register the import type and how to undo it."""
+    registry.register(BOOKS)
+    register_undo_handlers()

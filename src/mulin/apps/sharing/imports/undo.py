@@ -1,0 +1,33 @@
+"""Undoing an import of books."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from mulin.apps.sharing.actions import cataloguing
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import Values
+from mulin.core.imports.undo import handlers
+from mulin.core.imports.undo.handlers import UndoHandler
+
+
+def _remove_imported_book_copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+    return cataloguing.delete_imported_copies(copies=rows, by=by, now=now)
+
+
+def _revert_book_copy_state(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    cataloguing.update_copy_state_and_barcode(
+        copy=row, state=old.get("state", row.state), barcode=row.barcode, by=by, now=now
+    )
+
+
+def _remove_imported_catalogue_items(rows: Sequence[Any], _by: Viewer, _now: datetime) -> dict[int, str]:
+    return cataloguing.delete_imported_items(items=rows)
+
+
+def register_undo_handlers() -> None:
+    """Register how imported titles and copies are taken back."""
+    handlers.register("sharing.Copy", UndoHandler(_remove_imported_book_copies, _revert_book_copy_state))
+    handlers.register("sharing.Item", UndoHandler(_remove_imported_catalogue_items))

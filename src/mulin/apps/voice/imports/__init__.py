@@ -1,0 +1,1 @@
+"""The import of reports received elsewhere, such as a hotline's export."""

@@ -1,0 +1,50 @@
+"""Parsing of a hotline ticket's hand-over time and deadline."""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from datetime import datetime, time
+
+from mulin.apps.voice.hotline_headings import PASSED_ON
+from mulin.apps.voice.rules import deadlines
+from mulin.core import parsing
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.days import end_of_day
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+_HANDOVER = [f"{word}{kind}" for kind in ("时间", "日期") for word in (*PASSED_ON, "派发", "下派")]
+_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)内?")
+_UNITS = {"工作日": "working_days", "小时": "hours"}
+
+
+def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
+    """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
+    keys = [normalize_heading(one) for one in head]
+    return next((keys.index(name) for name in _HANDOVER if name in keys), None)
+
+
+def mark_handover_column_read(draft: ImportDraft) -> None:
+    """Keep the column of hotline tickets' hand-over times out of the preview's list of unread columns."""
+    if (column := find_ticket_handover_time_column(draft.sheet.head)) is not None:
+        draft.mark_columns_read(column)
+
+
+def parse_handover_time(text: str) -> datetime | None:
+    """Parse a ticket's hand-over time; return None if it is empty or unreadable."""
+    with suppress(Refusal):
+        return parsing.parse_typed_datetime(text, twenty_four=True) if text else None
+    return None
+
+
+def parse_ticket_deadline(text: str, start: datetime | None) -> datetime | None:
+    """Parse a deadline given as a time, a day, or a span such as 5个工作日 from `start`; None if unreadable."""
+    text = parsing.normalize_input(text).strip()
+    if span := _SPAN.fullmatch(text):
+        allowance = deadlines.TimeAllowance(**{_UNITS.get(span[2], "days"): int(span[1])})
+        return deadlines.add_time_allowance(start, allowance, load_working_calendar()) if start else None
+    moment = parse_handover_time(re.sub("(?:之前|以前|前)$", "", text))
+    whole_day = moment is not None and moment.time() in {time(), time(23, 59), time(23, 59, 59)}
+    return end_of_day(moment.date()) if moment and whole_day else moment

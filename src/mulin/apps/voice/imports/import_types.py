@@ -1,0 +1,42 @@
+"""The import type of reports received elsewhere."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.voice.imports import columns
+from mulin.apps.voice.imports.hotline_times import mark_handover_column_read
+from mulin.apps.voice.imports.undo import register_undo_handlers
+from mulin.apps.voice.imports.voices import (
+    VoicesImport,
+    ask_about_confidential_callers,
+    list_ticket_warnings,
+    read_ticket_replies,
+)
+from mulin.core.imports import registry
+from mulin.core.imports.registry import ImportType
+from mulin.core.spreadsheet import MOST_BYTES
+
+VOICES = ImportType(
+    "voices",
+    gettext_lazy("别处的留言"),
+    "voice.record",
+    columns.VOICES,
+    VoicesImport,
+    columns.VOICE_STATUSES,
+    rank=80,
+    batch=50,
+    partly=True,
+    longest=MOST_BYTES,
+    remarks=list_ticket_warnings,
+    steps=(ask_about_confidential_callers,),
+    last_steps=(read_ticket_replies, mark_handover_column_read),
+    note=gettext_lazy("每一行成为一条诉求，有编号、有时限。"),
+    undo_note=gettext_lazy("诉求保留编号，记为“录入有误”。"),
+)
+
+
+def register_imports() -> None:
+    """Register the import type and how to undo it."""
+    registry.register(VOICES)
+    register_undo_handlers()

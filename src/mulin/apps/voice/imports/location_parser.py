@@ -1,0 +1,106 @@
+"""Parsing of locations as hotlines write them: a community by any of its names, a door, or free text."""
+
+from __future__ import annotations
+
+import re
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
+from mulin.apps.voice.queries.location import find_place_by_description
+from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import Wrong
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.refusals import Refusal
+
+MIN_SHORT_NAME_LENGTH = 3  # characters of a name that is one without 社区 behind it
+
+
+class LocationResolver:
+    """A resolver of a list's locations; `community` is the fallback place for rows that name none."""
+
+    def __init__(self, *, by: Viewer, community: Place | None) -> None:
+        self._by, self._otherwise = by, community
+        self._doors: dict[tuple[str, str], Place | None] = {}
+        self._atlas = PlaceIndex(doors=False)
+        known = self._atlas.by_path.values()
+        self._whole = next((place for place in known if place.kind == Kind.STREET), None)
+        self._street = self._whole.name if self._whole else ""
+        self._communities = [place for place in known if place.kind in COMMUNITIES]
+
+    def resolve_location(self, named: str, spot: str, home: str) -> tuple[Place, str]:
+        """Return the place that a row is about, and the location as the list words it.
+
+        `spot` is where it happened, `home` where the caller lives: that counts only where no spot is written.
+
+        Raises
+        ------
+        Wrong
+            No community is named, none is called so, or it is another's to record for.
+        """
+        said = spot or home
+        community = self._get_community_by_name(named) if named else self._infer_community_from_address(said)
+        if self._by.ref != SYSTEM.ref and not self._by.can("voice.record", community.path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
+        asked = (community.path, said)
+        if said and asked not in self._doors:
+            self._doors[asked] = self._find_address_place(community, said)
+        door = self._doors.get(asked)
+        for column, text in (("where", spot), ("door", home)):
+            try:
+                clean_limited_text(text, MAX_LOCATION_LENGTH)
+            except Refusal as refusal:
+                raise Wrong(column, str(refusal)) from refusal
+        return door or community, clean_limited_text(said if spot or door is None else "", MAX_LOCATION_LENGTH)
+
+    def _get_community_by_name(self, named: str) -> Place:
+        """Return a community by name, allowing the sub-district's name before it or its committee's after it.
+
+        A sub-district's lists name the sub-district itself when no community is meant.
+        """
+        if self._whole and self._atlas.find_place_by_name(named, (Kind.STREET,)):
+            return self._whole
+        short = (named.rpartition(self._street)[2] or named) if self._street else named
+        found = self._atlas.find_place_by_name(named, tuple(COMMUNITIES)) or self._atlas.find_place_by_name(
+            short, tuple(COMMUNITIES)
+        )
+        return found or self._atlas.get_community(named, "community")
+
+    def _infer_community_from_address(self, text: str) -> Place:
+        """Return the community named in full in an address, else the list's chosen one, else one named in short."""
+        whole = [place for place in self._communities if place.name in text]
+        whole = [place for place in whole if not any(place.name in other.name for other in whole if other != place)]
+        if len(whole) == 1:
+            return whole[0]
+        if self._otherwise is not None and self._otherwise.kind in COMMUNITIES:
+            return self._otherwise
+        short = [place for place in self._communities if _mentions_community(_get_short_name(place), text)]
+        if len(short) == 1:
+            return short[0]
+        if self._otherwise is not None:
+            return self._otherwise
+        raise Wrong("community", _("请写是哪个社区（村）的。"))
+
+    def _find_address_place(self, community: Place, text: str) -> Place | None:
+        """Find the building or door of an address, ignoring the text before and after it."""
+        if community.kind not in COMMUNITIES:
+            return None
+        rest = text
+        for name in (self._street, community.name, _get_short_name(community)):
+            rest = (rest.partition(name)[2] or rest) if name else rest
+        return find_place_by_description(community.path, text) or find_place_by_description(community.path, rest)
+
+
+def _mentions_community(name: str, text: str) -> bool:
+    """Return whether a text mentions a community by its short name; the road 和平路 does not mean 和平社区."""
+    return (
+        len(name) >= MIN_SHORT_NAME_LENGTH
+        and re.search(rf"{re.escape(name)}(?!东?西?南?北?[路街巷道桥])", text) is not None
+    )
+
+
+def _get_short_name(community: Place) -> str:
+    return community.name.removesuffix("社区").removesuffix("村")

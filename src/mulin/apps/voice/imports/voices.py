@@ -1,0 +1,393 @@
+"""The import of reports received elsewhere, such as a hotline's export; each row becomes a voice once."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from datetime import datetime
+from itertools import takewhile
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions.imported import close_imported_voice
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.actions.location import NOWHERE, ProblemLocation
+from mulin.apps.voice.imports.columns import VOICES
+from mulin.apps.voice.imports.deduplication import (
+    ImportedMessage,
+    KnownMessage,
+    MatchResult,
+    find_by_register_number,
+    find_duplicate_candidates,
+    normalize_for_comparison,
+    normalize_ticket_number,
+)
+from mulin.apps.voice.imports.hotline_times import (
+    find_ticket_handover_time_column,
+    parse_handover_time,
+    parse_ticket_deadline,
+)
+from mulin.apps.voice.imports.location_parser import LocationResolver
+from mulin.apps.voice.models import Channel, Voice
+from mulin.apps.voice.queries.categories import match_hotline_category
+from mulin.core import parsing
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP, format_line_numbers, skip_declined_rows
+from mulin.core.parsing.phones import refuse_identity_number
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import coarsen_place_to_building, get_community_path
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import LONGEST_CELL, Sheet, SheetCell, SheetRow
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+COMPARED_FIELDS = ("words", "title", "user", "phone", "community", "where", "door")
+_SECONDS = re.compile(r"(?<=\d:\d\d):\d\d(?:\.\d+)?")
+_SCIENTIFIC = re.compile(r"\d(?:\.\d+)?[Ee]\+?\d+")
+_HALF_DAY = re.compile(rf"(?<!\s)\s*(?:{parsing.DAY_PART_PATTERN})(?<![ap]m)$")
+_AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-hour clock writes it
+_SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
+_NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
+_REPLIES = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
+SECRET, REPLY = "secret", "reply"
+SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
+
+
+def join_title_and_text(title: str, words: str) -> str:
+    """Join a message's title and text, omitting the title if the text already contains it."""
+    title, words = title.strip(), re.sub(r"(?<![ \t])[ \t]*\n\s*", "\n", words).strip()
+    return words if title in words else f"{title}\n{words}".strip()
+
+
+def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> datetime | None:
+    """Parse a message's time from a date cell, a time cell or both; return None if both are empty."""
+    if not day or not _HALF_DAY.sub("", time):  # which half of the day it was is no time
+        written = day or time
+        return (
+            _parse_datetime_requiring_date(_HALF_DAY.sub("", written) or written, twenty_four=twenty_four)
+            if written
+            else None
+        )
+    if not _is_time_of_day(time):
+        return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
+    return datetime.combine(
+        parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=parsing.ZONE
+    )
+
+
+def _is_time_of_day(text: str) -> bool:
+    return len(text) <= parsing.LONGEST and parsing.match_time_of_day(parsing.normalize_for_parsing(text)) is not None
+
+
+def _has_24_hour_clock(sheet: Sheet, mapped: Mapped) -> bool:
+    """Return whether any row shows that the list uses a 24-hour clock, so that 3:05 is at night."""
+    columns = [mapped[code] for code in ("day", "time") if code in mapped]
+    return any(_AFTER_NOON.search(line.cells[column].text) for line in sheet.lines for column in columns)
+
+
+def _choose_date_field(day: str, time: str) -> str:
+    """Return the field, "day" or "time", that supplies the date and that an error must name."""
+    return "day" if day and (not _HALF_DAY.sub("", time) or _is_time_of_day(time)) else "time"
+
+
+def _parse_datetime_requiring_date(text: str, *, twenty_four: bool) -> datetime:
+    if _is_time_of_day(text):
+        raise Refusal(_("“%(text)s”没有写是哪一天，请像 2026-11-03 这样写。") % {"text": text})
+    return parsing.parse_typed_datetime(text, twenty_four=twenty_four)
+
+
+def _clean_report_text(text: str) -> str:
+    if not text:
+        raise Refusal(_("没有说的话，请照原件补上。"))
+    return intake.clean_voice_text(text)
+
+
+def ask_about_confidential_callers(draft: ImportDraft) -> None:
+    """Ask what to record about callers who requested confidentiality."""
+    for column, head in enumerate(draft.sheet.head):
+        if not _SECRECY.fullmatch(normalize_heading(head)):
+            continue
+        texts = ((line.number, line.cells[column].text) for line in draft.sheet.lines)
+        lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRET]
+        if not lines:
+            continue
+        draft.mark_columns_read(column)
+        choices = (
+            (SECRET, _("导入，不记姓名、电话和住址；在哪里也不给办事的单位看")),
+            (KEEP, _("导入并标为保密：姓名和电话只在拨打回访时显示")),
+            (SKIP, _("不导入")),
+        )
+        text = _("“%(column)s”说反映人要求保密（%(lines)s）。这些行怎么办？")
+        answer = draft.ask_question(
+            ImportQuestion(f"secret:{head}", text % {"column": head, "lines": format_line_numbers(lines)}, choices)
+        )
+        draft.mark_columns_read(column)
+        for line in lines if answer in {SECRET, KEEP} else ():
+            draft.set_text(line, SECRET, answer)
+        skip_declined_rows(draft, set(lines) if answer == SKIP else set())
+
+
+def read_ticket_replies(draft: ImportDraft) -> None:
+    """Attach the reply column's text to the rows of tickets imported as answered."""
+    keys = [normalize_heading(head) for head in draft.sheet.head]
+    column = next((keys.index(name) for name in _REPLIES if name in keys), None)
+    if column is None:
+        return
+    for line in draft.sheet.lines:
+        if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
+            draft.mark_columns_read(column)
+            draft.set_text(line.number, REPLY, line.cells[column].text[:LONGEST_CELL])
+
+
+class VoicesImport:
+    """The importer of external reports, which skips those already in the register."""
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now = by, now
+        self._whereabouts = LocationResolver(by=by, community=community)
+        self._rows: list[ImportedMessage] = []
+        self._seen: dict[str, list[KnownMessage]] = {}
+        self._alike: dict[tuple[str, ...], list[str]] = {}
+        self._whole: Sheet | None = None
+        self._rounded: Collection[int] = ()
+        self._still_waiting: list[int] = []  # lines that the list calls closed
+        self._twenty_four = False
+        self._handed: dict[int, str] = {}
+        self._unread: list[int] = []  # lines whose deadline cannot be read
+        self._changed: list[int] = []  # lines that came in before, with another deadline or without secrecy
+
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
+        self._whole, self._rounded = sheet, find_rounded_ticket_number_rows(sheet, mapped)
+        self._twenty_four = _has_24_hour_clock(sheet, mapped)
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate a list or one batch of it, and return the import plan with all problems found."""
+        if self._whole is None:
+            self.scan_whole_list(sheet, mapped)
+        self._rows, self._seen = [], defaultdict(list)
+        self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
+        self._still_waiting, self._unread, self._changed = [], [], []
+        column = find_ticket_handover_time_column(sheet.head)
+        self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
+        plan = validate_import_rows(
+            _clear_rounded_ticket_numbers(sheet, mapped, self._rounded),
+            VOICES,
+            mapped,
+            self._plan_message_row,
+            progress,
+        )
+        if self._still_waiting:
+            said = _("%(lines)s以前导入过，这里还在等社区处理。名单不改它们：请在“诉求受理”里答复。")
+            plan.notes.append(said % {"lines": format_line_numbers(self._still_waiting)})
+        if self._unread:
+            said = _("%(lines)s的办理期限看不懂，没有记下。请导入以后在“热线工单”里补上。")
+            plan.notes.append(said % {"lines": format_line_numbers(self._unread)})
+        if self._changed:
+            said = _("%(lines)s以前导入过，这次的办理期限或保密要求不一样。名单不改它们：请在“热线工单”里修改。")
+            plan.notes.append(said % {"lines": format_line_numbers(self._changed)})
+        return plan
+
+    def _add_ticket_details(self, one: ImportedMessage, row: ImportRow) -> ImportedMessage:
+        handed, wish = parse_handover_time(self._handed.get(row.line, "")), row.text(SECRET)
+        due = parse_ticket_deadline(row.text("due"), handed or one.heard)
+        self._unread += [row.line] if row.text("due") and due is None and not one.closed else []
+        return replace(one, handed=handed, due=due, secret=wish == SECRET, confidential=bool(wish))
+
+    def _parse_report_time(self, day: str, time: str) -> datetime | None:
+        heard = parse_message_time(day, time, twenty_four=self._twenty_four)
+        intake.clean_voice_received_time(heard, self._now)
+        return heard
+
+    def _get_ordinal_among_identical_rows(self, row: ImportRow) -> int:
+        """Return a row's ordinal among identical rows; rows with the very same second count as one."""
+        said = row.text("time") or row.text("day")
+        earlier = self._alike[_build_duplicate_row_key(row.texts)]
+        seconds = _SECONDS.search(said)
+        if seconds and seconds[0].strip(":0."):
+            apart = list(dict.fromkeys(earlier))
+            nth = apart.index(said) + 1 if said in apart else len(apart) + 1
+        else:
+            nth = len(earlier) + 1
+        earlier.append(said)
+        return nth
+
+    def _plan_message_row(self, row: ImportRow) -> str:
+        text = join_title_and_text(row.text("title"), row.text("words"))
+        if not row.text("words"):  # the title may say it
+            row.faults.pop("words", None)
+        if earlier := find_by_register_number(row.text("number")):
+            if earlier.words not in {None, normalize_for_comparison(text)}:
+                raise Wrong(
+                    "words",
+                    _("%(number)s 的原话不是这样。原话不能改，要补充请在那一条里补。") % {"number": earlier.called},
+                )
+            return "same"
+        row.parse_field("words", "", _clean_report_text, text)
+        day, time = row.text("day"), row.text("time")
+        heard = row.parse_field(_choose_date_field(day, time), None, self._parse_report_time, day, time)
+        found = row.parse_field(
+            "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
+        )
+        row.parse_field("phone", None, refuse_identity_number, row.text("phone"))
+        nth = self._get_ordinal_among_identical_rows(row)
+        if row.faults or found is None:
+            return ""
+        place, where = found
+        number = row.text("phone").removesuffix(".0")  # programs that hold telephones as decimals write that
+        name, phone = Speaker(name=row.text("user"), phone=number).get_contact_for_voice()
+        one = ImportedMessage(row.line, text, place, where, heard, name, phone, row.text("id") or row.text("number"))
+        one = replace(one, spotted=bool(row.text("where")), home=row.text("door"))
+        one = replace(one, category=match_hotline_category(row.text("category")))
+        one = one if one.sure or one.numbered else replace(one, nth=nth)
+        reply = row.text(REPLY) or row.text(ENDED_WORDS)
+        one = self._add_ticket_details(replace(one, closed=row.text(ENDED), reply=reply), row)
+        if self._is_already_imported(one):
+            return "same"
+        if one.closed and self._by.ref != SYSTEM.ref and not self._by.can("matter.open", place.path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+        self._rows.append(one)
+        for key in {one.key, normalize_ticket_number(one.number)} - {""}:
+            self._seen[key].append(KnownMessage.from_import_row(one, _("第 %(line)s 行") % {"line": row.line}))
+        return "new"
+
+    def _is_already_imported(self, one: ImportedMessage) -> bool:
+        """Return whether a message is already in the register or earlier in the list.
+
+        Raises
+        ------
+        Wrong
+            It did, and said something else.
+        """
+        changed = ""
+        here = [*self._seen[one.key], *self._seen[normalize_ticket_number(one.number)]]
+        for earlier in (*here, *find_duplicate_candidates(one)):
+            outcome = earlier.compare_message(one)
+            if outcome == MatchResult.SAME:
+                self._still_waiting += [one.line] if one.closed and earlier.waiting else []
+                differs = one.due not in {None, earlier.due} or (one.confidential and not earlier.confidential)
+                self._changed += [one.line] if differs and not one.closed else []
+                return True
+            changed = changed or (earlier.called if outcome == MatchResult.CHANGED else "")
+        if changed:
+            said = _(
+                "这个工单号已经有了（%(where)s），这次的内容不一样，没有再记。"
+                "是补充的话，请在那一条里补；是另一件事，请删掉这里的工单号再来。"
+            )
+            raise Wrong("id", said % {"where": changed})
+        return False
+
+    def write(self, journal: ImportJournal) -> None:
+        """Record the validated messages as voices."""
+        with write_to_register(by=self._by, now=self._now):
+            journal.track_created([self._record_voice(one) for one in self._rows])
+
+    def _record_voice(self, one: ImportedMessage) -> Voice:
+        known = one.place if one.place.path != get_community_path(one.place.path) else None
+        spotted = ProblemLocation(one.where, known, for_unit=True)  # a hotline asks it for whoever goes there
+        speaker = Speaker(name=one.name, phone=one.phone, home=one.home if one.spotted or not known else "")
+        voice = intake.record_voice(
+            by=self._by,
+            now=self._now,
+            # A confidential caller's name and phone number are removed from the text as well.
+            words=one.nameless_words if one.confidential else one.words,
+            channel=Channel.IMPORT,
+            place=coarsen_place_to_building(one.place) if one.spotted else one.place,
+            speaker=intake.ANONYMOUS if one.secret else speaker,
+            heard_at=one.heard,
+            where=spotted if one.spotted else NOWHERE,
+            ticket=normalize_ticket_number(one.number),
+            ticket_due_at=one.due,
+            handed_at=one.handed,
+            confidential=one.confidential,
+            category=one.category,
+            with_slip=False,
+            source_key=one.key,
+            has_ended=bool(one.closed),
+        ).voice
+        if one.closed:
+            close_imported_voice(voice=voice, state=one.closed, reply=one.reply, by=self._by, now=self._now)
+        return voice
+
+
+def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
+    when = _HALF_DAY.sub("", _SECONDS.sub("", f"{texts.get('day', '')} {texts.get('time', '')}"))
+    return (*(texts.get(code, "") for code in COMPARED_FIELDS), when.strip())
+
+
+def _collect_earlier_identical_rows(whole: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
+    """Collect the times of rows in earlier batches that say the same as rows of this batch."""
+    found: dict[tuple[str, ...], list[str]] = defaultdict(list)
+    column, first = mapped["words"], part.lines[0].number if part.lines else 0
+    here = {line.cells[column].text for line in part.lines}
+    for line in takewhile(lambda line: line.number < first, whole.lines):
+        if line.cells[column].text in here:
+            texts = {
+                one.code: one.normalize_cell(line.cells[mapped[one.code]]).text for one in VOICES if one.code in mapped
+            }
+            found[_build_duplicate_row_key(texts)].append(texts.get("time") or texts.get("day") or "")
+    return found
+
+
+def find_rounded_ticket_number_rows(sheet: Sheet, mapped: Mapped) -> frozenset[int]:
+    """Return the lines whose ticket number a spreadsheet rounded because it took it for a number.
+
+    It keeps 15 digits and makes noughts of the others, or writes 2.02511E+13. One long number of the column that ends
+    in other digits shows that the noughts of the others are their own.
+    """
+    column = mapped.get("id")
+    if column is None:
+        return frozenset()
+    every = ((line.number, line.cells[column]) for line in sheet.lines)
+    cells = [
+        (number, cell)
+        for number, cell in every
+        if cell.fault or len(cell.text) > SPREADSHEET_PRECISION or "e+" in cell.text
+    ]
+    sure = {
+        number
+        for number, cell in cells
+        if _SCIENTIFIC.fullmatch(cell.text) or (cell.fault and _exceeds_spreadsheet_precision(cell))
+    }
+    long = {number: cell.text for number, cell in cells if _exceeds_spreadsheet_precision(cell) and number not in sure}
+    noughts = all(not text[SPREADSHEET_PRECISION:].strip("0") for text in long.values())
+    return frozenset(sure | (long.keys() if noughts else set()))
+
+
+def _exceeds_spreadsheet_precision(cell: SheetCell) -> bool:
+    return cell.text.isdigit() and len(cell.text) > SPREADSHEET_PRECISION
+
+
+def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:
+    """Return the sheet without rounded ticket numbers; those messages are matched by time, caller and text."""
+    column = mapped.get("id")
+    if column is None or not lines:
+        return sheet
+    return replace(
+        sheet, lines=tuple(_blank_cell(line, column) if line.number in lines else line for line in sheet.lines)
+    )
+
+
+def _blank_cell(line: SheetRow, column: int) -> SheetRow:
+    return SheetRow(line.number, (*line.cells[:column], SheetCell(""), *line.cells[column + 1 :]))
+
+
+def list_ticket_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """List warnings about rounded ticket numbers, to show before a list of messages is imported."""
+    lines = find_rounded_ticket_number_rows(sheet, mapped)
+    if not lines:
+        return []
+    said = _(
+        "有 %(n)s 行的工单号太长，表格软件把后几位改掉了，这些号不记；是不是同一条，看时间、反映人和原话。"
+        "要留工单号，请在导出时把这一列存成“文本”。"
+    )
+    return [said % {"n": len(lines)}]

@@ -1,0 +1,215 @@
+"""Background jobs for long imports: the whole list is validated, then valid rows are written in batches.
+
+Nobody else has to wait, and the next worker finishes a killed worker's list: rows already stored are
+recognised and not written again. Places, units and facilities depend on other rows of their own list,
+so they are written in one batch.
+"""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from uuid import UUID
+
+from django.http import Http404
+from django.urls import reverse
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core import jobs
+from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.gate import Viewer
+from mulin.core.imports import history, rejected_rows, remembered_choices, staging
+from mulin.core.imports.lists import import_list, prepare_import_draft, with_coordinate_system
+from mulin.core.imports.models import Import
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.undo import undoing
+from mulin.core.jobs.kinds import Text
+from mulin.core.jobs.models import Job, State
+from mulin.core.jobs.work import JobRun
+from mulin.core.places.models import Place
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import read_spreadsheet
+
+IMPORT_JOB, UNDO_JOB = "import.list", "import.undo"
+HEARTBEAT_ROWS = 1000  # rows checked between two signs of life
+
+
+def run_import_job(work: JobRun) -> None:
+    """Validate an uploaded list, then import its valid rows."""
+    kind, upload = IMPORT_TYPES[work.facts["list"]], work.facts["upload"]
+    if work.cursor.get("row", 0) < work.facts["rows"]:
+        by = _get_requesting_viewer(work, kind)
+        staged = staging.find_staged_upload(UUID(upload), owner=by.ref, now=work.now())
+        if staged is None:
+            _finish_import_record(work)
+            raise Refusal(_("上传的名单已经不在了，请再上传一次。"))
+        kind = with_coordinate_system(kind, staged.coordinates)
+        sheet = rejected_rows.strip_error_column_and_example_rows(
+            read_spreadsheet(staged.data, sheet=staged.sheet, longest=kind.longest)
+        )
+        community = Place.objects.filter(path=work.facts["whose"]).first() if work.facts["whose"] else None
+        columns = work.facts["columns"]
+        draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged.answers)
+        if draft.open_questions:
+            _finish_import_record(work)
+            raise Refusal(_("还有问题没有回答：%(question)s") % {"question": draft.open_questions[0].text})
+        if "source" not in work.cursor:
+            _validate_whole_list(work, kind, draft)
+            _begin_import_record(
+                work,
+                staged,
+                by,
+                remembered_choices.load_remembered_choices(kind.code, sheet.head, by).with_latest_choices(
+                    sheet.head, columns, draft
+                ),
+            )
+        _write_rows_in_batches(work, kind, draft)
+    _finish_import_record(work)
+    if not staging.load_upload_problems(upload):
+        staging.delete_staged_upload(upload)
+
+
+def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:
+    """Return the user who requested the import, with today's permissions; raise Http404 if these are lacking."""
+    by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
+    if not by.can_somewhere(kind.verb):
+        raise Http404
+    return by
+
+
+def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
+    """Validate the whole list before any row is written, and store the problems with the upload."""
+
+    def send_heartbeat(done: int, _of: int) -> None:
+        if done % HEARTBEAT_ROWS == 0:
+            # An empty step is the job's sign of life during a long validation.
+            with work.step():
+                pass
+
+    with work.step(size=0):
+        pass
+    sheet, problems = draft.sheet, []
+    if kind.batch and not kind.partly:  # the others are checked when they are written
+        job = kind.make(by=draft.by, now=work.now(), community=draft.community)
+        problems = job.check(sheet, draft.mapped, send_heartbeat).problems
+    staging.save_upload_problems(work.facts["upload"], problems)
+    if sheet.lines and len({one.line for one in problems}) == len(sheet.lines):
+        raise Refusal(_("每一行都要改，什么都还没有存。"))
+
+
+def _begin_import_record(
+    work: JobRun, staged: staging.StagedUpload, by: Viewer, choices: remembered_choices.RememberedChoices
+) -> None:
+    """Create the upload's `Import` row, refusing an upload that was already imported."""
+    with work.step(done=0, size=work.facts["rows"]) as step:
+        if Import.objects.filter(upload=staged.uuid).exists():
+            raise Refusal(_("这份名单已经导入过了。"))
+        source = history.create_import_record(
+            kind=staged.kind,
+            name=staged.name,
+            sheet=staged.sheet,
+            data=staged.data,
+            upload=UUID(staged.uuid),
+            by=by,
+            now=work.now(),
+            memory=choices,
+        )
+        step.cursor["source"] = source.pk
+
+
+def _finish_import_record(work: JobRun) -> None:
+    """Mark the import as finished, so that the rows written so far can be undone."""
+    for source in Import.objects.filter(pk=work.cursor.get("source", 0), state=Import.State.WRITING):
+        history.mark_import_done(source)
+
+
+def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
+    """Write the valid rows in batches; rows that have become invalid since the check are skipped and reported."""
+    sheet = draft.sheet
+    rows, upload = len(sheet.lines), work.facts["upload"]
+    size, source = kind.batch or rows, Import.objects.get(pk=work.cursor["source"])
+    known = staging.load_upload_problems(upload)
+    for start in range(work.cursor.get("row", 0), rows, size):
+        end = min(start + size, rows)
+        part = sheet.slice_rows(start, end)
+        here = {line.number for line in part.lines}
+        told = {name: work.told.get(name, 0) for name in RESULT_LABELS}
+        with work.step(done=end, size=rows, row=end):
+            plan = import_list(
+                kind,
+                part,
+                draft.mapped,
+                by=draft.by,
+                now=work.now(),
+                community=draft.community,
+                leave_out=True,
+                whole=sheet,
+                wrong=[one for one in known if one.line in here],
+                source=source,
+            )
+            found = {
+                "new": plan.new,
+                "changed": plan.changed,
+                "same": plan.same,
+                "left_out": len({one.line for one in plan.problems}),
+            }
+            work.report_counters(**{name: told[name] + found[name] for name in RESULT_LABELS})
+            known = sorted([*(one for one in known if one.line not in here), *plan.problems], key=lambda one: one.line)
+            staging.save_upload_problems(upload, known)
+
+
+def run_undo_job(work: JobRun) -> None:
+    """Undo a long import in batches of a few hundred rows."""
+    source = Import.objects.get(uuid=work.facts["import"])
+    by, more = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now())), True
+    size, done = source.new + source.changed, work.cursor.get("row", 0)
+    while more:
+        done = min(done + undoing.CHUNK, size)
+        with work.step(done=done, size=size, row=done):
+            more = undoing.undo_next_batch(source, by=by, now=work.now())
+
+
+RESULT_LABELS: dict[str, Text] = {
+    "new": gettext_lazy("新的"),
+    "changed": gettext_lazy("改了的"),
+    "same": gettext_lazy("没变的"),
+    "left_out": gettext_lazy("没有存进去的"),
+}
+
+
+def _get_import_job_title(job: Job) -> Text:
+    return _("导入%(what)s") % {"what": str(IMPORT_TYPES[job.asked["list"]].title).lower()}
+
+
+def _build_import_result_link(job: Job) -> tuple[str, Text] | None:
+    source = Import.objects.filter(upload=job.asked["upload"]).first()
+    if source is not None:
+        return reverse("imports:one", args=[source.uuid]), _("看看存了什么")
+    if job.state == State.FAILED:
+        return reverse("imports:staged", args=[job.asked["upload"]]), _("看看要改哪里")
+    return reverse(f"imports:{job.asked['list']}"), _("再导入一份")
+
+
+def _build_undo_result_link(job: Job) -> tuple[str, Text] | None:
+    return reverse("imports:one", args=[job.asked["import"]]), _("看看撤销了什么")
+
+
+def register_import_jobs() -> None:
+    jobs.register(
+        IMPORT_JOB,
+        run_import_job,
+        title=gettext_lazy("导入名单"),
+        title_for=_get_import_job_title,
+        tells=RESULT_LABELS,
+        leads_to=_build_import_result_link,
+        lease=timedelta(minutes=5),
+    )
+    jobs.register(
+        UNDO_JOB,
+        run_undo_job,
+        title=gettext_lazy("撤销导入"),
+        leads_to=_build_undo_result_link,
+        lease=timedelta(minutes=5),
+    )

@@ -1,0 +1,87 @@
+"""Parsing of a row's latitude and longitude, from one column or two, in any supported coordinate system."""
+
+from __future__ import annotations
+
+import re
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.plan import Wrong
+from mulin.core.parsing import normalize_input
+from mulin.core.places import geometry
+from mulin.core.places.coordinates import CoordinateSystem, convert_to_wgs84
+from mulin.core.places.geometry import E7, Point
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX
+from mulin.core.spreadsheet.fields import Mapped
+
+LATITUDE = ("纬度", "lat", "latitude", "经纬度", "坐标", "位置坐标", "location")  # or both in one cell
+LONGITUDE = ("经度", "lon", "lng", "longitude")
+
+_PAIR = re.compile(r"\s*([-+\d.]+)\s*[,，;；、\s]\s*([-+\d.]+)\s*")
+_MAPS = {"高德": CoordinateSystem.GCJ02, "腾讯": CoordinateSystem.GCJ02, "百度": CoordinateSystem.BD09}
+CHINA_LONGITUDES = (73 * E7, 136 * E7)  # longitudes of China; its latitudes are smaller than any of them
+
+
+def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
+    """Parse latitude and longitude cells into a WGS-84 point; return None if both are empty.
+
+    Raises
+    ------
+    Wrong
+        One of them is missing, none, or the two stand in each other's column.
+    """
+    lat, lon = normalize_input(lat), normalize_input(lon)
+    pair = _PAIR.fullmatch(lat)
+    if pair and not lon:
+        lat, lon = pair.groups()
+        if _is_china_longitude(lat):  # 120.1551,30.2741 as map apps copy it, or the other way round
+            lat, lon = lon, lat
+    if not lat and not lon:
+        return None
+    if not lat or not lon:
+        raise Wrong("lon" if lat else "lat", _("经度和纬度要一起写。"))
+    if _is_china_longitude(lat) and not _is_china_longitude(lon):
+        raise Wrong("lat", _("纬度和经度好像写反了：%(lat)s 是经度。") % {"lat": lat})
+    north, east = geometry.parse_degrees(lat, 90), geometry.parse_degrees(lon, 180)
+    return (
+        convert_to_wgs84(east, north, coordinates) if north or east else None
+    )  # exports write 0, 0 where they know none
+
+
+def detect_coordinate_system(heads: tuple[str, ...]) -> str:
+    """Return the coordinate system named in a list's headings, as in Mulin's own exports, or "".
+
+    >>> detect_coordinate_system(("名称", "纬度（WGS-84）", "经度（WGS-84）"))
+    'wgs84'
+    >>> detect_coordinate_system(("名称", "纬度", "经度"))
+    ''
+    """
+    heads = tuple(head for head in heads if HIDDEN_SUFFIX not in head)
+    of_points = " ".join(head for head in heads if re.search("[经纬]度|坐标", head))
+    maps = {str(source) for name, source in _MAPS.items() if name in of_points}
+    signs = re.sub(r"[^a-z0-9 ]", "", " ".join(heads).lower())
+    return next((str(source) for source in CoordinateSystem if source in signs), maps.pop() if len(maps) == 1 else "")
+
+
+def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[CoordinateSystem, str]:
+    """Return where a list's first point would lie under each coordinate system; empty if it has no points."""
+    if "lat" not in mapped:
+        return {}
+    for line in sheet.lines:
+        texts = [line.cells[mapped[code]].text if code in mapped else "" for code in ("lat", "lon")]
+        try:
+            found = {source: parse_coordinates(texts[0], texts[1], source) for source in CoordinateSystem}
+        except (Wrong, Refusal):
+            continue
+        if all(found.values()):
+            return {source: f"{point[0] / E7:.7f},{point[1] / E7:.7f}" for source, point in found.items() if point}
+    return {}
+
+
+def _is_china_longitude(text: str) -> bool:
+    try:
+        return CHINA_LONGITUDES[0] <= float(text) * E7 <= CHINA_LONGITUDES[1]
+    except ValueError:
+        return False

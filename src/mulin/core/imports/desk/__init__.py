@@ -1,0 +1,1 @@
+"""The staff pages of imports: uploading, previewing, and past imports."""

@@ -1,0 +1,94 @@
+"""Import forms: uploading a file, mapping its columns and answering questions about it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django import forms
+from django.utils.translation import gettext
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.imports.questions import AnswerOrigin, ImportDraft
+from mulin.core.places.models import Place
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import ImportField
+
+
+class UploadForm(forms.Form):
+    """A form for uploading a spreadsheet."""
+
+    file = forms.FileField(
+        label=_("名单文件"),
+        help_text=_("Excel 表格（XLSX、XLS）或 CSV，最多 10 MB、20000 行"),
+        widget=forms.ClearableFileInput(attrs={"accept": ".xlsx,.xls,.et,.csv,.tsv,.txt"}),
+    )
+
+
+class ColumnMappingForm(forms.Form):
+    """A form for mapping columns to fields, and choosing the community of rows that name none."""
+
+    def __init__(
+        self, *args: Any, wanted: tuple[ImportField, ...], head: tuple[str, ...], communities: Any, **kwargs: Any
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        self.chosen = "mapped" in self.data  # somebody looked at the columns
+        columns = [("", _("没有这一列")), *((str(index), name) for index, name in enumerate(head) if name)]
+        for one in wanted:
+            required = one.required and not self.data.get(one.unless)
+            self.fields[one.code] = forms.ChoiceField(label=one.label, choices=columns, required=required)
+        self.fields["whose"] = forms.ModelChoiceField(
+            label=_("没写社区的算哪里的"),
+            queryset=communities,
+            required=False,
+            empty_label=_("都写了"),
+            to_field_name="code",
+        )
+
+    @staticmethod
+    def build_form_data(wanted: tuple[ImportField, ...], mapped: Mapped) -> dict[str, str]:
+        """Build the form data that represents a column mapping."""
+        return {one.code: str(mapped.get(one.code, "")) for one in wanted}
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse a column that is mapped to two fields."""
+        data = super().clean() or {}
+        taken: dict[str, str] = {}
+        for code, column in list(data.items()):
+            if code == "whose" or not column:
+                continue
+            if column in taken:
+                self.add_error(code, _("这一列已经用作别的了。"))
+            taken[column] = code
+        return data
+
+    def get_column_mapping(self) -> dict[str, int]:
+        """Return the chosen column index of each field."""
+        return {code: int(value) for code, value in self.cleaned_data.items() if code != "whose" and value}
+
+    def as_query(self) -> dict[str, str]:
+        """Return the query parameters of the preview page for this column mapping."""
+        return {"mapped": "1", **{name: self.data[name] for name in self.fields if self.data.get(name)}}
+
+    def get_default_community(self) -> Place | None:
+        """Return the community chosen for rows that name none."""
+        place: Place | None = self.cleaned_data.get("whose")
+        return place
+
+
+class QuestionsForm(forms.Form):
+    """A form with an import's questions and known answers; defaults are not ticked, so the user must choose."""
+
+    def __init__(self, draft: ImportDraft) -> None:
+        super().__init__()
+        origins = {
+            AnswerOrigin.REMEMBERED: gettext("这是您上次导入同样列名的表时选的，可以改。"),
+            AnswerOrigin.RETURNED: gettext("这些行退回以前是这样选的，可以改。"),
+        }
+        for question, answer, origin in draft.asked.values():
+            self.fields[question.field_name] = forms.ChoiceField(
+                label=question.text,
+                choices=question.choices,
+                initial=None if origin is AnswerOrigin.DEFAULT else answer,
+                help_text=f"{question.evidence} {origins.get(origin, '')}".strip(),
+                widget=forms.RadioSelect,
+            )

@@ -1,0 +1,341 @@
+"""The preview of an uploaded list before anything is stored: parsed values, changes and open questions."""
+
+from __future__ import annotations
+
+import secrets
+from dataclasses import replace
+from functools import partial
+from typing import Any
+from urllib.parse import urlencode
+from uuid import UUID
+
+from django.contrib import messages
+from django.core.paginator import Paginator
+from django.db import transaction
+from django.http import HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core import jobs
+from mulin.core.imports import history, rejected_rows, remembered_choices, staging, workbooks
+from mulin.core.imports.background import IMPORT_JOB
+from mulin.core.imports.coordinates import detect_coordinate_system, locate_point_per_coordinate_system
+from mulin.core.imports.desk.forms import ColumnMappingForm, QuestionsForm
+from mulin.core.imports.desk.history_views import show_import
+from mulin.core.imports.desk.views import get_own_upload_or_404
+from mulin.core.imports.lists import import_list, prepare_import_draft, suggest_import_type, with_coordinate_system
+from mulin.core.imports.models import Import
+from mulin.core.imports.plan import ImportPlan
+from mulin.core.imports.quantities import list_quantity_columns
+from mulin.core.imports.questions import AnswerOrigin, ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.value_descriptions import build_parsed_preview
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.queries import list_communities
+from mulin.core.places.walking_network import load_walking_map
+from mulin.core.records import idempotency
+from mulin.core.spreadsheet import Sheet, WhichSheet, read_spreadsheet
+from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code, refusal_as_message
+
+PAGE_SIZE = 100
+MAP_EDIT_PERMISSION = "map.edit"
+MAP_RADIUS_METRES = 800  # metres shown round a point, so that the other maps' places for it are in the picture too
+MAX_INLINE_ROWS = 500  # rows that are checked and written while one waits; more are brought in in the background
+
+
+@declare_page_access(signed_in=True, post=True)
+def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
+    """Preview what an uploaded list would do; a POST imports its valid rows."""
+    there = Import.objects.filter(upload=uuid, by=request.viewer.ref).first()
+    if there is not None:  # pressed twice, or the browser's way back
+        return show_import(request, there.uuid) if request.method == "GET" else redirect("imports:one", there.uuid)
+    upload, kind = get_own_upload_or_404(request, uuid)
+    if request.method == "POST" and {"instead", "sheet", "coordinates"} & request.POST.keys():
+        return _update_upload_options(request, upload)
+    try:
+        sheet = rejected_rows.strip_error_column_and_example_rows(
+            read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
+        )
+    except WhichSheet as which:
+        return _choose_worksheets_to_import(request, upload, kind, which.names)
+    if (
+        kind.points
+        and not upload.coordinates
+        and (told := detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet))
+    ):
+        upload, kind = replace(upload, coordinates=told), with_coordinate_system(kind, told)
+        staging.save_upload_metadata(upload)
+    return _preview_or_import_worksheet(request, upload, kind, sheet)
+
+
+def _choose_worksheets_to_import(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
+) -> HttpResponse:
+    """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
+    offers, wanted = (
+        workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb),
+        request.POST.get("next_sheet"),
+    )
+    if "all_sheets" in request.POST:
+        upload = workbooks.queue_worksheets_for_import(upload, offers)
+        wanted = next(iter(upload.waiting), None)
+    if wanted in upload.waiting:
+        return redirect(
+            "imports:staged", workbooks.stage_queued_worksheet_as_upload(upload, wanted, now=timezone.now()).uuid
+        )
+    barred = [one.name for one in offers if not one.allowed]
+    context = {"upload": upload, "kind": kind, "names": names, "barred": barred, "allowed": len(barred) < len(names)}
+    return render(request, "imports/which.html", context)
+
+
+def _preview_or_import_worksheet(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
+) -> HttpResponse:
+    """Render the parsed list, or store it if the posted form leaves no question open."""
+    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer).with_returned_columns(
+        sheet
+    )
+    form = _build_mapping_form(request, upload, kind, sheet, last)
+    draft = _apply_posted_answers(request, upload, sheet, form, last) if form.is_valid() else None
+    plan = None
+    if draft and request.method == "POST":
+        if _needs_preview_again(request, draft):
+            return redirect(f"{request.path}?{urlencode(form.as_query())}")
+        if not draft.open_questions:
+            chosen = last.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
+            _save_choices_with_upload(upload, sheet, draft)
+            if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+                return _queue_import_job(request, upload, form, draft)
+            plan, source = _store_valid_rows(request, upload, kind, draft, chosen)
+            if source is not None:
+                return redirect("imports:one", source.uuid)
+    if draft and plan is None:
+        plan = _build_preview_plan(kind, draft)
+    context = {"upload": upload, "kind": kind, "form": form, "plan": plan, "draft": draft}
+    context |= _build_preview_context(
+        request, upload, kind, draft.sheet if draft else sheet, draft.mapped if draft else {}
+    )
+    if draft and plan:
+        context |= {"questions": QuestionsForm(draft), "unused": draft.unread_columns, "checked": plan.rows}
+        context["readings"] = build_parsed_preview(kind.code, draft, plan)
+    context["doubts"] = [] if form.chosen else _list_fields_with_ambiguous_columns(kind, sheet, last)
+    if draft and plan and not context["doubts"]:
+        awaits_map = context.get("maps") and not upload.coordinates
+        context |= {"asks": bool(draft.asked), "can_store": plan.good and not (draft.open_questions or awaits_map)}
+    context["remembered"] = not form.chosen and bool(last.columns)
+    context |= _paginate_problems(request, plan.problems if plan else staging.load_upload_problems(upload.uuid))
+    return render(request, "imports/staged.html", context, status=get_form_status_code(request))
+
+
+def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
+    """Save the user's answers with the upload, for its rejected-rows file and its background job.
+
+    The job's arguments may hold no free text.
+    """
+    choices = rejected_rows.collect_choices_for_rejects_file(sheet.head, draft, upload.coordinates)
+    quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
+    staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
+
+
+def _update_upload_options(request: Request, upload: staging.StagedUpload) -> HttpResponse:
+    """Save the posted sheet, coordinate system or import type with the upload, and redirect to the preview."""
+    kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
+    if kind is not None and request.viewer.can_somewhere(kind.verb):
+        sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
+        coordinates = asked if asked in CoordinateSystem else upload.coordinates
+        answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
+        staging.save_upload_metadata(
+            replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
+        )
+    return redirect("imports:staged", upload.uuid)
+
+
+def _apply_posted_answers(
+    request: Request,
+    upload: staging.StagedUpload,
+    sheet: Sheet,
+    form: ColumnMappingForm,
+    last: remembered_choices.RememberedChoices,
+) -> ImportDraft:
+    """Run the import's questions with the posted answers, saving these with the upload."""
+    ask = partial(
+        prepare_import_draft,
+        IMPORT_TYPES[upload.kind],
+        sheet,
+        form.get_column_mapping(),
+        by=request.viewer,
+        community=form.get_default_community(),
+        remembered=last.answers,
+    )
+    given = upload.answers
+    draft = ask(given=given)
+    while True:  # an answer may bring up another question, which the same form may answer
+        questions = [one.question for one in draft.asked.values()]
+        posted = {
+            one.key: value for one in questions if (value := one.find_choice(request.POST.get(one.field_name, "")))
+        }
+        if posted.items() <= given.items():
+            return draft
+        given = given | posted
+        staging.save_upload_metadata(replace(upload, answers=given))
+        draft = ask(given=given)
+
+
+def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
+    """Return whether to show the preview again, so that only what the user has seen and confirmed is stored."""
+    pressed = request.POST.get("do", "")
+    if pressed == "store" and any(one.origin is AnswerOrigin.DEFAULT for one in draft.asked.values()):
+        messages.warning(request, _("还有问题没有回答，什么都还没有存。"))
+    elif pressed == "store" and request.POST.get("shown") != draft.fingerprint:
+        messages.warning(request, _("回答改了，什么都还没有存。请看一遍现在读成了什么，再存。"))
+    else:
+        return pressed == "check"
+    return True
+
+
+def _build_mapping_form(
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    sheet: Sheet,
+    last: remembered_choices.RememberedChoices,
+) -> ColumnMappingForm:
+    own = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
+    given: Any = request.POST if request.method == "POST" else request.GET if request.GET.get("mapped") else None
+    if given is None:
+        given = ColumnMappingForm.build_form_data(kind.fields, last.choose_columns(kind.fields, sheet.head))
+        given["whose"] = workbooks.choose_default_community(upload, list(own.values_list("code", flat=True)))
+    return ColumnMappingForm(given, wanted=kind.fields, head=sheet.head, communities=own)
+
+
+def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
+    """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
+    job = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
+    return job.check(
+        draft.sheet if kind.previews_all_rows else draft.sheet.slice_rows(0, MAX_INLINE_ROWS), draft.mapped
+    )
+
+
+def _build_preview_context(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet, mapped: Mapped
+) -> dict[str, Any]:
+    other = suggest_import_type(kind, sheet.head)
+    return {
+        "rows": len(sheet.lines),
+        "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单里的行数")],
+        "told": [*sheet.told, *kind.remarks(sheet, mapped)],
+        "key": secrets.token_hex(16),
+        "earlier": history.find_previous_import(upload.data, kind.code, upload.sheet),
+        "workbook": upload.digest
+        and workbooks.find_unfinished_workbook(upload.digest, by=request.viewer, now=timezone.now()),
+        "other": other if other and request.viewer.can_somewhere(other.verb) else None,
+        "maps": _build_map_previews(request, sheet, mapped) if kind.points else [],
+    }
+
+
+def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[tuple[CoordinateSystem, str]]:
+    """Link to a map of the list's first point under each coordinate system, if a base map is available."""
+    where = locate_point_per_coordinate_system(sheet, mapped)
+    drawn = request.viewer.can_somewhere(MAP_EDIT_PERMISSION) and load_walking_map(timezone.now()) is not None
+    return [
+        (
+            source,
+            f"{reverse('nearby:map')}?{urlencode({'at': at, 'half': MAP_RADIUS_METRES, 'points': at})}"
+            if drawn
+            else "",
+        )
+        for source, at in where.items()
+    ]
+
+
+def _list_fields_with_ambiguous_columns(
+    kind: ImportType, sheet: Sheet, last: remembered_choices.RememberedChoices
+) -> list[tuple[Any, tuple[str, ...]]]:
+    """List the fields that several columns could hold and that no remembered choice settles."""
+    labels = {one.code: one.label for one in kind.fields}
+    return [
+        (labels[code], names)
+        for code, names in find_ambiguous_fields(kind.fields, sheet.head).items()
+        if code not in last.columns
+    ]
+
+
+def _paginate_problems(request: Request, problems: list[Any]) -> dict[str, Any]:
+    page = Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page"))
+    return {"problems": problems, "left_out": len({one.line for one in problems}), "page": page}
+
+
+def _store_valid_rows(
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    draft: ImportDraft,
+    choices: remembered_choices.RememberedChoices,
+) -> tuple[ImportPlan | None, Import | None]:
+    """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
+    by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
+    with refusal_as_message(request):
+        with transaction.atomic():
+            earlier = idempotency.claim_form_token(key, now=now)
+            if earlier is not None:
+                return None, Import.objects.get(uuid=earlier)
+            source = history.create_import_record(
+                kind=kind.code,
+                name=upload.name,
+                sheet=upload.sheet,
+                data=upload.data,
+                upload=UUID(upload.uuid),
+                by=by,
+                now=now,
+                memory=choices,
+            )
+            plan = import_list(
+                kind,
+                draft.sheet,
+                draft.mapped,
+                by=by,
+                now=now,
+                community=draft.community,
+                leave_out=True,
+                source=source,
+            )
+            if plan.rows == len({one.line for one in plan.problems}):
+                # No row is valid: roll back the `Import` row and the idempotency claim, so that the user can try
+                # again.
+                transaction.set_rollback(True)
+                return plan, None
+            history.mark_import_done(source)
+            idempotency.store_form_token_result(key, str(source.uuid))
+        if plan.problems:
+            staging.save_upload_problems(upload.uuid, plan.problems)
+        else:
+            staging.delete_staged_upload(upload.uuid)
+        return plan, source
+    return None, None
+
+
+def _queue_import_job(
+    request: Request, upload: staging.StagedUpload, form: ColumnMappingForm, draft: ImportDraft
+) -> HttpResponse:
+    """Queue a long list for import in the background; a double submission creates only one job."""
+    now, place = timezone.now(), form.get_default_community()
+    pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
+    with transaction.atomic():
+        job = jobs.enqueue_job(
+            IMPORT_JOB,
+            by=request.viewer,
+            now=now,
+            key=f"{IMPORT_JOB}:{upload.uuid}:{pressed}",
+            facts={
+                "upload": upload.uuid,
+                "list": upload.kind,
+                "rows": len(draft.sheet.lines),
+                "columns": form.get_column_mapping(),
+                "whose": place.path if place else "",
+            },
+        )
+    return redirect("jobs:progress", job.uuid)

@@ -1,0 +1,163 @@
+"""Views for uploading an import file and downloading blank templates."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.core.access.capabilities import ROLES
+from mulin.core.exports.disclosure import NOBODY, mark_as_download
+from mulin.core.exports.spreadsheets import build_csv
+from mulin.core.imports import hints, rejected_rows, staging
+from mulin.core.imports.desk.forms import UploadForm
+from mulin.core.imports.lists import with_coordinate_system
+from mulin.core.imports.plan import RowProblem
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType, list_import_types
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.spreadsheet import MOST_BYTES, BadTable, WhichSheet, read_spreadsheet
+from mulin.core.web.pages import Request, View, declare_page_access, may_open_url
+from mulin.core.web.submit import get_form_status_code
+
+ADMIN_PERMISSION = "access.manage"  # an administrator is told which role may import the other lists
+
+
+def build_upload_view(kind: ImportType) -> View:
+    """Build the view on which a list of one type is uploaded."""
+
+    @declare_page_access(verb=kind.verb, or_verb=ADMIN_PERMISSION if kind.shown_to_admins else "", post=True)
+    def upload_list(request: Request) -> HttpResponse:
+        return _serve_upload_page(request, kind)
+
+    return upload_list
+
+
+def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
+    viewer = request.viewer
+    may = viewer.can_somewhere(kind.verb)
+    if request.method == "POST" and not may:
+        raise Http404
+    form = UploadForm(request.POST or None, request.FILES or None)
+    if form.is_valid():
+        file = form.cleaned_data["file"]
+        try:
+            data = file.read(MOST_BYTES + 1)
+            read_spreadsheet(data, longest=kind.longest)
+        except WhichSheet:
+            return _stage_upload_and_redirect(request, kind, data, file.name)
+        except BadTable as bad:
+            form.add_error("file", str(bad))
+        else:
+            return _stage_upload_and_redirect(request, kind, data, file.name)
+    context = {
+        "form": form,
+        "kind": kind,
+        "kinds": [
+            other
+            for other in list_import_types()
+            if may_open_url(reverse(f"imports:{other.code}"), viewer)
+            and get_feature_switches().is_enabled_for(f"imports:{other.code}", viewer)
+        ],
+        "template_url": _get_template_url(kind),
+        "columns": hints.list_column_hints(kind),
+        "roles": [] if may else [str(role.name) for role in ROLES.values() if kind.verb in role.verbs],
+    }
+    return render(request, "imports/upload.html", context, status=get_form_status_code(request))
+
+
+def _stage_upload_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
+    owner, now = request.viewer.ref, timezone.now()
+    return redirect(
+        "imports:staged", staging.stage_upload(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid
+    )
+
+
+def _get_template_url(kind: ImportType) -> str:
+    if kind.template_page:
+        return reverse(kind.template_page, args=[kind.code])
+    return reverse(f"imports:{kind.code}_form")
+
+
+def _build_template_response(kind: ImportType) -> HttpResponse:
+    response = HttpResponse(build_csv([hints.build_template_headings(kind)]), content_type="text/csv; charset=utf-8")
+    return mark_as_download(response, f"{kind.code}.csv", discloses=NOBODY)
+
+
+def build_template_view(kind: ImportType) -> View:
+    """Build the view that downloads the blank template of one type of list."""
+
+    @declare_page_access(verb=kind.verb, or_verb=ADMIN_PERMISSION if kind.shown_to_admins else "")
+    def download_template(request: Request) -> HttpResponse:  # noqa: ARG001
+        return _build_template_response(kind)
+
+    return download_template
+
+
+def _serve_shared_template(page: str, code: str) -> HttpResponse:
+    kind = IMPORT_TYPES.get(code)
+    if kind is None or kind.template_page != page:
+        raise Http404
+    return _build_template_response(kind)
+
+
+@declare_page_access(verb="care.work")
+def download_care_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+    """Download the blank import template for helpers or for care needs."""
+    return _serve_shared_template("imports:care_form", kind)
+
+
+@declare_page_access(verb="places.edit", or_verb="collective.keep")
+def download_import_template(request: Request, kind: str) -> HttpResponse:  # noqa: ARG001
+    """Download the blank import template for places, units, accounts or a collective's lists."""
+    return _serve_shared_template("imports:form", kind)
+
+
+def get_own_upload_or_404(request: Request, uuid: UUID) -> tuple[staging.StagedUpload, ImportType]:
+    """Return the user's own staged upload and its import type, or raise Http404."""
+    viewer = request.viewer
+    staged = staging.find_staged_upload(uuid, owner=viewer.ref, now=timezone.now())
+    if staged is None or not viewer.can_somewhere(IMPORT_TYPES[staged.kind].verb):
+        raise Http404
+    return staged, with_coordinate_system(IMPORT_TYPES[staged.kind], staged.coordinates)
+
+
+def _list_extra_columns_errors_request(kind: ImportType, problems: Sequence[RowProblem]) -> list[str]:
+    """List the columns, absent from the blank template, that the error messages ask the user to fill in."""
+    labels = (str(one.label) for one in kind.fields if not one.offered)
+    return [label for label in labels if any(f"“{label}”" in one.what for one in problems)]
+
+
+@declare_page_access(signed_in=True)
+def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
+    """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
+    upload, kind = get_own_upload_or_404(request, uuid)
+    data, problems = upload.data, staging.load_upload_problems(upload.uuid)
+    sheet = rejected_rows.strip_error_column_and_example_rows(
+        read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest)
+    )
+    file = rejected_rows.build_rejected_rows_file(
+        data,
+        sheet,
+        problems,
+        more=_list_extra_columns_errors_request(kind, problems),
+        choices=upload.choices,
+        quantities=upload.quantities,
+    )
+    response = HttpResponse(file.data, content_type=file.kind)
+    # These are rows of the user's own upload that were not stored: Mulin holds nothing on the people in them.
+    return mark_as_download(response, f"left-out.{file.ending}", discloses=NOBODY)
+
+
+@declare_page_access(signed_in=True, get=False, post=True)
+def discard_upload(request: Request, uuid: UUID) -> HttpResponse:
+    """Delete an uploaded list without importing it."""
+    upload, kind = get_own_upload_or_404(request, uuid)
+    staging.delete_staged_upload(upload.uuid)
+    messages.success(request, _("不导入了，上传的文件已经删掉。"))
+    return redirect(f"imports:{kind.code}")

@@ -1,0 +1,120 @@
+"""Running an import: asking its questions, validating the list and writing it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import partial
+
+from django.db import transaction
+
+from mulin.core.gate import Viewer
+from mulin.core.gc_tuning import reduce_garbage_collection
+from mulin.core.imports import history
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.models import Import
+from mulin.core.imports.plan import ImportPlan, ProgressCallback, RowProblem, list_unmapped_required_fields
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES, BatchImporter, ImportType, list_import_types
+from mulin.core.imports.steps.column_units import ask_about_measurement_units
+from mulin.core.imports.steps.columns import ask_about_ambiguous_columns
+from mulin.core.imports.steps.commas import ask_about_extra_commas
+from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
+from mulin.core.imports.steps.totals import ask_about_wrong_totals, separate_total_rows
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped, guess_column_mapping
+
+COMMON_STEPS = (ask_about_measurement_units, ask_about_wrong_totals, resolve_quantities_in_merged_cells)
+
+
+def with_coordinate_system(kind: ImportType, coordinates: str) -> ImportType:
+    """Return the import type set up to read its points in the given coordinate system."""
+    return replace(kind, make=partial(kind.make, coordinates=coordinates)) if kind.points and coordinates else kind
+
+
+def suggest_import_type(kind: ImportType, head: tuple[str, ...]) -> ImportType | None:
+    """Return a different import type if the headings clearly fit it better than the chosen one."""
+    found = {code: guess_column_mapping(one.fields, head) for code, one in IMPORT_TYPES.items()}
+
+    def count_matched_fields(one: ImportType) -> int:
+        return len(found[one.code]) if not list_unmapped_required_fields(one.fields, found[one.code]) else 0
+
+    best = max(list_import_types(), key=count_matched_fields)
+    return best if count_matched_fields(best) > max(count_matched_fields(kind), len(found[kind.code])) else None
+
+
+def prepare_import_draft(
+    kind: ImportType,
+    sheet: Sheet,
+    mapped: Mapped,
+    *,
+    by: Viewer,
+    community: Place | None = None,
+    given: Mapping[str, str] | None = None,
+    remembered: Mapping[str, str] | None = None,
+) -> ImportDraft:
+    """Run an import type's question steps over a list; return the draft to be validated and written."""
+    draft = ImportDraft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
+    first = [
+        ask_about_extra_commas,
+        *([separate_total_rows] if kind.has_total_rows else []),
+        ask_about_ambiguous_columns,
+    ]
+    draft.run_steps(
+        (
+            *first,
+            *kind.steps,
+            kind.statuses.ask_about_status_words,
+            *kind.last_steps,
+            *COMMON_STEPS,
+        )
+    )
+    return draft
+
+
+def import_list(
+    kind: ImportType,
+    sheet: Sheet,
+    mapped: Mapped,
+    *,
+    by: Viewer,
+    now: datetime,
+    community: Place | None = None,
+    progress: ProgressCallback | None = None,
+    leave_out: bool = False,
+    wrong: Sequence[RowProblem] = (),
+    source: Import | None = None,
+    whole: Sheet | None = None,
+) -> ImportPlan:
+    """Validate a list and, if it has no errors, write it; imports run one at a time, all or nothing.
+
+    With `leave_out`, invalid rows are skipped and the rest written; `wrong` lists problems already known.
+    The written rows are recorded under `source`, so that they can be undone. If `sheet` is one batch of a
+    list, `whole` is the entire list. A sheet that has not been through `prepare_import_draft` is read with the
+    preselected and default answers.
+    """
+    if sheet.answers is None:
+        draft = prepare_import_draft(kind, sheet, mapped, by=by, community=community)
+        if draft.open_questions:
+            return ImportPlan(rows=len(sheet.lines), questions=draft.open_questions)
+        sheet, mapped = draft.sheet, draft.mapped
+    with reduce_garbage_collection(), transaction.atomic():
+        # Locking the sub-district's row makes imports run one at a time.
+        list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))
+        job = kind.make(by=by, now=now, community=community)
+        if whole is not None and isinstance(job, BatchImporter):
+            job.scan_whole_list(whole, mapped)
+        bad = {one.line for one in wrong}
+        good = replace(sheet, lines=tuple(line for line in sheet.lines if line.number not in bad)) if bad else sheet
+        plan = job.check(good, mapped, progress)
+        plan.rows += len(bad)
+        plan.problems = sorted([*wrong, *plan.problems], key=lambda one: one.line)
+        if leave_out or not plan.problems:
+            journal = ImportJournal()
+            job.write(journal)
+            if source is not None:
+                history.record_import_batch(source, plan, journal)
+    return plan

@@ -1,0 +1,109 @@
+"""Pending uploads as personal data: one that names a person is listed in their export and erased with them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime, timedelta
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports import staging
+from mulin.core.imports.staging import StagedUpload
+from mulin.core.jobs.work import JobRun
+from mulin.core.people import personal_data
+from mulin.core.people.models import Person
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.phone import extract_phone_digits
+from mulin.core.places.normalization import build_name_key
+from mulin.core.records import retention
+from mulin.core.records.retention import RetentionCategory
+from mulin.core.spreadsheet import BadTable, extract_all_cell_texts
+from mulin.core.storage import StorageUnavailable
+
+DROP_EARLIER = "imports.drop_earlier"
+
+
+def list_pending_uploads() -> Iterator[StagedUpload]:
+    """List all stored uploads, oldest first."""
+    found = filter(None, staging.load_all_uploads().values())
+    return iter(sorted(found, key=lambda staged: (staged.at, staged.uuid)))
+
+
+def _is_person_in_upload(person: Person, staged: StagedUpload) -> bool:
+    """Return whether any cell of an upload is the person's name or phone number."""
+    name, number = build_name_key(person.name), extract_phone_digits(person.phone)
+    try:
+        return any(
+            build_name_key(text) == name or (bool(number) and extract_phone_digits(text) == number)
+            for text in extract_all_cell_texts(staged.data)
+        )
+    except (BadTable, OSError):
+        return False
+
+
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for staged in list_pending_uploads():
+        if _is_person_in_upload(person, staged):
+            at = datetime.fromisoformat(staged.at)
+            yield PersonalDataRow(at, _("等着导入的名单里有本人"), staged.name or staged.kind, _("导入"))
+
+
+def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
+    try:
+        listed = any(_is_person_in_upload(person, staged) for staged in list_pending_uploads())
+    except StorageUnavailable:
+        listed = True  # every upload will go, see `_erase_uploads_naming_person`
+    yield ErasureOutcome(rows=listed)
+
+
+def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    """Delete every upload that names the person; the uploader has the file and is told to remove them from it."""
+    try:
+        gone = [staged for staged in list_pending_uploads() if _is_person_in_upload(person, staged)]
+        for staged in gone:
+            staging.delete_staged_upload(staged.uuid)
+        staging.delete_orphaned_upload_files(before=now)  # they are unreachable and may name the person
+    except StorageUnavailable:  # the name will be erased by the time the store is back, so all earlier uploads go
+        jobs.enqueue_job(DROP_EARLIER, by=SYSTEM, now=now)
+        return ErasureResult(0)
+    return ErasureResult(len(gone))
+
+
+def _run_upload_deletion_job(work: JobRun) -> None:
+    with work.keep_lease_alive():
+        _delete_uploads(
+            [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) <= work.job.asked_at], work.now()
+        )
+        staging.delete_orphaned_upload_files(before=work.job.asked_at)
+
+
+def _list_expired_uploads(now: datetime, days: int) -> Sequence[StagedUpload]:
+    return [row for row in list_pending_uploads() if datetime.fromisoformat(row.at) < now - timedelta(days=days)]
+
+
+def _delete_uploads(rows: Sequence[StagedUpload], now: datetime) -> int:  # noqa: ARG001
+    for row in rows:
+        staging.delete_staged_upload(row.uuid)
+    return len(rows)
+
+
+def register_personal_data() -> None:
+    """Register pending uploads as personal data, with their one-day retention and deletion job."""
+    title = gettext_lazy("等着导入的名单")
+    personal_data.register(
+        "imports",
+        title,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_effects,
+        erase=_erase_uploads_naming_person,
+        covers=[],
+        rank=30,
+    )
+    jobs.register(DROP_EARLIER, _run_upload_deletion_job, title=gettext_lazy("删除文件"))
+    source = gettext_lazy("只等一天，等人决定要不要导入")
+    retention.register(
+        RetentionCategory("imports.staged", title, 1, source, _list_expired_uploads, _delete_uploads, most=1)
+    )

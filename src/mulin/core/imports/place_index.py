@@ -1,0 +1,218 @@
+"""An in-memory index of all places, so that thousands of import rows are checked with one query."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+from sys import intern
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.plan import Wrong
+from mulin.core.parsing import normalize_input
+from mulin.core.places import address
+from mulin.core.places.codes import suggest_place_code
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import COMMUNITIES, describe_unknown_compound, get_community_path, list_path_prefixes
+
+_COMMITTEE = re.compile(r"(?:[居村]民委员会|[居村]委会?|党群服务中心|工作站)$")
+
+
+@dataclass(frozen=True, slots=True)
+class ResolvedHome:
+    """A resolved address: an existing place, or a door (flat) still to be created in a building.
+
+    `entrance` is set if the address named an entrance but the door is registered without one.
+    """
+
+    place: Place
+    door: address.Address | None = None
+    entrance: str = ""
+
+    @property
+    def path(self) -> str:
+        """Return the path of the place, or the future path of the door to be created."""
+        return intern(f"{self.place.path}{self.door.code}/") if self.door else self.place.path
+
+
+class PlaceIndex:
+    """An index of places by path and name, and of buildings and doors by number unless `doors` is false."""
+
+    def __init__(self, *, doors: bool = True, buildings: bool = False) -> None:
+        self.by_path: dict[str, Place] = {}
+        self._named: dict[str, list[Place]] = defaultdict(list)
+        self._buildings: dict[tuple[str, str], list[Place]] = defaultdict(list)
+        self._houses: dict[tuple[str, str], Place] = {}  # by name: 敬老楼
+        self._doors: dict[tuple[str, str], Place] = {}  # by building and code
+        self._numbers: dict[tuple[str, str], list[Place]] = defaultdict(list)  # by building and number, whatever unit
+        self._entrances: dict[str, set[str]] = defaultdict(set)  # that a list gives a door registered without one
+        places = Place.objects.defer("shape").order_by("path")
+        places = places if doors else places.exclude(kind__in=[Kind.DOOR] if buildings else [Kind.BUILDING, Kind.DOOR])
+        self._children: dict[str, dict[str, Place]] = {}  # by code, stored and planned
+        for place in places.iterator(chunk_size=5000):
+            self.add_place(place)
+
+    def add_place(self, place: Place) -> None:
+        """Add a place to the index."""
+        self.by_path[place.path] = place
+        if place.kind == Kind.BUILDING:
+            self._buildings[get_community_path(place.path), place.code].append(place)
+            self._houses[get_community_path(place.path), place.name_key] = place
+        elif place.kind == Kind.DOOR:
+            building = self.get_parent_path(place.path)
+            self._doors[building, place.code] = place
+            self._numbers[building, place.code.rpartition("-")[2]].append(place)
+        else:
+            for key in {place.name_key, build_name_key(place.code), build_name_key(place.path)}:
+                self._named[key].append(place)
+
+    @staticmethod
+    def get_parent_path(path: str) -> str:
+        """Return the path of a place's parent."""
+        return path.rstrip("/").rpartition("/")[0] + "/"
+
+    def find_place_by_name(self, text: str, kinds: tuple[str, ...] = ()) -> Place | None:
+        """Find a place by code, path, name or its committee's name; return None if none or several match."""
+        key = build_name_key(text.strip("/") + "/") if "/" in text else build_name_key(text)
+        found = self._list_places_named(key, kinds)
+        if not found and (short := _COMMITTEE.sub("", key)) != key:
+            found = [
+                place
+                for place in self._list_places_named(short, tuple(COMMUNITIES))
+                if not kinds or place.kind in kinds
+            ]
+        return found[0] if len(found) == 1 else None
+
+    def _list_places_named(self, key: str, kinds: tuple[str, ...]) -> list[Place]:
+        for ending in ("", "社区", "村", "街道"):  # 桂花新村 is 桂花新村社区, also where a compound bears that name
+            found = [place for place in self._named.get(f"{key}{ending}", []) if not kinds or place.kind in kinds]
+            if found:
+                return found
+        return []
+
+    def get_community(self, text: str, field: str) -> Place:
+        """Return the community or village that a text names.
+
+        Raises
+        ------
+        Wrong
+            There is none of that name.
+        """
+        place = self.find_place_by_name(text, tuple(COMMUNITIES))
+        if place is None:
+            raise Wrong(field, _("没有“%(text)s”这个社区（村）。") % {"text": text[:40]})
+        return place
+
+    @property
+    def has_doors_without_entrance(self) -> bool:
+        """Return whether any door is registered without an entrance; only then does `note_entrance` matter."""
+        return any("-" not in code for _building, code in self._doors)
+
+    def note_entrance(self, community: Place, text: str) -> None:
+        """Remember a door's entrance (单元), so that 3-1-201 and 3-2-201 are not both resolved to 3-201."""
+        houses, written = self._match_address(community, text)
+        if written and written.unit and len(houses) == 1 and (door := self._doors.get((houses[0].path, written.door))):
+            self._entrances[door.path].add(written.unit)
+
+    def resolve_address(self, community: Place, text: str, field: str) -> ResolvedHome:
+        """Resolve an address to a door or building; the door may still have to be created.
+
+        Raises
+        ------
+        Wrong
+            No address, no such building, or several fit.
+        """
+        houses, written = self._match_address(community, text)
+        if written is None:
+            raise Wrong(field, _("看不懂门牌“%(text)s”。请像 3-201 这样写。") % {"text": text[:40]})
+        if not houses and (community.path, written.building) in self._buildings:
+            raise Wrong(field, describe_unknown_compound(written))
+        if not houses:
+            raise Wrong(field, _("%(place)s没有 %(n)s 幢（组）。") % {"place": community.title, "n": written.building})
+        if len(houses) > 1:
+            raise Wrong(field, _("有几处 %(n)s 幢，请在前面写上小区的名字。") % {"n": written.building})
+        return self._find_door(houses[0], written, field)
+
+    def plan_home(self, community: Place, estate: str, name: str, written: address.Address) -> ResolvedHome:
+        """Resolve a home in the named estate and building, planning any missing place as an unsaved object."""
+        parent = community
+        if estate:
+            is_hamlet = not address.has_numbered_entrances(name) and community.kind == Kind.VILLAGE
+            parent = self._get_or_plan_unsaved_place(community, Kind.HAMLET if is_hamlet else Kind.COMPOUND, estate, "")
+        return self._find_door(
+            self._get_or_plan_unsaved_place(parent, Kind.BUILDING, name, written.building), written, "door"
+        )
+
+    def _get_or_plan_unsaved_place(self, parent: Place, kind: Kind, name: str, code: str) -> Place:
+        if parent.path not in self._children:
+            below = (one for one in self.by_path.values() if one.kind != Kind.DOOR and one.path != parent.path)
+            self._children[parent.path] = {
+                one.code: one for one in below if self.get_parent_path(one.path) == parent.path
+            }
+        children = self._children[parent.path]
+        for one in children.values():
+            if (one.kind == Kind.BUILDING) == (kind == Kind.BUILDING) and one.name_key == build_name_key(name):
+                return one
+        if code in children:
+            raise Wrong("door", _("代号 %(code)s 在这里已经有了。") % {"code": code})
+        code = code or suggest_place_code(name, children)
+        place = Place(kind=kind, code=code, path=f"{parent.path}{code}/", name=name, name_key=build_name_key(name))
+        children[code] = self.by_path[place.path] = place
+        return place
+
+    def list_planned_places(self, homes: Iterable[ResolvedHome]) -> list[Place]:
+        """List the unsaved estates and buildings that contain the given homes, parents first."""
+        paths = {path for home in homes if home.place.pk is None for path in list_path_prefixes(home.place.path)}
+        return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
+
+    def has_buildings(self, community: Place) -> bool:
+        """Return whether a community has any registered building."""
+        return any(path == community.path for path, _code in self._buildings)
+
+    def find_buildings(self, community: Place, text: str) -> list[Place]:
+        """Return the registered buildings that an address may refer to."""
+        return self._match_address(community, text)[0]
+
+    def _find_door(self, house: Place, written: address.Address, field: str) -> ResolvedHome:
+        if not written.door:
+            return ResolvedHome(house)
+        exact = self._doors.get((house.path, written.code))
+        if exact:
+            return ResolvedHome(exact)
+        near = self._numbers.get((house.path, written.door), []) if address.has_numbered_entrances(house.name) else []
+        if written.unit:
+            near = [door for door in near if door.code == written.door and len(self._entrances[door.path]) < 2]
+        if len(near) > 1:
+            raise Wrong(field, _("%(house)s有几个 %(n)s，请写明单元。") % {"house": house.name, "n": written.door})
+        return ResolvedHome(near[0], entrance=written.unit) if near else ResolvedHome(house, written)
+
+    def _match_address(self, community: Place, text: str) -> tuple[list[Place], address.Address | None]:
+        """Return the buildings that an address may refer to and its parts, parsed as in `places.queries`."""
+        written = address.parse_address(text)
+        houses = self._buildings.get((community.path, written.building), []) if written else []
+        if written and written.compound:
+            houses = [
+                house
+                for house in houses
+                if address.matches_ancestor_names(written.compound, self._list_ancestor_names(house))
+            ]
+            exact = [
+                one
+                for one in houses
+                if written.compound.endswith(self.by_path[self.get_parent_path(one.path)].name_key)
+            ]
+            houses = exact or houses
+        if houses:
+            return [house for house in houses if address.matches_building_type(text, house.name)] or houses, written
+        named = self._houses.get((community.path, build_name_key(normalize_input(text))))
+        if named:
+            return [named], address.Address(named.code)
+        house = self._houses.get((community.path, written.compound)) if written else None
+        return ([house], written.reinterpret_as_named_building(house.code)) if written and house else ([], written)
+
+    def _list_ancestor_names(self, house: Place) -> list[str]:
+        places = [self.by_path[path] for path in list_path_prefixes(house.path)[:-1]]
+        return [name for place in places for name in (place.name_key, build_name_key(place.name_en))]

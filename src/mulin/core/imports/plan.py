@@ -1,0 +1,219 @@
+"""The plan of an import: every problem by line, the first changes, and the counts of rows to write.
+
+An importer takes part like this:
+
+- Its `check` passes each row to a callback. For every value that will change, the callback calls
+  `ImportRow.note_change` with human-readable texts. The preview shows the first twenty changes.
+- The results of `ImportRow.parse_field` are kept in `row.values`; the preview shows them beside the cells
+  (`value_descriptions.py`).
+- Its `write(journal)` tells the journal (`imports/journal.py`) which database rows it is about to change
+  and which it has created, so that the import can be undone.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Any, TypeVar
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportQuestion
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import REPLACEMENT_CHARACTER, Sheet
+from mulin.core.spreadsheet.fields import Mapped
+from mulin.core.spreadsheet.import_field import ImportField
+
+FIRST_CHANGES = FIRST_ROWS = 20
+
+
+@dataclass(frozen=True)
+class RowProblem:
+    """An error in an import file: its line, its column's name and a message."""
+
+    line: int
+    column: str
+    what: str
+
+
+@dataclass(frozen=True)
+class ValueChange:
+    """A value that an import will change: the file's line, the subject, the field's name, old and new."""
+
+    line: int
+    who: str
+    what: str
+    old: str
+    new: str
+
+
+class Wrong(Exception):  # noqa: N818 - named by what it is
+    """An error that rejects an import row; `field` is the code of the field at fault."""
+
+    def __init__(self, field_code: str, what: str) -> None:
+        super().__init__(what)
+        self.field = field_code
+
+
+T = TypeVar("T")
+
+
+class ImportRow:
+    """One import row during validation: its texts and parsed values by field, its errors and its changes."""
+
+    def __init__(self, texts: dict[str, str], line: int = 0) -> None:
+        self.texts, self.line = texts, line
+        self.values: dict[str, Any] = {}
+        self.faults: dict[str, str] = {}
+        self.changes: list[ValueChange] = []
+
+    def text(self, code: str) -> str:
+        """Return the text of a field's cell, or "" if the list has no such column."""
+        return self.texts.get(code, "")
+
+    def note_change(self, who: str, what: object, old: object, new: object) -> None:
+        """Note for the preview that a value will change; equal values are ignored."""
+        if old != new:
+            before, after = ("" if one is None else str(one) for one in (old, new))
+            self.changes.append(ValueChange(self.line, who, str(what), before, after))
+
+    def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
+        """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""
+        if code in self.faults:
+            return otherwise
+        try:
+            value = clean(*values)
+        except Wrong as wrong:
+            self.faults.setdefault(wrong.field, str(wrong))
+        except Refusal as refusal:
+            self.faults[code] = str(refusal)
+        else:
+            if value is not None:
+                self.values[code] = value
+            return value
+        return otherwise
+
+
+@dataclass(slots=True)
+class ValueRange:
+    """The minimum and maximum of a field's numbers or dates, each with its line, and the numbers' total."""
+
+    least: Any
+    least_line: int
+    greatest: Any
+    greatest_line: int
+    total: int = 0
+
+    def add_value(self, value: int | date, line: int) -> None:
+        """Extend the range and its total with another value."""
+        if value < self.least:
+            self.least, self.least_line = value, line
+        elif value > self.greatest:
+            self.greatest, self.greatest_line = value, line
+        if isinstance(value, int):
+            self.total += value
+
+
+@dataclass
+class ImportPlan:
+    """The result of validating a whole list: its problems, and what its valid rows would do.
+
+    `changes` are the first twenty changed values, and `altered` is their total number. `notes` are
+    messages about the list as a whole. `questions` are unanswered ones that prevented validation.
+    `first_rows` are the first twenty rows as parsed; `ranges` cover all valid rows, by field.
+    """
+
+    rows: int = 0
+    new: int = 0
+    changed: int = 0
+    same: int = 0
+    problems: list[RowProblem] = field(default_factory=list)
+    changes: list[ValueChange] = field(default_factory=list)
+    altered: int = 0
+    notes: list[str] = field(default_factory=list)
+    questions: list[ImportQuestion] = field(default_factory=list)
+    first_rows: list[ImportRow] = field(default_factory=list)
+    ranges: dict[str, ValueRange] = field(default_factory=dict)
+
+    @property
+    def good(self) -> int:
+        """Return the number of valid rows."""
+        return self.new + self.changed + self.same
+
+    def count_outcome(self, outcome: str) -> None:
+        """Count one more row as new, changed or same."""
+        setattr(self, outcome, getattr(self, outcome) + 1)
+
+    def extend_ranges(self, row: ImportRow) -> None:
+        """Add a valid row's numbers and dates to the per-field ranges."""
+        for code, value in row.values.items():
+            if isinstance(value, int | date):
+                if code not in self.ranges:
+                    self.ranges[code] = ValueRange(value, row.line, value, row.line)
+                self.ranges[code].add_value(value, row.line)
+
+    def add_changes(self, changes: list[ValueChange]) -> None:
+        """Count a row's changes, keeping only the first twenty of the list for the preview."""
+        self.altered += len(changes)
+        self.changes += changes[: max(0, FIRST_CHANGES - len(self.changes))]
+
+
+ProgressCallback = Callable[[int, int], None]
+RowHandler = Callable[[ImportRow], str]
+
+
+def list_unmapped_required_fields(fields: tuple[ImportField, ...], mapped: Mapped) -> list[str]:
+    """List the labels of required fields that have no column."""
+    return [str(one.label) for one in fields if one.required and not {one.code, one.unless} & mapped.keys()]
+
+
+def _is_intact_phone_number(one: ImportField, row: ImportRow) -> bool:
+    """Return whether a phone number stored as a number lost no leading zero: a mobile, or without area code."""
+    return one.code == "phone" and re.fullmatch(r"1[3-9]\d{9}|[2-9]\d{6,7}", row.text("phone")) is not None
+
+
+def validate_import_rows(
+    sheet: Sheet, fields: tuple[ImportField, ...], mapped: Mapped, take: RowHandler, progress: ProgressCallback | None
+) -> ImportPlan:
+    """Run a validator on each row, which says "new", "changed" or "same" or records errors; return the plan."""
+    plan = ImportPlan()
+    labels = {one.code: str(one.label) for one in fields}
+    order = list(labels)
+    present = [one for one in fields if one.code in mapped]
+    for line in sheet.lines:
+        plan.rows += 1
+        cells = {one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in present}
+        row = ImportRow({code: cell.text for code, cell in cells.items()}, line.number)
+        row.texts.update(sheet.texts.get(line.number, ()))
+        for one in present:
+            if cells[one.code].fault:
+                row.faults[one.code] = cells[one.code].fault
+            elif one.identifier and cells[one.code].number and not _is_intact_phone_number(one, row):
+                row.faults[one.code] = _(
+                    "这一格在 Excel 里是数字，前面的 0 会丢。请把这一列设成“文本”格式，重新填好再来。"
+                )
+            elif REPLACEMENT_CHARACTER in row.text(one.code):
+                row.faults[one.code] = _("有的字坏了，看不出是什么，请照原件补上。")
+            elif one.required and not row.texts[one.code] and not row.text(one.unless):
+                row.faults[one.code] = _("不能空着。")
+        row.faults.update(sheet.faults.get(line.number, ()))
+        outcome = row.parse_field("", "", take, row)
+        if row.faults:
+            wrong = sorted(row.faults.items(), key=lambda fault: order.index(fault[0]) if fault[0] else -1)
+            # Messages may quote a cell, so identity numbers in them are masked.
+            plan.problems += [
+                RowProblem(line.number, labels.get(code, ""), mask_identity_numbers_in_text(what))
+                for code, what in wrong
+            ]
+        else:
+            plan.count_outcome(outcome)
+            plan.add_changes(row.changes)
+            plan.extend_ranges(row)
+        if plan.rows <= FIRST_ROWS:
+            plan.first_rows.append(row)
+        if progress:
+            progress(plan.rows, len(sheet.lines))
+    return plan

@@ -1,0 +1,33 @@
+"""Access to an import: its importer, and anybody who may import that type of list everywhere it wrote."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.db.models import Q, QuerySet
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.imports.models import Import
+from mulin.core.imports.registry import IMPORT_TYPES
+
+
+class ImportPolicy:
+    """The access policy of imports: the same users may see and undo one."""
+
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+        """Return the imports that the viewer made, or that lie within the viewer's scope for their type."""
+        wanted = Q(pk__in=[])
+        for kind in IMPORT_TYPES.values():
+            if viewer.can_somewhere(kind.verb):
+                wanted |= Q(kind=kind.code) & (Q(by=viewer.ref) | viewer.build_scope_filter(kind.verb))
+        return rows.filter(wanted)
+
+    def may(self, viewer: Viewer, verb: str, row: Import) -> bool:  # noqa: ARG002
+        """Return whether the viewer may read or undo an import; both need the same permission."""
+        needed = IMPORT_TYPES[row.kind].verb
+        return viewer.can(needed, row.place_path) or (row.by == viewer.ref and viewer.can_somewhere(needed))
+
+
+def register_policies() -> None:
+    gate.register(Import, ImportPolicy())

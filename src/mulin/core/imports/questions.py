@@ -1,0 +1,238 @@
+"""Questions that an import asks where it would otherwise have to guess.
+
+An import type names its steps in its `steps` attribute (`registry.py`). Each step gets the `ImportDraft` of the whole
+list before any row is validated, asks what it needs to know, and applies the answers::
+
+    def ask_about_withdrawn(draft: ImportDraft) -> None:
+        lines = [line.number for line in draft.sheet.lines if draft.get_raw_text(line, "state") == "已注销"]
+        if lines:
+            choices = (("keep", _("照常导入")), ("skip", _("不导入")))
+            question = ImportQuestion("state:已注销", _("写着“已注销”的行怎么办？"), choices)
+            if draft.ask_question(question) == "skip":
+                draft.skip_rows(lines)
+
+Nothing else is needed. The preview shows the questions in its form, `mulin import` prints each with its
+`--answer KEY=VALUE`, and the background job gets the answers. While a question is open nothing is stored.
+
+Steps run again for every preview and whenever a job resumes, so they must not write, and the same list must
+give the same keys. A step may replace `draft.sheet` and change `draft.mapped`; to pass an answer on to a
+row's validation, use `draft.set_text`, or read `sheet.answers` there.
+
+An answer comes from the first of: the user, the list that these rejected rows came from (`rejected_rows.py`),
+the last list with the same headings (`remembered_choices.py`), `preselected`, `default`. A remembered answer counts
+only if `preselected` and `evidence` are unchanged, so it never overrides new evidence.
+
+Units, merged quantities and totals are asked about after the type's own steps, for every type
+(`lists.COMMON_STEPS`).
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from mulin.core.gate import Viewer
+    from mulin.core.places.models import Place
+    from mulin.core.spreadsheet import Sheet, SheetRow
+    from mulin.core.spreadsheet.fields import Mapped
+    from mulin.core.spreadsheet.import_field import ImportField
+
+
+def _hash_parts(*parts: str) -> str:
+    return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
+
+
+@dataclass(frozen=True)
+class ImportQuestion:
+    """One question that an import asks the user about a list.
+
+    Attributes
+    ----------
+    key
+        The same in every language, and for every file with these headings: `unit:原值`. Users type it in `--answer`.
+    text
+        The question, with its cause. Counts and line numbers belong here and not in `evidence`.
+    choices
+        Pairs of a value and its label. Values are remembered, so they must hold no personal data.
+    preselected, evidence
+        The answer that the file clearly gives, and a sentence that says where. Evidence may also stand alone, as a
+        hint or a conflict.
+    default
+        What the command assumes, so that files which needed no option keep working. The page asks all the same.
+    remember
+        False where the answer holds for this file only, such as confirming a wrong total.
+    alias
+        A second key under which the user's answer is looked for, for an option such as `--unit`.
+    """
+
+    key: str
+    text: str
+    choices: tuple[tuple[str, str], ...]
+    preselected: str = ""
+    evidence: str = ""
+    default: str = ""
+    remember: bool = True
+    alias: str = ""
+
+    @property
+    def field_name(self) -> str:
+        """Return the name of the question's form field."""
+        return f"answer_{_hash_parts(self.key)}"
+
+    @property
+    def memory_key(self) -> str:
+        """Return the key under which an import answer is remembered; a hash, as questions quote cell contents."""
+        return _hash_parts(self.key, self.preselected, self.evidence)
+
+    def find_choice(self, text: str) -> str:
+        """Return the value of the choice with the given value or label, or "" if there is none."""
+        return next((value for value, label in self.choices if text in {value, label}), "")
+
+
+class AnswerOrigin(StrEnum):
+    """The ways in which an import question got its answer, such as remembered from an earlier import."""
+
+    GIVEN = "given"
+    RETURNED = "returned"
+    REMEMBERED = "remembered"
+    PRESELECTED = "preselected"
+    DEFAULT = "default"
+    NONE = "none"
+
+
+class AskedQuestion(NamedTuple):
+    """An import question and its answer, which is empty while the question is open."""
+
+    question: ImportQuestion
+    answer: str
+    origin: AnswerOrigin
+
+    @property
+    def label(self) -> str:
+        """Return the label of the chosen answer."""
+        return dict(self.question.choices).get(self.answer, "")
+
+
+class ImportDraft:
+    """A whole list and its column mapping, while its questions are asked and the answers applied."""
+
+    def __init__(
+        self,
+        sheet: Sheet,
+        fields: tuple[ImportField, ...],
+        mapped: Mapped,
+        *,
+        by: Viewer,
+        community: Place | None = None,
+        given: Mapping[str, str] | None = None,
+        remembered: Mapping[str, str] | None = None,
+    ) -> None:
+        self.sheet, self.fields, self.mapped = sheet, fields, dict(mapped)
+        self.by, self.community = by, community
+        self.asked: dict[str, AskedQuestion] = {}
+        self._given, self._remembered = given or {}, remembered or {}
+        self._fields = {one.code: one for one in fields}
+        self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
+        self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []  # new buildings, by estate
+        self._left_out: list[SheetRow] = []
+        self._also_read: set[int] = set()
+        self._texts: dict[int, dict[str, str]] = defaultdict(dict)
+        self._faults: dict[int, dict[str, str]] = defaultdict(dict)
+
+    def ask_question(self, question: ImportQuestion) -> str:
+        """Record a question and return the value of its answer, or "" while it is open."""
+        candidates = (
+            (AnswerOrigin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")),
+            (AnswerOrigin.RETURNED, self.sheet.returned.get(question.key, "")),
+            (AnswerOrigin.REMEMBERED, self._remembered.get(question.memory_key, "") if question.remember else ""),
+            (AnswerOrigin.PRESELECTED, question.preselected),
+            (AnswerOrigin.DEFAULT, question.default),
+        )
+        valid = ((origin, value) for origin, text in candidates if (value := question.find_choice(text)))
+        origin, answer = next(valid, (AnswerOrigin.NONE, ""))
+        if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
+            origin = AnswerOrigin.PRESELECTED
+        self.asked[question.key] = AskedQuestion(question, answer, origin)
+        return answer
+
+    def get_raw_text(self, line: SheetRow, code: str) -> str:
+        """Return the raw text of a field in a row, or "" if the list has no such column."""
+        return line.cells[self.mapped[code]].text if code in self.mapped else ""
+
+    def get_row_text(self, line: SheetRow, code: str) -> str:
+        """Return the text that validation will see: the value set by a step, or else the normalised cell."""
+        if code in self._texts.get(line.number, ()):
+            return self._texts[line.number][code]
+        return self._fields[code].normalize_cell(line.cells[self.mapped[code]]).text if code in self.mapped else ""
+
+    def mark_columns_read(self, *columns: int) -> None:
+        """Mark columns as read by a step, although no field is mapped to them."""
+        self._also_read.update(columns)
+
+    def add_preview_column(self, column: int, label: str, describe: Callable[[str], str]) -> None:
+        """Mark a column as read, and have the preview show `describe(text)` for each of its cells."""
+        self.mark_columns_read(column)
+        self.further[column] = (label, describe)
+
+    def add_note(self, sentence: str) -> None:
+        """Add a message about the list, shown by the preview and the command."""
+        self.sheet = replace(self.sheet, told=(*self.sheet.told, sentence))
+
+    def skip_rows(self, lines: Iterable[int]) -> None:
+        """Drop rows by line number; they are neither stored nor reported as rejected."""
+        dropped = set(lines)
+        self._left_out += [line for line in self.sheet.lines if line.number in dropped]
+        self.sheet = replace(self.sheet, lines=tuple(line for line in self.sheet.lines if line.number not in dropped))
+
+    def reject_row(self, line: int, code: str, why: str) -> None:
+        """Flag a field of a row as invalid, so that the row is rejected with this reason."""
+        self._faults[line].setdefault(code, why)
+
+    def set_text(self, line: int, code: str, text: str) -> None:
+        """Override the text that validation sees for a row's `code`, which need not be a field."""
+        self._texts[line][code] = text
+
+    def run_steps(self, steps: Iterable[ImportStep]) -> None:
+        """Run the question steps, and store the answers and their effects on `sheet`, so that batches keep them."""
+        for step in steps:
+            step(self)
+        self.sheet = replace(self.sheet, answers=self.answers, texts=dict(self._texts), faults=dict(self._faults))
+
+    @property
+    def all_lines(self) -> list[SheetRow]:
+        """Return all rows including skipped ones, which the sheet's totals and merged cells still cover."""
+        return sorted((*self.sheet.lines, *self._left_out), key=lambda line: line.number)
+
+    @property
+    def unread_columns(self) -> list[str]:
+        """Return the headings of the columns that no field or step reads."""
+        read = {*self.mapped.values(), *self._also_read}
+        return [name for index, name in enumerate(self.sheet.head) if name and index not in read]
+
+    @property
+    def known_answers(self) -> set[str]:
+        """Return every given, embedded or remembered answer, regardless of its question."""
+        return {*self._given.values(), *self.sheet.returned.values(), *self._remembered.values()}
+
+    @property
+    def answers(self) -> dict[str, str]:
+        """Return the answers by question key."""
+        return {key: one.answer for key, one in self.asked.items() if one.answer}
+
+    @property
+    def open_questions(self) -> list[ImportQuestion]:
+        """Return the unanswered questions."""
+        return [one.question for one in self.asked.values() if not one.answer]
+
+    @property
+    def fingerprint(self) -> str:
+        """Return a hash of the answers, to detect whether they changed since the preview was rendered."""
+        return _hash_parts(*(part for pair in self.answers.items() for part in pair))
+
+
+ImportStep = Callable[[ImportDraft], None]

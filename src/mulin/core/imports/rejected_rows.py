@@ -1,0 +1,258 @@
+"""The file of rejected rows: the same format and columns as the upload, plus a column of reasons.
+
+When the file is uploaded again, the last column is recognised and ignored. Template rows that begin with
+“例：” are examples and are ignored too.
+
+The rows must parse as they did in the original. So the file keeps the title, cell formats and merged
+cells, and has a line above its headings with the columns and answers that were chosen.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+import re
+from codecs import BOM_UTF8, BOM_UTF16_BE, BOM_UTF16_LE
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
+from itertools import groupby
+from typing import Any, NamedTuple
+
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.core.exports.spreadsheets import escape_formula
+from mulin.core.imports.plan import RowProblem
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.remembered_choices import RememberedChoices
+from mulin.core.imports.steps import commas, totals
+from mulin.core.imports.steps.merged_cells import find_merged_row_groups
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.normalization import build_name_key
+from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells
+
+REASONS_HEADING = "哪里不对"
+CHOICES_PREFIX = "上次导入时的选择（请不要改）："
+DIVIDED, COORDINATES = "divided", "coordinates"
+MAX_CELL_LENGTH = 30_000  # that a cell holds
+EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
+EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+REASONS_COLUMN_WIDTH = 60
+WRITTEN_BY_EXCEL = (b"PK", b"\xd0\xcf\x11\xe0", b"\x09\x08", b"<")  # the old forms and pages come back as XLSX
+
+
+class RejectedRowsFile(NamedTuple):
+    """A file to download: its bytes, content type and extension."""
+
+    data: bytes
+    kind: str
+    ending: str
+
+
+def _get_rejection_reason_headings() -> set[str]:
+    with translation.override("en"):
+        english = _("哪里不对")
+    return {build_name_key(REASONS_HEADING), build_name_key(english)}
+
+
+def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
+    """Return a sheet without the reasons column of an earlier rejection and without example rows."""
+    known, sheet = _get_rejection_reason_headings(), _extract_embedded_import_choices(sheet)
+    keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
+    examples = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
+    if len(keep) == len(sheet.head) and not examples:
+        return sheet
+    lines = (line for line in sheet.lines if line.number not in examples)
+    told = [_("第 %(line)s 行是例子，没有读。") % {"line": number} for number in examples]
+    return replace(
+        sheet,
+        head=tuple(sheet.head[index] for index in keep),
+        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in keep)) for line in lines),
+        told=(*sheet.told, *told),
+        partial=sheet.partial or len(keep) < len(sheet.head),
+    )
+
+
+def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
+    """Move the line of earlier import choices out of a re-uploaded sheet's title; ignore a corrupted line."""
+    title, mark, rest = sheet.title.partition(CHOICES_PREFIX)
+    if not mark:
+        return sheet
+    choices = {}
+    with suppress(ValueError, AttributeError, RecursionError):
+        choices = {key: str(value) for key, value in json.JSONDecoder().raw_decode(rest)[0].items()}
+    return replace(
+        sheet, title=title.strip(), returned=choices, partial=True, divided=sheet.divided or DIVIDED in choices
+    )
+
+
+def collect_choices_for_rejects_file(
+    head: tuple[str, ...], draft: ImportDraft, coordinates: str = ""
+) -> dict[str, str]:
+    """Collect the columns and answers that a file of rejected rows must carry, as its rows alone do not show them."""
+    # Mended rows name other buildings, so creating them is asked anew.
+    choices = {key: answer for key, answer in draft.answers.items() if not key.startswith((totals.KEY, "buildings:"))}
+    if draft.sheet.divided or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
+        choices[DIVIDED] = "yes"  # so that a door without its building is still refused
+    columns = RememberedChoices().with_latest_choices(head, draft.mapped, draft).export_column_headings(head)
+    return choices | columns | ({COORDINATES: coordinates} if coordinates else {})
+
+
+def format_import_choices_line(choices: Mapping[str, str]) -> str:
+    """Format the line of the user's import choices that stands above the headings of a rejected-rows file."""
+    return CHOICES_PREFIX + json.dumps(choices, ensure_ascii=False)
+
+
+def find_embedded_coordinate_system(sheet: Sheet) -> str:
+    """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
+    named = sheet.returned.get(COORDINATES, "")
+    return named if named in CoordinateSystem.values else ""
+
+
+def _is_example_row(line: SheetRow) -> bool:
+    return EXAMPLE.match(next((cell.text for cell in line.cells if cell.text), "")) is not None
+
+
+def build_rejected_rows_file(
+    data: bytes,
+    sheet: Sheet,
+    problems: Iterable[RowProblem],
+    *,
+    more: Sequence[str] = (),
+    choices: Mapping[str, str] | None = None,
+    quantities: Iterable[int] = (),
+) -> RejectedRowsFile:
+    """Build a file of an import's rejected rows, each with all its reasons.
+
+    `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`.
+    Rows that share a merged cell in one of the columns `quantities` are returned together.
+    """
+    why: dict[int, list[str]] = defaultdict(list)
+    for one in problems:
+        why[one.line].append(f"{one.column}：{one.what}" if one.column else one.what)
+    for group in (
+        group
+        for column in quantities
+        if column < len(sheet.head)
+        for group in find_merged_row_groups(sheet.lines, column)
+    ):
+        if any(line.number in why for line in group):
+            for line in group:
+                why.setdefault(line.number, [_("和有错的一行合用一格，一起退回。")])
+    if sheet.overflow_head in sheet.head and sheet.overflow and (choices or {}).get(commas.KEY) != commas.JOIN:
+        sheet = commas.split_overflow_cells(sheet)
+    more = [name for name in more if name not in sheet.head]
+    head = [*sheet.head, *more, _("哪里不对")]
+    blank = [SheetCell("")] * len(more)
+    rows = [[*line.cells, *blank, SheetCell("；".join(why[line.number]))] for line in sheet.lines if line.number in why]
+    # Columns that were only left unread need no line: the same headings recall that (`remembered_choices.py`).
+    carried = format_import_choices_line(choices) if choices and (more or any(choices.values())) else ""
+    above = [text[:MAX_CELL_LENGTH] for text in (sheet.title, carried) if text]
+    if not data.startswith(WRITTEN_BY_EXCEL):
+        return _build_csv_file(data, above, head, rows)
+    every = [cell for row in rows for cell in row]
+    if any(cell.date and _parse_cell_datetime(cell) is None for cell in every) and not any(
+        cell.group for cell in every
+    ):
+        return _build_csv_file(b"", above, head, rows)  # 3月12日 of a web page: a workbook has no date without a year
+    return _build_xlsx_file(above, head, rows)
+
+
+def _build_csv_file(
+    data: bytes, above: Sequence[str], head: Sequence[str], rows: Iterable[Sequence[SheetCell]]
+) -> RejectedRowsFile:
+    """Build a CSV file with the separator and encoding of the uploaded file."""
+    encoding, mark = _detect_encoding_and_bom(data)
+    separator = max(",\t;", key=data[:2000].decode(encoding, "replace").count)
+    out = io.StringIO(newline="")
+    writer = csv.writer(out, delimiter=separator)
+    writer.writerows([escape_formula(text), *[""] * (len(head) - 1)] for text in above)
+    writer.writerow(map(escape_formula, head))
+    writer.writerows([escape_formula(cell.text) for cell in row] for row in rows)
+    return RejectedRowsFile(mark + out.getvalue().encode(encoding, "replace"), f"text/csv; charset={encoding}", "csv")
+
+
+def _detect_encoding_and_bom(data: bytes) -> tuple[str, bytes]:
+    for mark, name in ((BOM_UTF16_LE, "utf-16-le"), (BOM_UTF16_BE, "utf-16-be")):
+        if data.startswith(mark):
+            return name, mark
+    try:
+        data.decode("utf-8")
+    except UnicodeDecodeError:
+        return "gb18030", b""
+    return "utf-8", BOM_UTF8
+
+
+def _build_xlsx_file(
+    above: Sequence[str], head: Sequence[str], rows: Sequence[Sequence[SheetCell]]
+) -> RejectedRowsFile:
+    """Build an XLSX file that keeps numbers and dates, and stores text as text, so no cell becomes a formula."""
+    from openpyxl import Workbook  # noqa: PLC0415 - slow to load
+    from openpyxl.cell import WriteOnlyCell  # noqa: PLC0415
+    from openpyxl.styles import Alignment, Font  # noqa: PLC0415
+    from openpyxl.utils import get_column_letter  # noqa: PLC0415
+    from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
+
+    struck = cells.flag_struck_through(SheetCell("x")).fault
+    wrapped, strike = Alignment(wrap_text=True, vertical="top"), Font(strike=True)
+
+    def build_cell(cell: SheetCell, *, wrap: bool = True) -> object:
+        value, form = _get_xlsx_value_and_format(cell, struck=cell.fault == struck)
+        written = WriteOnlyCell(page, value=value)
+        written.number_format = form
+        if isinstance(value, str):
+            written.data_type = "s"
+            if wrap:
+                written.alignment = wrapped
+        if cell.fault == struck:
+            written.font = strike
+        return written
+
+    book = Workbook(write_only=True)
+    page = book.create_sheet()
+    page.column_dimensions[get_column_letter(len(head))].width = REASONS_COLUMN_WIDTH
+    for text in above:
+        page.append([build_cell(SheetCell(text), wrap=False)])
+    page.append([build_cell(SheetCell(name)) for name in head])
+    for row in rows:
+        page.append([build_cell(cell) for cell in row])
+    areas = _list_merged_areas(rows, len(above) + 2)
+    page.merged_cells = MultiCellRange({CellRange(None, column, top, column, bottom) for column, top, bottom in areas})
+    out = io.BytesIO()
+    book.save(out)
+    return RejectedRowsFile(out.getvalue(), EXCEL, "xlsx")
+
+
+def _list_merged_areas(rows: Sequence[Sequence[SheetCell]], first: int) -> Iterator[tuple[int, int, int]]:
+    """Yield (column, first row, last row) of each merged area, counted from 1; the rows begin at `first`."""
+    for column, below in enumerate(zip(*rows, strict=True), start=1):
+        top = first
+        for group, run in groupby(cell.group for cell in below):
+            size = len(list(run))
+            if group and size > 1:
+                yield column, top, top + size - 1
+            top += size
+
+
+def _parse_cell_datetime(cell: SheetCell) -> datetime | None:
+    with suppress(ValueError):
+        return datetime.fromisoformat(cell.text)
+    return None
+
+
+def _get_xlsx_value_and_format(cell: SheetCell, *, struck: bool) -> tuple[Any, str]:
+    """Return the value and number format that reproduce a cell in a workbook."""
+    text = cell.text
+    if cell.date and (moment := _parse_cell_datetime(cell)):
+        return moment, "m-d" if cell.typed else "yyyy-mm-dd hh:mm:ss" if " " in text else "yyyy-mm-dd"
+    rounded = cell.fault and not struck and text.isdecimal()
+    if cell.number or cell.format or rounded:
+        with suppress(ValueError):
+            return int(text) if text.isdecimal() else float(text), cell.format or "0"
+    if cell.fault and not struck and text.startswith("="):  # never computed; as a text it would pass for a name
+        text = "#VALUE!"
+    return re.sub(r"[\x00-\x08\x0b\x0c\x0e-\x1f]", lambda sign: f"_x{ord(sign[0]):04X}_", text), "@"

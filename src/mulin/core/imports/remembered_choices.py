@@ -1,0 +1,76 @@
+"""A user's remembered column choices and answers, reused for the next list with the same headings.
+
+They are stored with the import, so they are forgotten when it is undone and deleted when it is.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from dataclasses import dataclass, field, replace
+
+from mulin.core.gate import Viewer
+from mulin.core.imports.models import Import
+from mulin.core.imports.questions import AnswerOrigin, ImportDraft
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields, guess_column_mapping
+from mulin.core.spreadsheet.import_field import ImportField
+
+COLUMN = "map:"
+
+
+@dataclass(frozen=True)
+class RememberedChoices:
+    """The columns and answers that a user chose for lists with the same headings.
+
+    `columns` holds only the fields whose column was not the guessed one; None stands for no column. `answers` are by
+    `Question.memory_key`.
+    """
+
+    headings: str = ""
+    columns: dict[str, int | None] = field(default_factory=dict)
+    answers: dict[str, str] = field(default_factory=dict)
+
+    def choose_columns(self, fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
+        """Return the guessed column mapping, with the user's previous corrections applied."""
+        guessed = {
+            code: index
+            for code, index in guess_column_mapping(fields, head).items()
+            if index not in self.columns.values()
+        }
+        chosen = {**guessed, **self.columns}
+        return {one.code: index for one in fields if (index := chosen.get(one.code)) is not None}
+
+    def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: ImportDraft) -> RememberedChoices:
+        """Return the remembered choices updated with an import's columns and answers."""
+        guessed, unsure = guess_column_mapping(draft.fields, head), find_ambiguous_fields(draft.fields, head)
+        codes = [one.code for one in draft.fields]
+        columns = {code: mapped.get(code) for code in codes if code in unsure or mapped.get(code) != guessed.get(code)}
+        given = [one for one in draft.asked.values() if one.origin is AnswerOrigin.GIVEN and one.question.remember]
+        return RememberedChoices(
+            self.headings, columns, self.answers | {one.question.memory_key: one.answer for one in given}
+        )
+
+    def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
+        """Return the choices with the columns chosen for the list that these rejected rows came from."""
+        named = {key.removeprefix(COLUMN): name for key, name in sheet.returned.items() if key.startswith(COLUMN)}
+        found = {
+            code: sheet.head.index(name) if name else None for code, name in named.items() if name in {"", *sheet.head}
+        }
+        return replace(self, columns=found) if sheet.returned else self
+
+    def export_column_headings(self, head: tuple[str, ...]) -> dict[str, str]:
+        """Return the chosen columns by heading, to embed in a file of rejected rows."""
+        return {f"{COLUMN}{code}": "" if index is None else head[index] for code, index in self.columns.items()}
+
+    def as_json(self) -> str:
+        """Serialise the choices for `Import.choices`."""
+        return json.dumps({"columns": self.columns, "answers": self.answers}, ensure_ascii=False)
+
+
+def load_remembered_choices(kind: str, head: tuple[str, ...], by: Viewer) -> RememberedChoices:
+    """Load the choices of the user's last import with the same headings that was not undone."""
+    headings = hashlib.sha256("\0".join(head).encode()).hexdigest()
+    imports = Import.objects.filter(kind=kind, by=by.ref, headings=headings, state=Import.State.DONE)
+    choices = imports.order_by("-at", "-pk").values_list("choices", flat=True).first()
+    return RememberedChoices(headings, **json.loads(choices or "{}"))

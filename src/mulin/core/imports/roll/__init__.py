@@ -1,0 +1,1 @@
+"""The import of residents, and the columns that other lists of people share with it."""

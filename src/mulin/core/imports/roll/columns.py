@@ -1,0 +1,77 @@
+"""The columns of a list of residents, and the words that say that one has left."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.imports.steps.state_words import (
+    BELONGINGS,
+    GONE,
+    MISSING,
+    PRESENT,
+    RELATIVE,
+)
+from mulin.core.imports.steps.states import KEEP, StatusVocabulary
+from mulin.core.spreadsheet import vocabulary
+from mulin.core.spreadsheet.column_owners import FORMER_HOMES, RELATIVES
+from mulin.core.spreadsheet.import_field import ImportField
+
+DOOR = (
+    "门牌", "门牌号", "门牌号码", *vocabulary.ADDRESS, *vocabulary.ROOM, "室", "号", "door", "address",
+    *vocabulary.RESIDENCE,
+)  # fmt: skip
+VILLAGE_GROUP = ("组", "组别", "小组", "所在组")
+_BUILDING = (*vocabulary.BUILDING, "幢", "栋", "幢数", "栋数", *VILLAGE_GROUP, "building")
+PERSON_FIELDS: tuple[ImportField, ...] = (
+    ImportField(
+        "name",
+        _("姓名"),
+        (*vocabulary.NAME, *vocabulary.HEAD_NAME, "name"),  # lists of members repeat the head in every row
+        required=True,
+        others=RELATIVES,
+        person=True,
+    ),
+    ImportField("community", _("社区或村"), (*vocabulary.COMMUNITY, "社区代号", "community"), may_lack=False),
+    ImportField("compound", _("小区"), (*vocabulary.COMPOUND, "compound"), offered=False),
+    ImportField("building", _("楼栋或组"), _BUILDING, numbered=True, offered=False),
+    ImportField("unit", _("单元"), ("单元", "单元号", "unit"), offered=False),
+    ImportField("door", _("门牌"), DOOR, numbered=True, others=FORMER_HOMES, last_resort=("户号",)),
+    ImportField(
+        "phone",
+        _("电话"),
+        (*vocabulary.PHONE, "phone"),
+        identifier=True,
+        others=RELATIVES,
+        personal=True,
+    ),
+    ImportField(
+        "birth_year",
+        _("出生年份"),
+        (*vocabulary.BIRTH_YEAR, *vocabulary.BIRTH_DATE, "birth_year"),
+        others=RELATIVES,
+        personal=True,
+    ),
+    ImportField(
+        "id_card",
+        _("身份证号"),
+        vocabulary.IDENTITY_NUMBER,
+        offered=False,
+        others=RELATIVES,
+        personal=True,
+    ),
+    ImportField("same", _("同一位"), ("同一位", "是不是同一位", "同一人"), offered=False),
+)
+PEOPLE: tuple[ImportField, ...] = (
+    *PERSON_FIELDS,
+    ImportField("source_key", _("编号"), ("编号", "人员编号", "居民编号", "序列号", "source_key", "id"), numbered=True),
+)
+
+RESIDENT_STATUSES = StatusVocabulary(
+    PRESENT,
+    (GONE, replace(GONE, words=MISSING, default="", default_elsewhere=KEEP)),
+    others_before=RELATIVE,
+    others=BELONGINGS,
+    other_heads=BELONGINGS,
+)

@@ -1,0 +1,35 @@
+"""The import step that resolves ditto marks and 同上 ("as above") in residents' addresses."""
+
+from __future__ import annotations
+
+import re
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.roll.person_columns import ADDRESS_FIELDS
+
+_DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")
+
+
+def fill_ditto_marks(draft: ImportDraft) -> None:
+    """Replace a ditto mark with the text of the row directly above, even if that row is skipped.
+
+    A ditto below a gap is an error. So is one in a re-uploaded file of rejected rows, which were not adjacent.
+    """
+    filled: set[int] = set()
+    for code in (code for code in ADDRESS_FIELDS if code in draft.mapped):
+        above: dict[int, str] = {}  # by the number of the line below
+        for line in draft.all_lines:
+            text = draft.get_row_text(line, code)
+            if _DITTO.fullmatch(text):
+                text = "" if draft.sheet.partial else above.get(line.number, "")
+                if text:
+                    draft.set_text(line.number, code, text)
+                    filled.add(line.number)
+                else:
+                    draft.reject_row(line.number, code, _("看不出“同上”指的是哪一行，请写全。"))
+            above = {line.number + 1: text}
+    if filled:
+        said = _("%(n)s 行的住址写着“同上”（第一处在第 %(line)s 行），照上一行读。")
+        draft.add_note(said % {"n": len(filled), "line": min(filled)})

@@ -1,0 +1,105 @@
+"""Finding the columns of a residents' list that hold catalogued facts, and asking about unknown values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.facts import Fact
+from mulin.core.people.models import SENSITIVE
+from mulin.core.spreadsheet.column_owners import RELATIVES, ColumnOwner, is_contact_role
+from mulin.core.spreadsheet.fields import analyze_headings
+from mulin.core.spreadsheet.import_field import ImportField
+
+SKIP, READ = "none", "read"
+MOST_QUESTIONS, LONGEST_WORD = 6, 20  # about one column; more unknown words are only counted
+
+
+def get_viewer_for_resident_lookups(by: Viewer) -> Viewer:
+    """Return the user as whom residents' details and identity numbers are read; the system may read all."""
+    return Viewer(ref=by.ref, grants=(Grant(SENSITIVE), Grant("people.read"))) if by.ref == SYSTEM.ref else by
+
+
+class FactColumnFinder:
+    """A finder that assigns each column to at most one resident attribute, if it is about the row's person."""
+
+    def __init__(self, draft: ImportDraft) -> None:
+        self._draft, self._heads = draft, analyze_headings(draft.sheet.head)
+        self._taken = {column for code, column in draft.mapped.items() if code != "door"}  # may be the 户籍地址 too
+
+    def has_more(self) -> bool:
+        """Return whether any column is not yet assigned to an import field or a resident attribute."""
+        taken = {*self._taken, *self._draft.mapped.values()}
+        return any(name and column not in taken for column, name in enumerate(self._draft.sheet.head))
+
+    def claim_fact_columns(self, fact: Fact, *, several: bool = False) -> list[int]:
+        """Claim a resident attribute's likeliest non-empty column, or with `several` all about the row's person."""
+        draft = self._draft
+        field = ImportField(fact.key, fact.headings[0], fact.headings, others=RELATIVES, personal=True)
+        owners = {
+            column: ColumnOwner.UNSURE
+            if owner is ColumnOwner.OWN and self._may_describe_emergency_contact(fact, column)
+            else owner
+            for column, owner in self._heads.find_column_owners(field, draft.mapped["name"]).items()
+            if column not in self._taken and any(line.cells[column].text for line in draft.sheet.lines)
+        }
+        own = [column for column, owner in owners.items() if owner is ColumnOwner.OWN]
+        if not own:
+            unsure = [column for column, owner in owners.items() if owner in {ColumnOwner.LIKELY, ColumnOwner.UNSURE}][
+                :1
+            ]
+            own = [column for column in unsure if self._confirm_column_describes_resident(column, owners[column])]
+        found = own if several else own[:1]
+        self._taken.update(found)
+        return found
+
+    def _may_describe_emergency_contact(self, fact: Fact, column: int) -> bool:
+        """Return whether a sex or relation column closely follows an emergency contact and may be about them."""
+        if fact.key not in {"sex", "relation"} or "户主" in self._heads.keys[column]:
+            return False
+        near = range(max(self._draft.mapped["name"] + 1, column - 3), column)
+        return any(is_contact_role(role) for at, role in self._heads.people.roles.items() if at in near)
+
+    def _confirm_column_describes_resident(self, column: int, owner: ColumnOwner) -> bool:
+        head = self._draft.sheet.head
+        names = {"column": head[column], "subject": head[self._draft.mapped["name"]]}
+        text = _("一行里写着几个人。“%(column)s”说的是“%(subject)s”这一位吗？") % names
+        choices = ((READ, _("是，照读")), (SKIP, _("不读，是别人的")))
+        default = READ if owner is ColumnOwner.LIKELY else SKIP
+        return self._draft.ask_question(ImportQuestion(f"whose:{head[column]}", text, choices, default=default)) == READ
+
+
+def list_distinct_values(draft: ImportDraft, column: int) -> list[str]:
+    """List a column's distinct non-empty values in order of appearance."""
+    return list(dict.fromkeys(filter(None, (line.cells[column].text for line in draft.sheet.lines))))
+
+
+def ask_about_unknown_values(
+    draft: ImportDraft, column: int, words: Sequence[str], choices: Iterable[tuple[str, str]]
+) -> dict[str, str]:
+    """Ask what a column's unrecognised values mean and return the answers; if they cannot be asked, report them."""
+    head, offered = draft.sheet.head[column], (*choices, (SKIP, _("不存这一格")))
+    # A question quotes its value, so long texts and texts with numbers to be masked are only reported.
+    is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
+    # A column that says who has left is asked about there.
+    if len(offered) == 1 or len(words) > MOST_QUESTIONS or not is_askable or head not in draft.unread_columns:
+        report_ignored_values(draft, column, words)
+        return {}
+    text = _("“%(column)s”里的“%(word)s”是什么意思？")
+    questions = {
+        word: ImportQuestion(f"word:{head}:{word}", text % {"column": head, "word": word}, offered, default=SKIP)
+        for word in words
+    }
+    return {word: answer for word, question in questions.items() if (answer := draft.ask_question(question)) != SKIP}
+
+
+def report_ignored_values(draft: ImportDraft, column: int, words: Sequence[str]) -> None:
+    """Add a note to the import that lists the values of a column that will not be stored."""
+    if words:
+        some = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_WORD] for word in words[:MOST_QUESTIONS])
+        said = _("“%(column)s”里有 %(n)s 种写法没有对应的项，不存：%(words)s。")
+        draft.add_note(said % {"column": draft.sheet.head[column], "n": len(words), "words": some})

@@ -1,0 +1,110 @@
+"""The grid column (网格) of a residents' import, which assigns each home to a management grid."""
+
+from __future__ import annotations
+
+from functools import partial
+
+from django.utils.translation import gettext as _
+
+from mulin.core.access.actions.grids import LONGEST_NAME
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.roll.fact_columns import FactColumnFinder, list_distinct_values, report_ignored_values
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people import facts
+from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
+from mulin.core.places.imported_grids import assign_homes_to_grids
+from mulin.core.places.models import GridPlace
+from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.queries import get_community_path, list_communities
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+
+GRID = "grid"
+NO_GRID = frozenset((*EMPTY_WORDS, "未划入网格", "未划分", "待定"))
+MAX_NAMES_SHOWN = 8
+
+
+def read_management_grid_column(draft: ImportDraft) -> None:
+    """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
+    if "name" not in draft.mapped:
+        return
+    for column in FactColumnFinder(draft).claim_fact_columns(facts.get_facts([GRID])[GRID]):
+        words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
+        unread = [word for word in words if len(word) > LONGEST_NAME or mask_identity_numbers_in_text(word) != word]
+        homes = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
+        names = {
+            word: name for word in words if word not in unread and (name := _clean_management_grid_name(word, homes))
+        }
+        report_ignored_values(draft, column, unread)
+        for line in draft.sheet.lines:
+            if name := names.get(line.cells[column].text, ""):
+                draft.set_text(line.number, GRID, name)
+        draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names))
+        if some := list(dict.fromkeys(names.values())):
+            said = _("按“%(column)s”把楼栋和门牌划入网格，还没有的网格会新建：%(names)s。没有门牌的行不划。")
+            named = _("、").join(some[:MAX_NAMES_SHOWN]) + "…" * (len(some) > MAX_NAMES_SHOWN)
+            draft.add_note(said % {"column": draft.sheet.head[column], "names": named})
+
+
+def _get_management_grid_name(names: dict[str, str], word: str) -> str:
+    return names.get(word, "")
+
+
+def _clean_management_grid_name(word: str, homes: list[str]) -> str:
+    """Strip a leading community name from a management grid's name, and expand a bare number."""
+    name = collapse_whitespace(word)
+    name = next(
+        (rest for home in homes if (rest := name.removeprefix(home).strip(" -—·")) not in {name, "", "网格"}), name
+    )
+    key = normalize_grid_name(name)
+    return f"第{key}网格" if key.isdecimal() and "网格" not in name else name
+
+
+class GridAssignments:
+    """The management grids named by an import's rows, keyed by the path of each home."""
+
+    def __init__(self) -> None:
+        self._known = GridMap()
+        self._homes: dict[str, tuple[str, int]] = {}
+        self._news: set[str] = set()
+        self._pending: tuple[str, str] | None = None
+
+    def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
+        """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
+        name, self._pending = row.text(GRID), None
+        if not name or gone or path == get_community_path(path):
+            return
+        first, line = self._homes.get(path, (name, row.line))
+        if normalize_grid_name(first) != normalize_grid_name(name):
+            raise Wrong(
+                "door", _("同一门牌在第 %(line)s 行写的是%(grid)s，请核对网格。") % {"line": line, "grid": first}
+            )
+        self._pending = who, path
+
+    def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
+        """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one."""
+        pending, self._pending = self._pending, None
+        if pending is None or not outcome or row.faults:
+            return outcome
+        (who, path), name = pending, row.text(GRID)
+        self._homes.setdefault(path, (name, row.line))
+        grid = self._known.find_grid(path)
+        if grid and grid.name_key == normalize_grid_name(name):
+            return outcome
+        self._news.add(get_community_path(path))
+        if grid or outcome != "new":
+            row.note_change(who, _("网格"), grid and get_grid_title(grid), name)
+        return "changed" if outcome == "same" else outcome
+
+    def write(self, journal: ImportJournal, *, by: Viewer) -> None:
+        """Save the grids and their homes; the doors must already exist."""
+        if names := {
+            path: name for path, (name, _line) in self._homes.items() if get_community_path(path) in self._news
+        }:
+            done = assign_homes_to_grids(names=names, by=by)
+            journal.track_created(done.grids)
+            journal.track_created(GridPlace.objects.bulk_create(done.links))
+            journal.track_changes(GridPlace, [link.pk for link in done.moved])
+            GridPlace.objects.bulk_update(done.moved, ["grid"])

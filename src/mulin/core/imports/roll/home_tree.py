@@ -1,0 +1,289 @@
+"""The import step that plans the unregistered estates, buildings and doors named in a residents' list.
+
+A community without buildings gets them from its first list. If it already has some, an unknown building
+may be a typo, so its rows are rejected unless the user decides otherwise.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter, defaultdict
+from contextlib import suppress
+from itertools import combinations
+
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.address_parser import (
+    GROUP,
+    ParsedHome,
+    build_estate_key,
+    is_similar_estate_name,
+    parse_home_address,
+)
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.roll.person_columns import ADDRESS_FIELDS, PLANNED, join_address_cells
+from mulin.core.places import address
+from mulin.core.places.actions import LONGEST_CODE
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_natural_sort_key, collapse_whitespace
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+LONGEST_ESTATE, MAX_NAMES_SHOWN, MOST_COMPARED = 40, 8, 200
+BACK, NONE = "back", "none"
+_ESTATE = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
+_PART = re.compile("(?:.期|[^小]区)$")
+Homes = dict[int, ParsedHome]  # by line
+
+
+def plan_places_for_new_addresses(draft: ImportDraft) -> None:
+    """Ask about unclear addresses, and give each row in a new building its position in the place tree."""
+    if draft.open_questions or not {"door", "building"} & draft.mapped.keys():
+        return
+    atlas = PlaceIndex(doors=False, buildings=True)
+    _infer_row_communities(draft, atlas)
+    _ask_if_worksheet_names_estate(draft, atlas)
+    if draft.community and not _may_create_places(draft, draft.community) and not atlas.has_buildings(draft.community):
+        said = _("%(place)s还没有楼栋。请社区书记或街道办来导入这份名单，楼栋会照住址一起建好。")
+        draft.add_note(said % {"place": draft.community.title})
+    for community, homes in _collect_unregistered_homes(draft, atlas).items():
+        _CommunityPlanner(draft, atlas, community, homes).plan_new_places()
+
+
+def _may_create_places(draft: ImportDraft, community: Place) -> bool:
+    return draft.by.ref == SYSTEM.ref or draft.by.can("places.edit", community.path)
+
+
+def _infer_row_communities(draft: ImportDraft, atlas: PlaceIndex) -> None:
+    """Give each row without a community the one that its address names in full."""
+    names = [place.name for place in atlas.by_path.values() if place.kind in COMMUNITIES]
+    for line in draft.sheet.lines if draft.community is None else ():
+        if not draft.get_row_text(line, "community"):
+            text = draft.get_row_text(line, "door")
+            found = [name for name in names if name in text]
+            longest = max(found, key=len, default="")
+            if found and all(name in longest for name in found):
+                draft.set_text(line.number, "community", longest)
+
+
+def _ask_if_worksheet_names_estate(draft: ImportDraft, atlas: PlaceIndex) -> None:
+    """Ask whether a sheet named after an estate applies to its rows that name no estate."""
+    name = collapse_whitespace(draft.sheet.name)
+    if "compound" in draft.mapped or not _ESTATE.fullmatch(name) or atlas.find_place_by_name(name, COMMUNITIES):
+        return
+    doors = {line.number: address.parse_address(draft.get_row_text(line, "door")) for line in draft.sheet.lines}
+    bare = [line for line, door in doors.items() if "building" in draft.mapped or (door and not door.compound)]
+    if not bare:
+        return
+    text = _("工作表叫“%(name)s”。没有写小区的行，都是这个小区的吗？") % {"name": name}
+    if (
+        draft.ask_question(ImportQuestion(f"sheet:{name}", text, (("yes", _("是")), ("no", _("不是"))), default="no"))
+        == "yes"
+    ):
+        for line in bare:
+            draft.set_text(line, "compound", name)
+
+
+def _collect_unregistered_homes(draft: ImportDraft, atlas: PlaceIndex) -> dict[Place, Homes]:
+    found: dict[Place, Homes] = defaultdict(dict)
+    read: dict[tuple[str, ...], tuple[Place | None, ParsedHome | None]] = {}
+    for line in draft.sheet.lines:
+        cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
+        if cells not in read:
+            read[cells] = None, None
+            with suppress(Wrong):  # reported when the row is checked
+                read[cells] = _parse_unregistered_address(
+                    draft, atlas, ImportRow(dict(zip(ADDRESS_FIELDS, cells, strict=True)))
+                )
+        community, home = read[cells]
+        if community and home:
+            found[community][line.number] = home
+    return found
+
+
+def _parse_unregistered_address(
+    draft: ImportDraft, atlas: PlaceIndex, row: ImportRow
+) -> tuple[Place | None, ParsedHome | None]:
+    named = row.text("community")
+    community = atlas.get_community(named, "community") if named else draft.community
+    if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
+        return None, None
+    if row.text("building").isdecimal():
+        is_group = GROUP in normalize_heading(draft.sheet.head[draft.mapped["building"]]).replace("楼栋或组", "")
+        row.texts["building"] += GROUP if is_group else "" if row.text("door") else "幢"
+    text = join_address_cells(row)
+    houses = atlas.find_buildings(community, text)
+    if len(houses) == 1 and _is_certain_building_match(atlas, houses[0], text):
+        return None, None
+    home = parse_home_address(text, [atlas.by_path[atlas.get_parent_path(community.path)].name, community.name])
+    if home is None or len(home.estate + home.house) > LONGEST_ESTATE or len(home.unit + home.door) >= LONGEST_CODE:
+        return None, None
+    if len(houses) > 1 and not (home.estate or home.house):  # validation asks the user to name the estate
+        return None, None
+    is_bare_number = home.house == community.name
+    if is_bare_number and (community.kind != Kind.VILLAGE or "building" in draft.mapped or draft.sheet.divided):
+        return None, None
+    return community, home
+
+
+def _is_certain_building_match(atlas: PlaceIndex, house: Place, text: str) -> bool:
+    """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
+    written, above = address.parse_address(text), atlas.by_path[atlas.get_parent_path(house.path)]
+    part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
+    leaves_out_part = bool(part and written and written.compound and part[0] not in written.compound)
+    return address.matches_building_type(text, house.name) and not leaves_out_part
+
+
+class _CommunityPlanner:
+    """A planner of one community's new places; its question keys stay stable once part of the list is stored."""
+
+    def __init__(self, draft: ImportDraft, atlas: PlaceIndex, community: Place, homes: Homes) -> None:
+        self._draft, self._community, self._homes = draft, community, homes
+        below = [one for one in atlas.by_path.values() if get_community_path(one.path) == community.path != one.path]
+        self._estates = {one.path: one.name for one in below if one.kind != Kind.BUILDING}
+        self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
+        for one in below:
+            if one.kind == Kind.BUILDING:
+                estate = self._estates.get(atlas.get_parent_path(one.path), "")
+                self._buildings[estate, one.code] = self._buildings[estate, one.name_key] = one.name
+
+    def plan_new_places(self) -> None:
+        """Ask about the community's new estates and buildings, and apply the answers to the rows."""
+        self._unify_estate_names()
+        self._ask_about_missing_estates()
+        names = self._choose_building_names()
+        new = {key: name for key, name in names.items() if key not in self._buildings}
+        creates = bool(new) and self._ask_to_create_buildings(new)
+        entrances = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
+        planned: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
+        for line, home in self._homes.items():
+            key, name = _get_building_key(home), names[_get_building_key(home)]
+            if key in new and not creates:
+                continue
+            if home.word and not address.matches_building_type(f"1{home.word}", name):
+                said = _("这里的 %(n)s 已经是“%(name)s”。是另一处，请在前面写上小区或自然村的名字。")
+                self._draft.reject_row(line, "door", said % {"n": home.number, "name": name})
+            elif not home.unit and (key, home.door) in entrances and key in new:
+                said = _("名单里%(house)s的 %(n)s 别的行写了单元，这一行没有。请写明单元。")
+                self._draft.reject_row(line, "door", said % {"house": name, "n": home.door})
+            else:
+                self._draft.set_text(line, PLANNED, json.dumps([home.estate, home.number, name, home.unit, home.door]))
+                planned[key].append(home)
+        self._add_new_buildings_to_preview(names, {key: homes for key, homes in planned.items() if key in new})
+
+    def _ask_for_community(self, name: str, text: str, choices: list[tuple[str, str]], **more: str) -> str:
+        said = _("%(place)s：%(text)s") % {"place": self._community.title, "text": text}
+        return self._draft.ask_question(ImportQuestion(f"{name}:{self._community.code}", said, tuple(choices), **more))  # type: ignore[arg-type]
+
+    def _unify_estate_names(self) -> None:
+        """Give each estate one name: the registered one, or else the most frequent spelling."""
+        listed = [name for name, _n in Counter(home.estate for home in self._homes.values()).most_common() if name]
+        known = list(self._estates.values())
+        names: dict[str, str] = {}
+        for name in (*known, *listed):
+            names.setdefault(build_estate_key(name), name)
+        written = set(map(build_estate_key, listed))
+        for first, second in combinations(list(names)[:MOST_COMPARED], 2):
+            if second in written and names[second] not in known and names[first] != names[second]:
+                if not is_similar_estate_name(first, second):
+                    continue
+                text = _("“%(one)s”和“%(other)s”是同一个地方吗？") % {"one": names[first], "other": names[second]}
+                choices = [("same", _("是，都算“%(name)s”") % {"name": names[first]}), ("other", _("不是，是两个地方"))]
+                pair = "|".join(sorted((first, second)))
+                if (
+                    self._ask_for_community(f"same:{pair}", text, choices, default="other" if self._buildings else "")
+                    == "same"
+                ):
+                    names[second] = names[first]
+        for line, home in self._homes.items():
+            if home.estate:
+                estate = home.estate if home.estate in known else names[build_estate_key(home.estate)]
+                self._homes[line] = home._replace(estate=estate)
+
+    def _ask_about_missing_estates(self) -> None:
+        """Ask which estate the rows without one belong to, if other rows do name an estate."""
+        having: dict[tuple[bool, str], set[str]] = defaultdict(set)
+        for home in self._homes.values():
+            if home.estate:
+                having[home.is_group, home.number].add(home.estate)
+                having[home.is_group, ""].add(home.estate)
+        bare: dict[tuple[tuple[str, ...], bool], list[int]] = defaultdict(list)
+        for line, home in self._homes.items():
+            if home.number and not home.estate and having[home.is_group, ""]:
+                same = having[home.is_group, home.number]
+                bare[tuple(sorted(same or having[home.is_group, ""])), bool(same)].append(line)
+        for (estates, is_taken), lines in bare.items():
+            text = _("%(n)s 行没有写小区或自然村（第一处在第 %(line)s 行），它们在哪里？")
+            choices = [(name, name) for name in estates] + [(NONE, _("都不在，直接记在社区（村）下面"))] * (
+                not is_taken
+            )
+            answer = self._ask_for_community(
+                f"estate:{'|'.join(estates)}:{int(is_taken)}",
+                text % {"n": len(lines), "line": lines[0]},
+                [*choices, (BACK, _("退回这些行"))],
+                default=NONE if not is_taken else estates[0] if len(estates) == 1 else BACK,
+            )
+            for line in lines:
+                if answer == BACK:
+                    del self._homes[line]
+                    self._draft.reject_row(line, "door", _("请在门牌前面写上小区或自然村的名字。"))
+                elif answer != NONE:
+                    self._homes[line] = self._homes[line]._replace(estate=answer)
+
+    def _choose_building_names(self) -> dict[tuple[str, str], str]:
+        """Name each building as registered or as most rows do; a bare 3-12 may mean a building or a village group."""
+        words: dict[tuple[str, str], Counter[str]] = defaultdict(Counter)
+        flats = set()
+        for home in self._homes.values():
+            words[_get_building_key(home)].update([home.word] if home.word else [])
+            if len(home.door) > 2:
+                flats.add(_get_building_key(home))
+        names = {}
+        for key, said in words.items():
+            if key in self._buildings or not key[1].isascii():
+                names[key] = self._buildings.get(key, key[1])
+            elif said or key in flats or self._community.kind != Kind.VILLAGE:
+                names[key] = key[1] + (said.most_common(1)[0][0] if said else "幢")
+            else:
+                text = _("像 3-12 这样的门牌，前面的数是组还是楼？")
+                is_group = (
+                    self._ask_for_community("word", text, [("group", "3组12号"), ("block", "3幢12")], default="group")
+                    == "group"
+                )
+                names[key] = key[1] + (GROUP if is_group else "幢")
+        return names
+
+    def _ask_to_create_buildings(self, new: dict[tuple[str, str], str]) -> bool:
+        some = [estate + name for (estate, _number), name in new.items()]
+        named = _("、").join(sorted(some, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + "…" * (
+            len(some) > MAX_NAMES_SHOWN
+        )
+        text = _("%(place)s还没有这些楼栋（组、路），要照名单新建吗？%(names)s")
+        question = ImportQuestion(
+            f"buildings:{self._community.code}",
+            text % {"place": self._community.title, "names": named},
+            (("create", _("照名单新建")), (BACK, _("退回这些行"))),
+            preselected=BACK if self._buildings else "create",
+            remember=False,
+        )
+        return self._draft.ask_question(question) == "create"
+
+    def _add_new_buildings_to_preview(
+        self, names: dict[tuple[str, str], str], planned: dict[tuple[str, str], list[ParsedHome]]
+    ) -> None:
+        by_estate: dict[str, list[tuple[str, str, int, int]]] = defaultdict(list)
+        for key in sorted(planned, key=lambda key: (key[0], build_natural_sort_key(key[1]))):
+            homes = planned[key]
+            units = _("、").join(sorted({home.unit for home in homes if home.unit}, key=build_natural_sort_key))
+            doors = {(home.unit, home.door) for home in homes if home.door}
+            by_estate[key[0]].append((names[key], units, len(doors), len(homes)))
+        for estate, rows in by_estate.items():
+            self._draft.tree.append((" · ".join(filter(None, [self._community.title, estate])), rows))
+
+
+def _get_building_key(home: ParsedHome) -> tuple[str, str]:
+    return home.estate, home.number or home.house

@@ -1,0 +1,55 @@
+"""Matching of residents' import rows to registered people by identity number."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.roll.personal_details import NUMBER
+from mulin.core.imports.roll.resident_details import StoredDetails
+from mulin.core.imports.roll.resident_index import ResidentIndex
+from mulin.core.people.match_rows import PersonInRow, RegisteredPerson
+from mulin.core.people.matching import MatchDoubt, MatchResult
+from mulin.core.places.queries import get_community_path
+
+
+def match_resident_by_identity_number(
+    residents: ResidentIndex, further: StoredDetails, row: ImportRow, said: PersonInRow, *, gone: bool
+) -> MatchResult:
+    """Match a row to a resident by identity number first, then by name, door, birth year and phone number."""
+    holders = [
+        residents.numbered[key] for key in further.holders.get(row.text(NUMBER), ()) if key in residents.numbered
+    ]
+    if holders:
+        nearest = max(
+            holders,
+            key=lambda one: (one.name == said.name, one.path == said.path, not _is_in_other_community(one, said)),
+        )
+        return _confirm_identity_number_match(nearest, residents.get_display_name(nearest), said, gone=gone)
+    answer = residents.match_row(said, gone=gone)
+    # A resident registered under a different number is never the row's person, however well the rest fits.
+    if answer.person and further.has_another_number(row, answer.person.pk):
+        if said.same is False or answer.person.pk < 0:
+            return MatchResult()
+        text = _(
+            "和%(name)s已经登记的身份证号不一样。是另一位，在“同一位”这一列写“不是”；号码登记错了，请到本人的档案里更正。"
+        )
+        raise Wrong("id_card", text % {"name": residents.get_display_name(answer.person)})
+    possible = tuple(one for one in answer.ask if not further.has_another_number(row, one.pk))
+    return MatchResult(answer.person, possible, answer.why if possible else None)
+
+
+def _is_in_other_community(one: RegisteredPerson, said: PersonInRow) -> bool:
+    return get_community_path(one.path) != get_community_path(said.path)
+
+
+def _confirm_identity_number_match(
+    holder: RegisteredPerson, name: str, said: PersonInRow, *, gone: bool
+) -> MatchResult:
+    """Accept a match by identity number, or ask first if the name differs or the person left or moved away."""
+    if said.same is False or (holder.name != said.name and not said.same):
+        text = _("这个身份证号已经登记给%(name)s。是同一位，在“同一位”这一列写“是”，就照名单改；不是，请核对号码。")
+        raise Wrong("id_card", text % {"name": name})
+    if said.same or gone or not (holder.left or _is_in_other_community(holder, said)):
+        return MatchResult(holder)
+    return MatchResult(ask=(holder,), why=MatchDoubt.LEFT if holder.left else MatchDoubt.MOVED)

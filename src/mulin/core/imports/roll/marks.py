@@ -1,0 +1,220 @@
+"""Parsing of residents' marks (tags such as "lives alone") from flag, detail or multi-value columns.
+
+An empty cell changes nothing, and 否 ends a current mark. The result is passed to each row's validation
+under `MARKS`.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from datetime import date
+from functools import partial
+from typing import NamedTuple
+
+from django.utils.translation import gettext as _
+
+from mulin.core import parsing
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.roll.fact_columns import (
+    FactColumnFinder,
+    ask_about_unknown_values,
+    list_distinct_values,
+    report_ignored_values,
+)
+from mulin.core.people import facts
+from mulin.core.people.actions.marks import LONGEST_VALUE
+from mulin.core.people.facts import Fact, FactType
+from mulin.core.people.mark_rules import require_no_forbidden_topic
+from mulin.core.people.personal_details import clean_unencrypted_text
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+
+MARKS, NEWCOMER = "marks", "newcomer"
+YES, NO = "yes", "no"
+_ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
+_ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")
+_GRADE = re.compile(r"(?:视力|听力|言语|肢体|智力|精神|多重)?(?:残疾?)?(?:[一二三四壹贰叁肆1-4]级)?(?:残疾?)?")
+_ENDED = re.compile(r"已?(?:取消|退出|退保|停发|停保|结束|终止|注销)|原|曾经?")
+_UNSURE = re.compile("申请|待|拟|疑|边缘|未|非|不|[?？]")
+
+
+class ImportedMark(NamedTuple):
+    """A resident's imported status tag (mark); its kind goes by name, as two communities may each define it."""
+
+    name: str
+    holds: bool
+    value: str = ""
+    starts_on: str = ""
+    ends_on: str = ""
+
+
+def load_imported_resident_marks(text: str) -> list[ImportedMark]:
+    """Deserialise the resident's status tags (marks, such as living alone) attached to an import row."""
+    return [ImportedMark(*one) for one in json.loads(text or "[]")]
+
+
+def _parse_optional_day(text: str) -> date | None:
+    with suppress(Refusal):
+        return parsing.parse_typed_date(text)
+    return None
+
+
+def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
+    """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
+    said, details = ImportedMark(name, holds=True), []
+    for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
+        until = re.fullmatch(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part)
+        since = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
+        if until and (day := _parse_optional_day(until[1] or until[2])):
+            said = said._replace(ends_on=day.isoformat())
+        elif since and (day := _parse_optional_day(since[1])):
+            said = said._replace(starts_on=day.isoformat())
+        elif _ENDED.fullmatch(part):
+            said = said._replace(holds=False)
+        elif until or _UNSURE.search(part) or _ENDED.search(part):
+            raise Refusal(part)
+        else:
+            try:
+                first, last = parsing.parse_date_range(part)
+                said = said._replace(starts_on=first.isoformat(), ends_on=last.isoformat())
+            except Refusal:
+                details.append(part)
+    if said.ends_on and said.ends_on < said.starts_on:
+        raise Refusal(text)
+    return said._replace(value=_clean_resident_mark_value("，".join(details)))
+
+
+def _clean_resident_mark_value(text: str) -> str:
+    require_no_forbidden_topic(text)
+    return clean_unencrypted_text(text, LONGEST_VALUE)
+
+
+def _get_resident_mark_name(fact: Fact) -> str:
+    return NEWCOMER if fact.key == NEWCOMER else fact.headings[0]
+
+
+def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
+    """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
+    name, found = _get_resident_mark_name(fact), _ASIDE.fullmatch(text)
+    if found is None:
+        raise Refusal(text)
+    if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
+        return ImportedMark(name, holds=True, value=text)
+    if _ENDED.fullmatch(text):
+        return ImportedMark(name, holds=False)
+    holds = fact.parse(found["name"])
+    return (
+        None
+        if holds is None
+        else _parse_resident_mark_details(name, found["aside"] or "")
+        if holds
+        else ImportedMark(name, holds=False)
+    )
+
+
+def _parse_one_resident_mark(flags: Sequence[Fact], text: str) -> ImportedMark:
+    """Parse one of a cell's resident status tags: 独居, 残疾（二级）, 二级残疾 or 独居（至2026-03-31）, say."""
+    found = _ASIDE.fullmatch(text)
+    word = found["name"] if found else ""
+    if found and (fact := facts.find_fact_by_heading(word, flags)):
+        return _parse_resident_mark_details(_get_resident_mark_name(fact), found["aside"] or "")
+    if "残" in text and _GRADE.fullmatch(text) and (fact := facts.find_fact_by_heading("残疾", flags)):
+        return ImportedMark(_get_resident_mark_name(fact), holds=True, value=text.replace("残疾", "").replace("残", ""))
+    raise Refusal(text)
+
+
+def _parse_resident_mark_column(
+    draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
+) -> dict[str, list[ImportedMark]]:
+    """Map each distinct text of a column to the resident status tags (marks) that it states."""
+    read, unknown = defaultdict[str, list[ImportedMark]](list), dict[str, None]()
+    owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
+    for word in list_distinct_values(draft, column):
+        if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
+            continue
+        for item in _ITEM.findall(word) if fact.key == "mark" else [word]:
+            try:
+                if fact.key == "mark":
+                    read[word].append(_parse_one_resident_mark(flags, item.strip()))
+                elif fact.type is FactType.YES_NO:
+                    read[word] += filter(None, [_parse_resident_mark_yes_no(fact, item)])
+                elif owner is not fact:
+                    read[word].append(_parse_resident_mark_detail_cell(owner, item))
+                else:
+                    read[word].append(
+                        ImportedMark(_get_resident_mark_name(fact), holds=True, value=_clean_resident_mark_value(item))
+                    )
+            except Refusal:
+                unknown[item.strip()] = None
+    if fact.type is not FactType.YES_NO:
+        report_ignored_values(draft, column, list(unknown))
+        return read
+    choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
+    for word, answer in ask_about_unknown_values(draft, column, list(unknown), choices).items():
+        detail = ""
+        with suppress(Refusal):
+            detail = _clean_resident_mark_value(word) if answer == YES else ""
+        read[word] = [ImportedMark(_get_resident_mark_name(fact), answer == YES, detail)]
+    return read
+
+
+def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
+    """Parse a cell that details a resident's status tag, such as a disability grade, or holds a plain yes."""
+    with suppress(Refusal):
+        if text != "1" and (said := _parse_resident_mark_yes_no(flag, text)):  # 1 is a grade here
+            return said
+    return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
+
+
+def _describe_resident_marks_in_cell(labels: dict[str, str], read: dict[str, list[ImportedMark]], text: str) -> str:
+    return _("、").join(describe_imported_resident_mark(one, labels[one.name]) for one in read.get(text, ()))
+
+
+def describe_imported_resident_mark(said: ImportedMark, label: str) -> str:
+    """Describe a resident's imported status tag (mark) with its label, detail and dates."""
+    if not said.holds:
+        return _("不是“%(mark)s”") % {"mark": label}
+    since = said.starts_on and _("%(day)s 起") % {"day": said.starts_on}
+    until = said.ends_on and _("到 %(day)s 为止") % {"day": said.ends_on}
+    return " ".join(filter(None, (label, said.value, since, until)))
+
+
+def _merge_row_resident_marks(said: Sequence[ImportedMark]) -> Iterator[ImportedMark]:
+    """Merge a row's values into one per status tag, dropping a tag that one column affirms and another denies."""
+    for name in dict.fromkeys(one.name for one in said):
+        some = [one for one in said if one.name == name]
+        if len({one.holds for one in some}) == 1:
+            value = " ".join(dict.fromkeys(one.value for one in some if one.value))[:LONGEST_VALUE]
+            yield next((one for one in some if one.starts_on or one.ends_on), some[0])._replace(value=value)
+
+
+def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
+    """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers."""
+    wanted = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
+    flags = [fact for fact in wanted if fact.type is FactType.YES_NO]
+    labels = {_get_resident_mark_name(fact): str(fact.label) for fact in wanted}
+    columns = {}
+    for fact in wanted:
+        for column in finder.claim_fact_columns(fact, several=True):
+            read = _parse_resident_mark_column(draft, fact, flags, column)
+            if any(read.values()):
+                columns[column] = read
+                draft.add_preview_column(
+                    column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, read)
+                )
+    newcomers, contradicting = [], []
+    for line in draft.sheet.lines if columns else ():
+        found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
+        said = list(_merge_row_resident_marks(found))
+        contradicting += [line.number] * (len(said) < len({one.name for one in found}))
+        newcomers += [line.number] * any(one.name == NEWCOMER and one.holds for one in said)
+        if marks := [one for one in said if one.name != NEWCOMER]:
+            draft.set_text(line.number, MARKS, json.dumps(marks, ensure_ascii=False))
+    if contradicting:
+        text = _("%(n)s 行里，同一个标签一列写是、另一列写否（第一处在第 %(line)s 行），这个标签不存也不改。")
+        draft.add_note(text % {"n": len(contradicting), "line": contradicting[0]})
+    return newcomers

@@ -1,0 +1,343 @@
+"""The import of residents."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from functools import partial
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from mulin.core import parsing
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import ResolvedHome
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.roll.grids import GridAssignments
+from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
+from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser
+from mulin.core.imports.roll.resident_details import DetailChanges, StoredDetails, attach_identity_numbers_and_marks
+from mulin.core.imports.roll.resident_index import ResidentIndex
+from mulin.core.imports.steps.state_words import is_death_remark
+from mulin.core.imports.steps.states import ENDED, ENDED_ON, ENDED_WORDS
+from mulin.core.people import phone as phones
+from mulin.core.people.actions import ImportedPerson as PersonToRegister
+from mulin.core.people.actions import bulk_register_people, record_departure
+from mulin.core.people.actions.imported_facts import save_imported_id_numbers_and_marks
+from mulin.core.people.match_rows import (
+    EMPTY_LIST_INDEX,
+    ImportedListIndex,
+    PersonInRow,
+    RegisteredPerson,
+    is_mere_row_counter,
+)
+from mulin.core.people.matching import MatchDoubt, MatchResult
+from mulin.core.people.models import Mark, Person
+from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+WRITE_BATCH_SIZE = 2000  # rows written at a time: each needs much memory until it is stored
+NO_CHANGES = DetailChanges()
+
+
+def list_resident_warnings(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """List warnings about a whole residents' list, to show before it is imported."""
+    return [
+        *_warn_of_masked_phones(sheet, mapped),
+        *_warn_of_missing_doors(sheet, mapped),
+        *_warn_of_decimal_door_numbers(sheet, mapped),
+    ]
+
+
+def _warn_of_decimal_door_numbers(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """Warn that door 3.10 may have become 3.1, unless a trailing zero shows that the column was kept as text."""
+    doors = {line.number: line.cells[mapped["door"]].text for line in sheet.lines} if "door" in mapped else {}
+    decimal = {line: door for line, door in doors.items() if re.fullmatch(r"\d+\.\d{1,2}", door)}
+    if not decimal or any(re.fullmatch(r"\d+\.\d*0", door) for door in doors.values()):
+        return []
+    said = _(
+        "门牌写成了小数（第 %(line)s 行的 %(door)s）。表格软件会去掉末尾的 0，3.10 就成了 3.1，两户会并成一户。"
+        "请对一对原件，最好写成 3-10 这样。"
+    )
+    return [said % {"line": min(decimal), "door": decimal[min(decimal)]}]
+
+
+def _warn_of_missing_doors(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """Warn that empty doors are not filled from the row above; merged cells become empty in a CSV file."""
+    columns = [mapped[code] for code in ("building", "door") if code in mapped]
+    lines = [line.number for line in sheet.lines if not any(line.cells[column].text for column in columns)]
+    if len(lines) in {0, len(sheet.lines)}:
+        return []
+    said = ngettext(
+        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
+        "%(n)s 行没有写门牌（第一处在第 %(line)s 行），新登记的人只记到社区（村）。和上一行是一家的，请每一行都写上。",
+        len(lines),
+    )
+    return [said % {"n": len(lines), "line": lines[0]}]
+
+
+def _warn_of_masked_phones(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """Warn that masked phone numbers are ignored, so new residents will have none."""
+    if "phone" not in mapped:
+        return []
+    lines = [line.number for line in sheet.lines if phones.is_masked_phone(line.cells[mapped["phone"]].text)]
+    if not lines:
+        return []
+    said = ngettext(
+        "%(n)s 行的电话有几位是星号（第一处在第 %(line)s 行），没有读：已经登记的人电话不变，新登记的人还没有电话。",
+        "%(n)s 行的电话有几位是星号（第一处在第 %(line)s 行），没有读：已经登记的人电话不变，新登记的人还没有电话。",
+        len(lines),
+    )
+    return [said % {"n": len(lines), "line": lines[0]}]
+
+
+@dataclass(frozen=True, slots=True)
+class _Departure:
+    """A resident's departure or death; without a stated date, `day` is the day of the import."""
+
+    day: date
+    day_unknown: bool
+    died: bool
+
+
+@dataclass(frozen=True, slots=True)
+class _PendingResident:
+    """A resident to be written, with the future home; values that the list omits stay unchanged."""
+
+    said: ImportedPerson
+    home: ResolvedHome
+    known: RegisteredPerson | None = None
+    leaving: _Departure | None = None
+    news: DetailChanges = NO_CHANGES
+
+
+class PeopleImport:
+    """The importer of residents, which updates those already registered instead of duplicating them."""
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now = by, now
+        self._reader = PersonRowParser(by=by, now=now, community=community, verb="people.edit")
+        self._rows: list[_PendingResident] = []
+        self._leaving: dict[int, _Departure] = {}
+        self._taken: set[int] = set()
+        self._undated = 0  # rows that say somebody is gone, but not since when
+        self._others: ImportedListIndex | None = None
+        self._foreign_numbers: set[str] = set()
+        self._grids = GridAssignments()
+
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
+        """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
+        self._others = self._reader.scan_whole_list(sheet, mapped)
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self._rows, self._taken, self._leaving, self._undated = [], set(), {}, 0
+        if self._others is None:
+            self.scan_whole_list(sheet, mapped)
+        # The index of residents is large: it lives for the check only, so that writing can use its memory.
+        further = StoredDetails(sheet, by=self._by, now=self._now)
+        numbered = {key for keys in further.holders.values() for key in keys}
+        residents = ResidentIndex(self._others or EMPTY_LIST_INDEX, numbered)
+        if not further.is_empty:
+            names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
+            further.load_people(numbered.union(residents.find_ids_by_name(names)))
+        self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
+        self._grids, take = GridAssignments(), partial(self._plan_resident_row_import, residents, further)
+        plan = validate_import_rows(
+            sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress
+        )
+        further.log_sensitive_access()
+        if self._undated:
+            said = _("%(n)s 行没有写哪天迁出或去世，日期记为不详。知道日子以后，请在居民档案里更正。")
+            plan.notes.append(said % {"n": self._undated})
+        for name in further.foreign_kinds:
+            plan.notes.append(_("标签“%(name)s”是别的社区自设的，没有启用它的社区不存这一项。") % {"name": name})
+        return plan
+
+    def _read_row_person(self, row: ImportRow) -> ImportedPerson | None:
+        someone = self._reader.parse_person(row)
+        if someone and self._foreign_numbers and someone.said.number in self._foreign_numbers:
+            return replace(someone, number="")
+        return someone
+
+    def _plan_resident_row_import(self, residents: ResidentIndex, further: StoredDetails, row: ImportRow) -> str:
+        someone = self._read_row_person(row)
+        if someone is None:
+            return ""
+        listed = self._others or EMPTY_LIST_INDEX
+        said = someone.said
+        if (said.year, said.phone, said.path) == (None, "", get_community_path(said.path)) and listed.is_repeated_row(
+            said
+        ):
+            raise Wrong("name", _("名单里有几位%(name)s。请写出生年份、门牌或电话。") % {"name": someone.name})
+        leaving = self._read_move_out_or_death(row)
+        further.require_unique_number(row)
+        answer = match_resident_by_identity_number(residents, further, row, said, gone=leaving is not None)
+        if answer.why is MatchDoubt.UNASKED and answer.ask[0].pk in self._taken:  # that person has another row
+            answer = MatchResult()
+        known = answer.person
+        if (known and known.pk in self._taken) or (
+            answer.why is MatchDoubt.SEVERAL and all(one.pk < 0 for one in answer.ask)
+        ):
+            raise Wrong("name", _("和前面一行重复了。是另一位，请写出生年份或电话，再在“同一位”这一列写“不是”。"))
+        if answer.ask:
+            raise Wrong("name", residents.format_match_question(answer, someone.name, self._reader))
+        _require_unambiguous_entrance(someone.home, residents)
+        is_exacter = known is not None and known.path.startswith(someone.home.path)
+        self._grids.check(
+            row, someone.name, known.path if known and is_exacter else someone.home.path, gone=bool(leaving)
+        )
+        if known is None:
+            # New people get negative keys, so that later rows of the same list can be matched against them.
+            mark = -1 - len(self._taken)
+            news = further.compute_detail_changes(row, mark, someone.name, someone.home.path)
+            self._taken.add(mark)
+            residents.add_resident(RegisteredPerson(mark, *said[:5]))
+            self._rows.append(_PendingResident(someone, someone.home, leaving=leaving, news=news))
+            return "new"
+        if not self._reader.may_edit_at(known.path):
+            elsewhere = _(
+                "现在登记在别的社区，不归您改。搬来了，请那边转过来；两处都住，写“不是”先登记下来，再请街道办并成一份。"
+            )
+            raise Wrong("community", elsewhere)
+        self._taken.add(known.pk)
+        if leaving:
+            return self._plan_move_out_or_death(row, residents.get_surviving_record(known), someone.name, leaving)
+        return self._plan_resident_update(residents, further, row, someone, known)
+
+    def _read_move_out_or_death(self, row: ImportRow) -> _Departure | None:
+        """Read whether and when a row says that the resident left or died."""
+        if not row.text(ENDED):
+            return None
+        today, died = to_local_date(self._now), is_death_remark(row.text(ENDED_WORDS))
+        try:
+            day = parsing.parse_typed_date(row.text(ENDED_ON))
+        except Refusal:
+            self._undated += 1
+            return _Departure(today, day_unknown=True, died=died)
+        if not date(1900, 1, 1) <= day <= today:
+            raise Wrong("name", _("离开的日子“%(text)s”不对，请核对。") % {"text": row.text(ENDED_ON)[:20]})
+        return _Departure(day, day_unknown=False, died=died)
+
+    def _plan_move_out_or_death(self, row: ImportRow, known: RegisteredPerson, name: str, leaving: _Departure) -> str:
+        """Queue a registered resident's departure, changing nothing else in the record."""
+        if known.left:
+            return "same"
+        self._reader.require_edit_at(known.path)
+        row.note_change(name, _("门牌"), self._reader.atlas.by_path[known.path].title, _("离开了"))
+        self._leaving[known.pk] = leaving
+        return "changed"
+
+    def _plan_resident_update(
+        self,
+        residents: ResidentIndex,
+        further: StoredDetails,
+        row: ImportRow,
+        someone: ImportedPerson,
+        known: RegisteredPerson,
+    ) -> str:
+        said = someone.said
+        home, record = someone.home, residents.get_surviving_record(known)
+        if known.path.startswith(home.path):  # no news, or less exact than what is known
+            home = ResolvedHome(self._reader.atlas.by_path[record.path])
+        news = further.compute_detail_changes(row, record.pk, someone.name, home.path)
+        if _is_resident_unchanged(said, home, record) or (
+            record != known and _is_resident_unchanged(said, someone.home, known)
+        ):
+            if not news:
+                return "same"
+            self._reader.require_edit_at(record.path)
+            # The row may have matched a merged duplicate, whose door and phone must not replace the survivor's.
+            home = ResolvedHome(self._reader.atlas.by_path[record.path])
+            self._rows.append(_PendingResident(ImportedPerson("", home), home, record, news=news))
+            return "changed"
+        self._reader.require_edit_at(record.path)  # the resident may have a second home here
+        known = record
+        self._note_resident_changes(row, someone, home, known, residents.get_display_name(known))
+        self._rows.append(_PendingResident(someone, home, known, news=news))
+        return "changed"
+
+    def _note_resident_changes(
+        self, row: ImportRow, someone: ImportedPerson, home: ResolvedHome, known: RegisteredPerson, name: str
+    ) -> None:
+        """Note a resident's changed name, door, phone number and birth year for the preview."""
+        labels, who = {one.code: one.label for one in PEOPLE}, someone.name
+        place, new = self._reader.atlas.by_path[known.path], f"{home.place.title}{home.door.code if home.door else ''}"
+        if known.name != someone.said.name:
+            row.note_change(who, labels["name"], name, who)
+        if known.path != home.path or known.left:
+            row.note_change(who, labels["door"], _("离开了") if known.left else place.title, new)
+        if someone.phone and known.phone != someone.said.phone:
+            row.note_change(who, labels["phone"], phones.mask_phone(known.phone), someone.phone)
+        row.note_change(who, labels["birth_year"], known.year, someone.birth_year or known.year)
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated residents, all or none."""
+        with transaction.atomic(savepoint=False):
+            journal.track_changes(Person, [*self._leaving, *(row.known.pk for row in self._rows if row.known)])
+            for pk, person in Person.objects.in_bulk(self._leaving).items():
+                gone = self._leaving[pk]
+                record_departure(
+                    person=person, on=gone.day, day_unknown=gone.day_unknown, died=gone.died, by=self._by, now=self._now
+                )
+            if planned := self._reader.atlas.list_planned_places(row.home for row in self._rows):
+                bulk_create_places(rows=planned, by=self._by, now=self._now)
+                journal.track_created(planned)
+            for start in range(0, len(self._rows), WRITE_BATCH_SIZE):
+                some = self._rows[start : start + WRITE_BATCH_SIZE]
+                wanted = [(row.home.place, row.home.door) for row in some if row.home.door is not None]
+                doors = bulk_create_doors(wanted=wanted, by=self._by, now=self._now)
+                journal.track_created(doors.values())
+                listed = [_build_person_to_register(row, doors) for row in some]
+                new = bulk_register_people(listed=listed, by=self._by, now=self._now)
+                journal.track_created(new)
+                keys = (person.pk for person in new)
+                news = [(row.known.pk if row.known else next(keys), row.news) for row in some]
+                numbers, marks = attach_identity_numbers_and_marks(news)
+                if numbers or marks:
+                    journal.track_changes(Mark, [mark.pk for mark in marks if mark.pk])
+                    journal.track_created(
+                        save_imported_id_numbers_and_marks(numbers=numbers, marks=marks, by=self._by, now=self._now)
+                    )
+            self._grids.write(journal, by=self._by)
+
+
+def _require_unambiguous_entrance(home: ResolvedHome, residents: ResidentIndex) -> None:
+    """Refuse to take address 3-2-201 for the registered flat 3-201 if it has residents, none in the list."""
+    if home.entrance not in {"", "1"} and residents.has_only_unlisted_residents(home.path):
+        said = _(
+            "登记的%(door)s没有写单元，住的是别人。是同一户，请去掉单元；是另一户，请先在“地方”里加上带单元的门牌。"
+        )
+        raise Wrong("door", said % {"door": home.place.title})
+
+
+def _build_person_to_register(row: _PendingResident, doors: dict[str, Place]) -> PersonToRegister:
+    return PersonToRegister(
+        name=row.said.name if row.known is None or row.known.name != row.said.said.name else "",
+        place=doors[row.home.path] if row.home.door is not None else row.home.place,
+        phone=row.said.phone,
+        birth_year=row.said.birth_year,
+        source_key=row.said.number,
+        source_list=get_community_path(row.said.home.path),
+        known=row.known.pk if row.known else None,
+        left_on=row.leaving.day if row.leaving else None,
+        left_day_unknown=bool(row.leaving and row.leaving.day_unknown),
+        particulars=row.news.particulars,
+    )
+
+
+def _is_resident_unchanged(said: PersonInRow, home: ResolvedHome, known: RegisteredPerson) -> bool:
+    """Return whether a row adds nothing to a resident's record; a mere row number does not count."""
+    number = "" if is_mere_row_counter(said.number) else said.number
+    told = (said.year or known.year, said.phone or known.phone, number or known.number)
+    return (said.name, home.path, *told, False) == (known.name, known.path, *known[3:7])

@@ -1,0 +1,265 @@
+"""Parsing of a person's identity and home from a row, shared by every import that names residents."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import Counter, defaultdict
+from contextlib import suppress
+from dataclasses import dataclass
+from datetime import datetime
+from functools import lru_cache
+
+from django.utils.translation import gettext as _
+
+from mulin.core import parsing
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
+from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.roll.personal_details import NUMBER
+from mulin.core.parsing.identity_numbers import normalise_identity_number
+from mulin.core.people import phone as phones
+from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
+from mulin.core.people.match_rows import ImportedListIndex, PersonInRow
+from mulin.core.places import address
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.queries import COMMUNITIES, get_community_path
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped, list_unmapped_headings
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+ADDRESS_FIELDS = ("community", "compound", "building", "unit", "door")
+PLANNED = "planned_home"  # the text that `home_tree.py` gives a row
+_MOBILE = re.compile(r"1[3-9]\d{9}")
+_CARD = re.compile(r"\d{6}(\d{4})\d{7}[\dXx]|\d{6}(\d{2})\d{7}")
+_DATE = re.compile(r"(?:19|20)\d\d[-/](\d\d?)[-/](\d\d?)")
+_BARE_DOOR = re.compile(r"(\d+)[号室]?")
+_OF_BUILDINGS = re.compile(r".{0,3}[组队幢栋楼][号名别数]?")  # heads of columns
+_SEVERAL_NAMES = re.compile(r"[\u4e00-\u9fff]{2,4}(?:\s*[、，,;；/&+\n]\s*[\u4e00-\u9fff]{2,4})+")
+_SURNAMES = "王李张刘陈杨赵黄周吴徐孙胡朱高林何郭马罗梁宋郑谢韩唐冯于董萧程曹袁邓许傅沈曾彭吕"
+_TWO_NAMES = re.compile(rf"[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}(?:\s+|[和与及])[{_SURNAMES}][\u4e00-\u9fff]{{1,2}}")
+# What rolls write for an empty flat or an unknown tenant, and numbers from another column
+_NO_NAME = re.compile(r"空[置房关户]?|无人?(?:居住)?|暂无|不详|未知|同上|出租|租[户客]|未入住|[-—–－/\\〃″.。…*\d\s]+")
+# What stands below a list: counts, who filled it in and when, where the seal goes
+_FOOTER_TEXT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*\d)|盖章|签[章字名]|^[（(].*[)）]$|一式.份")
+_HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
+_CONTROL = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
+_YES, _NO = {"是", "是同一位", "同一位", "同一人", "yes"}, {"不是", "否", "不", "另一位", "不是同一位", "no"}
+
+
+@dataclass(frozen=True, slots=True)
+class ImportedPerson:
+    """A resident as an import row describes them; values that the row omits are empty."""
+
+    name: str
+    home: ResolvedHome
+    phone: str = ""
+    birth_year: int | None = None
+    number: str = ""
+    same: bool | None = None
+
+    @property
+    def said(self) -> PersonInRow:
+        """Return the person's details in the normalised form used for matching."""
+        path = self.home.path
+        number = f"{get_community_path(path)}#{self.number}" if self.number else ""
+        return PersonInRow(
+            build_name_key(self.name), path, self.birth_year, phones.extract_phone_digits(self.phone), number, self.same
+        )
+
+
+class PersonRowParser:
+    """A parser of the person in each row; `verb` is the permission needed at that person's home."""
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None, verb: str) -> None:
+        self._by, self._now, self._community, self._verb = by, now, community, verb
+        self.atlas = PlaceIndex()
+        self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
+        self._by_building = False  # the list has buildings in a column of their own, or as headings
+        self._by_floor = False  # it has floors in a column of their own
+        self.numbered: dict[str, dict[str, str]] = defaultdict(dict)  # the list's names, by community and number
+
+    def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> ImportedListIndex:
+        """Collect everybody in the whole list, with doors and phone numbers for names that occur more than once."""
+        where = {"": self._community.path if self._community else ""}
+        names = []
+        in_column = "building" in mapped and any(line.cells[mapped["building"]].text for line in sheet.lines)
+        unread = [normalize_heading(head) for head in list_unmapped_headings(sheet, mapped)]
+        self._by_building = in_column or sheet.divided or any(map(_OF_BUILDINGS.fullmatch, unread))
+        self._by_floor = bool({"楼层", "层", "层数"} & set(unread))
+        for line in sheet.lines:
+            said = line.cells[mapped["community"]].text if "community" in mapped else ""
+            said = sheet.texts.get(line.number, {}).get("community", said)
+            if said not in where:
+                place = self.atlas.find_place_by_name(said, tuple(COMMUNITIES))
+                where[said] = place.path if place else said
+            name = build_name_key(sheet.texts.get(line.number, {}).get("name", line.cells[mapped["name"]].text))
+            names.append(f"{where[said]}{name}")
+            if "source_key" in mapped:
+                self.numbered[where[said]][
+                    collapse_whitespace(line.cells[mapped["source_key"]].text).removesuffix(".0")
+                ] = name
+        if self.atlas.has_doors_without_entrance:
+            self._collect_building_entrances(sheet, mapped)
+        telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
+        bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
+        listed, often = ImportedListIndex(names, bare=bare), Counter(names)
+        for name, line in zip(names, sheet.lines, strict=True):
+            if often[name] > 1:
+                cells = {
+                    one.code: one.normalize_cell(line.cells[mapped[one.code]]) for one in PEOPLE if one.code in mapped
+                }
+                planned = {
+                    k: text for k, text in sheet.texts.get(line.number, {}).items() if k in {*ADDRESS_FIELDS, PLANNED}
+                }
+                someone = self.parse_person(ImportRow({code: cell.text for code, cell in cells.items()} | planned))
+                if someone is not None:
+                    listed.add(someone.said)
+        return listed
+
+    def _collect_building_entrances(self, sheet: Sheet, mapped: Mapped) -> None:
+        fields = [one for one in PEOPLE if one.code in ADDRESS_FIELDS and one.code in mapped]
+        columns = ([line.cells[mapped[one.code]] for line in sheet.lines] for one in fields)
+        for cells in dict.fromkeys(zip(*columns, strict=True)):
+            row = ImportRow({one.code: one.normalize_cell(cell).text for one, cell in zip(fields, cells, strict=True)})
+            with suppress(Wrong):  # reported when its row is read
+                door = join_address_cells(row)
+                if (written := address.parse_address(door)) and written.unit:
+                    self.atlas.note_entrance(self._get_row_community(row), door)
+
+    def parse_person(self, row: ImportRow) -> ImportedPerson | None:
+        """Parse the person that a row names; on errors, record them in the row and return None."""
+        name = row.parse_field("name", "", _parse_person_name, row.text("name"))
+        phone = row.parse_field("phone", "", phones.parse_imported_phone, row.text("phone"))
+        year = row.parse_field("birth_year", None, _parse_birth_year, row.text("birth_year"), self._now)
+        year = row.parse_field(
+            "id_card", None, _derive_birth_year_from_id, row.text("id_card") or row.text(NUMBER), year, self._now
+        )
+        number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
+        same = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
+        home = row.parse_field("community", None, self._get_cached_home, row)
+        if row.faults or home is None:
+            return None
+        return ImportedPerson(name, home, phone, year, number, same)
+
+    def may_edit_at(self, path: str) -> bool:
+        """Return whether the importing user may register people at a place."""
+        return self._by.ref == SYSTEM.ref or self._by.can(self._verb, path)
+
+    def require_edit_at(self, path: str) -> None:
+        """Require the importing user to have permission to change records at a place."""
+        if not self.may_edit_at(path):
+            raise Wrong("community", _("这一位登记在别的社区。有了新的情况，请那边改。"))
+
+    def _get_cached_home(self, row: ImportRow) -> ResolvedHome:
+        written = tuple(map(row.text, (*ADDRESS_FIELDS, PLANNED)))
+        if written not in self._homes:
+            self._homes[written] = self._resolve_row_home(row)
+        return self._homes[written]
+
+    def _get_row_community(self, row: ImportRow) -> Place:
+        named = row.text("community")
+        community = self.atlas.get_community(named, "community") if named else self._community
+        if community is None:
+            raise Wrong("community", _("请写是哪个社区（村）的。"))
+        return community
+
+    def _resolve_row_home(self, row: ImportRow) -> ResolvedHome:
+        door = join_address_cells(row)
+        if self._by_building and not row.text("building") and _BARE_DOOR.fullmatch(door):
+            said = _("只有房号“%(door)s”，没有楼栋。楼栋只写在头一户或小标题里的，请每一行都写上。")
+            raise Wrong("building", said % {"door": door[:20]})
+        if self._by_floor and (bare := _BARE_DOOR.fullmatch(row.text("door"))) and len(bare[1]) < 3:
+            said = _("房号“%(door)s”没有带楼层，几层楼会变成一户。请写全，像 201 这样。")
+            raise Wrong("door", said % {"door": bare[0]})
+        community = self._get_row_community(row)
+        if row.text(PLANNED):
+            estate, number, name, unit, code = json.loads(row.text(PLANNED))
+            home = self.atlas.plan_home(community, estate, name, address.Address(number, code, unit))
+        else:
+            home = self.atlas.resolve_address(community, door, "door") if door else ResolvedHome(community)
+        if not self.may_edit_at(home.path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": community.title})
+        return home
+
+
+def _parse_person_name(text: str) -> str:
+    if _SEVERAL_NAMES.fullmatch(text) or _TWO_NAMES.fullmatch(text):
+        raise Wrong("name", _("这一格里像是有几个人。请一人写一行。"))
+    if "?" in text or "？" in text:
+        raise Wrong("name", _("名字里有问号，多半是生僻字在保存时丢了。请照原件补上。"))
+    if _CONTROL.search(text):
+        raise Wrong("name", _("有的字坏了，看不出是什么，请照原件补上。"))
+    if _NO_NAME.fullmatch(text) or _HEADING.fullmatch(text) or _FOOTER_TEXT.search(text):
+        raise Wrong("name", _("“%(text)s”不是姓名。请写上姓名；没有人住的，删掉这一行。") % {"text": text[:20]})
+    if re.search(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)", text):
+        raise Wrong("name", _("名字里有几个字是星号，认不出是谁。请照原件补上。"))
+    if _MOBILE.search(text):
+        raise Wrong("name", _("电话写在姓名这一格里了。请移到电话那一列。"))
+    return clean_place_name(text, LONGEST_NAME)
+
+
+@lru_cache(maxsize=256)  # a roll has about a hundred different ones
+def _parse_birth_year(text: str, now: datetime) -> int | None:
+    if not text:
+        return None
+    if _MOBILE.fullmatch(phones.extract_phone_digits(text)):
+        raise Wrong("birth_year", _("“%(text)s”像是电话，不是出生年份。请看看是不是写错了列。") % {"text": text[:20]})
+    if re.match(r"1905[-/]", text):  # day 1944 of a spreadsheet's calendar is 27 April 1905
+        said = _("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
+        raise Wrong("birth_year", said % {"date": text})
+    return clean_birth_year(parsing.parse_birth_year(text), now)
+
+
+def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> int | None:
+    """Return the birth year in an identity number, refusing a row that states a different year."""
+    found = _CARD.fullmatch(normalise_identity_number(text)) if text else None
+    if found is None:  # empty, or partly hidden by stars
+        return year
+    born = clean_birth_year(int(found[1] or f"19{found[2]}"), now)
+    if year and born != year:
+        raise Wrong("birth_year", _("出生年份和身份证号里的对不上。"))
+    return born
+
+
+def _parse_external_record_number(text: str) -> str:
+    kept = collapse_whitespace(text)
+    if len(kept) > 80:
+        raise Wrong("source_key", _("编号最多 80 个字。"))
+    return kept
+
+
+def _parse_same_person_flag(text: str) -> bool | None:
+    if not text:
+        return None
+    if build_name_key(text) not in _YES | _NO:
+        raise Wrong("same", _("这里只写“是”或“不是”。"))
+    return build_name_key(text) in _YES
+
+
+def join_address_cells(row: ImportRow) -> str:
+    """Join a row's estate, building, entrance and door cells into one address."""
+    above = [row.text(code) for code in ("compound", "building", "unit") if row.text(code)]
+    door = row.text("door")
+    date = _DATE.fullmatch(door)
+    if date:
+        guess = f"{int(date[1])}-{int(date[2])}"
+        raise Wrong(
+            "door",
+            _("Excel 把这个门牌变成了日期（也许是 %(guess)s）。请把这一列设成“文本”，重新填好。") % {"guess": guess},
+        )
+    written = address.parse_address(door) if row.text("building") else None
+    if (
+        written
+        and written.door
+        and written.building == address.normalize_address_number(re.sub(r"\D", "", row.text("building")) or "0")
+    ):
+        above = above[:1] if row.text("compound") else []  # the door names its building already
+    text = ""
+    for part in (*above, door):
+        apart = text[-1:].isascii() and text[-1:].isalnum() and part[:1].isascii() and part[:1].isalnum()
+        text += f"-{part}" if apart else part
+    return text

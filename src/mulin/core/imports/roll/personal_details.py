@@ -1,0 +1,178 @@
+"""Parsing of birth date, identity number, sex, relation, ethnicity and hukou from a residents' list.
+
+Each value is passed to the row's validation as text, under the name of its `Person` column or `NUMBER`.
+"""
+
+from __future__ import annotations
+
+import re
+from contextlib import suppress
+from datetime import date
+from functools import partial
+
+from django.utils.translation import gettext as _
+
+from mulin.core import parsing
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.roll.fact_columns import (
+    FactColumnFinder,
+    ask_about_unknown_values,
+    get_viewer_for_resident_lookups,
+    list_distinct_values,
+)
+from mulin.core.imports.roll.marks import read_resident_mark_columns
+from mulin.core.parsing.identity_numbers import (
+    LENGTH,
+    extract_birth_date,
+    is_masked_identity_number,
+    normalise_identity_number,
+    parse_identity_number,
+)
+from mulin.core.people import facts
+from mulin.core.people.choices import HukouKind
+from mulin.core.people.facts import Fact
+from mulin.core.people.models import SENSITIVE
+from mulin.core.people.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
+from mulin.core.refusals import Refusal, catch_refusal
+from mulin.core.spreadsheet import SheetRow
+
+NUMBER = "identity_number"
+COLUMNS = {key: key for key in ("sex", "relation", "ethnicity", "hukou_address")} | {"hukou": "hukou_kind"}  # by fact
+WITHOUT, BACK, BY_NUMBER, BY_LIST = "without", "back", "number", "list"
+MOST_CHOICES = 20
+_LUNAR = re.compile("[农阴]历")
+# Where one column says 农业户口 and another 流动人口, the roll keeps the one that comes first here.
+_HUKOU_ORDER = ("newcomer", "overseas", "separated", "rural", "urban", "local", "")
+
+
+def read_personal_details(draft: ImportDraft) -> None:
+    """Read everything a residents' list says beyond name, door, phone number and birth year."""
+    if "name" not in draft.mapped:
+        return
+    viewer = get_viewer_for_resident_lookups(draft.by)
+    finder = FactColumnFinder(draft)
+    for fact in facts.get_facts(COLUMNS).values():
+        if not fact.verb or viewer.can_somewhere(fact.verb):
+            for column in finder.claim_fact_columns(fact, several=fact.key == "hukou"):
+                _read_fact_column(draft, fact, column)
+    for line in read_resident_mark_columns(draft, finder, facts.list_facts(viewer)) if finder.has_more() else ():
+        draft.set_text(line, "hukou_kind", HukouKind.NEWCOMER.value)
+    if "birth_year" in draft.mapped:
+        _read_birth_dates(draft)
+    if viewer.can_somewhere(SENSITIVE):
+        _ask_about_identity_number_conflicts(draft, _read_identity_numbers(draft))
+
+
+def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
+    values, unknown, name = dict[str, str](), [], COLUMNS[fact.key]
+    for word in list_distinct_values(draft, column):
+        try:
+            values[word] = "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), 200)
+        except Refusal:
+            unknown.append(word)
+    choices = [(one.code, str(one.label)) for one in fact.choices] if len(fact.choices) <= MOST_CHOICES else []
+    values |= ask_about_unknown_values(draft, column, unknown, choices)
+    for line in draft.sheet.lines:
+        if value := values.get(line.cells[column].text):
+            earlier = draft.get_row_text(line, name)
+            draft.set_text(line.number, name, min(value, earlier, key=_HUKOU_ORDER.index) if earlier else value)
+    draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
+
+
+def _describe_fact_cell(fact: Fact, values: dict[str, str], text: str) -> str:
+    return fact.describe(values[text]) if values.get(text) else ""
+
+
+def _read_birth_dates(draft: ImportDraft) -> None:
+    """Read birth dates; of a lunar date or a date without a day, only the year is kept."""
+    column, days = draft.mapped["birth_year"], dict[str, date]()
+    head = draft.sheet.head[column]
+    for word in list_distinct_values(draft, column):
+        with suppress(Refusal):
+            days[word] = parsing.parse_typed_date(word)
+    # A spreadsheet stores 1940年10月 as its first day.
+    only_months = all(day.day == 1 for day in days.values()) and (len(days) > 2 or not re.search("日|时间", head))
+    if days and (only_months or _LUNAR.search(head)):
+        said = _("“%(column)s”是农历，或者只写到月份，所以只存出生年份。")
+        draft.add_note(said % {"column": head})
+        return
+    for line in draft.sheet.lines:
+        if day := days.get(line.cells[column].text):
+            draft.set_text(line.number, "birth_date", day.isoformat())
+
+
+def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
+    """Return a row's valid identity number, moving one out of the 编号 column, which is stored unencrypted."""
+    if len(key := draft.get_row_text(line, "source_key")) >= LENGTH:
+        with suppress(Refusal):
+            key = parse_identity_number(key)
+            draft.set_text(line.number, "source_key", "")
+            if not draft.get_row_text(line, "id_card"):
+                return key
+    if not (text := draft.get_row_text(line, "id_card")) or line.cells[draft.mapped["id_card"]].fault:  # it goes back
+        return ""
+    if (
+        line.cells[draft.mapped["id_card"]].number
+        and len(normalise_identity_number(text)) == LENGTH
+        and text.endswith("000")
+    ):
+        # Every eleventh of these has the right check digit by chance.
+        raise Refusal(_("身份证号被表格当成了数字，后几位已经丢失。请把这一列设成“文本”，再重新输入。"))
+    return parse_identity_number(text)
+
+
+def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
+    """Return the valid identity numbers by line; report masked ones and ask about invalid ones."""
+    numbers, masked, wrong = dict[int, str](), [], dict[int, str]()
+    if not {"id_card", "source_key"} & draft.mapped.keys():
+        return numbers
+    for line in draft.sheet.lines:
+        with catch_refusal() as tried:
+            if number := _read_row_identity_number(draft, line):
+                numbers[line.number] = number
+                draft.set_text(line.number, NUMBER, number)
+        if tried.refusal and is_masked_identity_number(draft.get_row_text(line, "id_card")):
+            masked.append(line.number)
+        elif tried.refusal:
+            wrong[line.number] = tried.why
+    if numbers:
+        draft.add_note(_("%(n)s 个身份证号会加密保存。办事用不着的，请不要导入这一列。") % {"n": len(numbers)})
+    if masked:
+        said = _("%(n)s 行的身份证号有几位被遮住了（第一处在第 %(line)s 行），不存；已经登记的号码不变。")
+        draft.add_note(said % {"n": len(masked), "line": masked[0]})
+    if wrong:
+        _ask_about_invalid_identity_numbers(draft, wrong)
+    return numbers
+
+
+def _ask_about_invalid_identity_numbers(draft: ImportDraft, wrong: dict[int, str]) -> None:
+    said = _("%(n)s 行的身份证号不能登记。第一处在第 %(line)s 行：%(why)s这些行怎么办？")
+    text = said % {"n": len(wrong), "line": min(wrong), "why": wrong[min(wrong)]}
+    choices = ((WITHOUT, _("照常导入，不存这些号码")), (BACK, _("退回这些行，改好再导入")))
+    if draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False)) == BACK:
+        for at, why in wrong.items():
+            draft.reject_row(at, "id_card", why)
+
+
+def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
+    """Ask about rows whose birth date or sex contradicts their identity number; another year is always refused."""
+    differing = {}
+    for line in draft.sheet.lines:
+        if number := numbers.get(line.number):
+            given = {
+                "birth_date": extract_birth_date(number).isoformat(),
+                "sex": parse_sex_from_identity_number(number),
+            }
+            if any(draft.get_row_text(line, name) not in {"", value} for name, value in given.items()):
+                differing[line.number] = given
+    if not differing:
+        return
+    said = _("%(n)s 行的出生日期或性别和身份证号里的不一样（第一处在第 %(line)s 行）。以哪个为准？")
+    choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单写的为准")), (BACK, _("退回这些行，改好再导入")))
+    text = said % {"n": len(differing), "line": min(differing)}
+    answer = draft.ask_question(ImportQuestion("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
+    for at, given in differing.items():
+        if answer == BACK:
+            draft.reject_row(at, "birth_year", _("出生日期或性别和身份证号里的不一样。"))
+        for name, value in given.items() if answer == BY_NUMBER else ():
+            draft.set_text(at, name, value)

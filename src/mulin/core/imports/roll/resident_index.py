@@ -1,0 +1,179 @@
+"""An in-memory index of registered residents, for matching import rows to people."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
+from functools import lru_cache
+from sys import intern
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.roll.person_columns import PersonRowParser
+from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
+from mulin.core.people import phone as phones
+from mulin.core.people.match_candidates import CandidateIndex
+from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
+from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution_phone, match_row_to_person
+from mulin.core.people.models import Person
+from mulin.core.people.sensitive_reads import split_into_batches
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import to_local_date
+
+COLUMNS = (
+    "pk", "name", "name_key", "place_path", "birth_year", "phone", "source_key", "source_list", "left_on", "added_at",
+)  # fmt: skip
+
+
+@lru_cache(maxsize=64)  # everybody of one list was registered at the same moment
+def _get_local_year(moment: datetime) -> int:
+    return to_local_date(moment).year
+
+
+def _build_known_resident(pk: int, key: str, facts: Sequence[Any]) -> RegisteredPerson:
+    path, year, phone, number, of, left, added = facts
+    listed = f"{of or get_community_path(path)}#{number}" if number else ""
+    return RegisteredPerson(
+        pk,
+        key,
+        intern(path),
+        year,
+        phones.extract_phone_digits(phone),
+        listed,
+        left is not None,
+        _get_local_year(added),
+    )
+
+
+class ResidentIndex:
+    """An index of all registered residents, searched by the details in an import row."""
+
+    def __init__(self, listed: ImportedListIndex, numbered: Collection[int] = ()) -> None:
+        """Load all residents; `numbered` are the primary keys of those whose identity number is in the list."""
+        self.numbered: dict[int, RegisteredPerson] = {}
+        self._listed, self._candidates = listed, CandidateIndex(listed)
+        self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
+        self._merged: dict[int, RegisteredPerson] = {}  # the records that were kept, by their keys
+        users: dict[str, list[str]] = defaultdict(list)  # names by telephone
+        for pk, name, key, *facts in Person.objects.order_by("pk").values_list(*COLUMNS).iterator(chunk_size=5000):
+            self.add_resident(one := _build_known_resident(pk, key, facts))
+            if pk in numbered:
+                self.numbered[pk] = one
+            if one.phone:
+                users[one.phone].append(key)
+            if name != key:
+                self._names[pk] = name
+        self._shared_phones = {phone for phone, names in users.items() if is_institution_phone(names)}
+        self._add_merged_records()
+
+    def _add_merged_records(self) -> None:
+        """Index merged duplicates too, so that a resident is also found by the other record's details."""
+        others = Person.records.filter(guest=False).exclude(merged_into=None)
+        into = {pk: kept for pk, kept in others.values_list("pk", "merged_into") if kept}
+        for pk, _name, key, *facts in others.values_list(*COLUMNS):
+            kept = into[pk]
+            while kept in into:
+                kept = into[kept]
+            if kept not in self._merged:
+                row = Person.objects.values_list(*COLUMNS).get(pk=kept)
+                self._merged[kept] = _build_known_resident(kept, row[2], row[3:])
+            other, her = _build_known_resident(kept, key, facts), self._merged[kept]
+            self.add_resident(other._replace(left=her.left, year=other.year or her.year))
+
+    def get_surviving_record(self, one: RegisteredPerson) -> RegisteredPerson:
+        """Return the surviving record of a resident who was found through a merged duplicate."""
+        return self._merged.get(one.pk, one)
+
+    def add_resident(self, one: RegisteredPerson) -> None:
+        """Add a resident to the index."""
+        self._candidates.add(one)
+
+    def find_ids_by_name(self, names: Collection[str]) -> list[int]:
+        """Return the primary keys of everybody with one of the given normalised names."""
+        rows = Person.objects.values_list("pk", flat=True)
+        return [pk for some in split_into_batches(sorted(names)) for pk in rows.filter(name_key__in=some)]
+
+    def match_row(self, said: PersonInRow, *, gone: bool = False) -> MatchResult:
+        """Match a row to a resident; if the row says that the person has left, departed residents match too."""
+        said = said._replace(shared_phone=True) if said.phone in self._shared_phones else said
+        known = self._candidates.list_candidates(said)
+        if gone:
+            by_record = {one._replace(left=False): one for one in known}
+            answer = match_row_to_person(said, by_record, self._listed)
+            return replace(answer, person=by_record[answer.person]) if answer.person else answer
+        answer = match_row_to_person(said, known, self._listed)
+        if len(answer.ask) > 1 and all(
+            one.name != said.name for one in answer.ask
+        ):  # facts that fit several tell nobody
+            return match_row_to_person(said._replace(shared_phone=True), known, self._listed)
+        return answer
+
+    def find_foreign_numbers(self, listed: Mapping[str, Mapping[str, str]]) -> set[str]:
+        """Return the row numbers not to be matched to stored residents, as they seem to be from another list.
+
+        `listed` holds names by community and number. One name that agrees does not show that it is the same list.
+        """
+        foreign: set[str] = set()
+        for path, names in listed.items():
+            counted = {f"{path}#{number}": names[number] for number in find_row_numbers(names)}
+            stored = {
+                number: name if any(one.name == name for one in there) else there[0].name
+                for number, name in counted.items()
+                if (there := self._candidates.list_by_number(number))
+            }
+            agreement = compare_names_by_number(counted, stored)
+            foreign |= counted.keys() if agreement.is_another_list else stored.keys() if agreement.same == 1 else set()
+        return foreign
+
+    def has_only_unlisted_residents(self, path: str) -> bool:
+        """Return whether a door already had residents and none of them appears in the list."""
+        there = [one for one in self._candidates.list_at_door(path) if one.pk > 0 and not one.left]
+        return bool(there) and not any(map(self._listed.has_name, there))
+
+    def get_display_name(self, one: RegisteredPerson) -> str:
+        """Return a resident's name as written, rather than normalised."""
+        return self._names.get(one.pk, one.name)
+
+    def format_match_question(self, answer: MatchResult, name: str, reader: PersonRowParser) -> str:
+        """Format the message that asks the user to settle an uncertain match, and says how to answer."""
+        who = _("；").join(self._describe_candidate(one, reader) for one in answer.ask[:5])
+        said = {"name": name, "who": who}
+        if answer.why is MatchDoubt.UNASKED:
+            fits = _(
+                "写了“不是”，可是这一行和登记的%(who)s对得上。是这一位，请改成“是”；确实是另一位，请到“居民”里登记。"
+            )
+            return fits % said
+        if len(answer.ask) > 1:
+            return (
+                _(
+                    "分不清是哪一位%(name)s。已经登记的有：%(who)s。请写出生年份、门牌或电话；都不是，在“同一位”这一列写“不是”。"
+                )
+                % said
+            )
+        asked = {
+            MatchDoubt.SEVERAL: _("已经登记了%(who)s。"),
+            MatchDoubt.MOVED: _("已经登记了%(who)s，门牌不一样。"),
+            MatchDoubt.PHONE: _("已经登记了%(who)s，电话不一样。"),
+            MatchDoubt.YEAR: _("已经登记了%(who)s，出生年份不一样。"),
+            MatchDoubt.RENAMED: _("这里登记的是%(who)s，只有名字不一样。"),
+            MatchDoubt.NUMBER: _("这个编号是%(who)s的。"),
+            MatchDoubt.LEFT: _("%(who)s已经登记为离开了。"),
+            MatchDoubt.ELSEWHERE: _("别的社区登记了%(who)s，电话一样。"),
+        }[answer.why or MatchDoubt.MOVED]
+        if answer.ask[0].pk < 0:
+            asked = _("前面一行也有%(who)s。")
+        how = _("%(asked)s是同一位，在“同一位”这一列写“是”，就照名单改；是另一位，写“不是”。")
+        return how % {"asked": asked % said}
+
+    def _describe_candidate(self, one: RegisteredPerson, reader: PersonRowParser) -> str:
+        """Describe a resident by name, with door, birth year and masked phone if the user may see them."""
+        name = self.get_display_name(one)
+        if not reader.may_edit_at(one.path):
+            return name
+        place = reader.atlas.by_path.get(one.path)
+        born = _("%(year)s 年生") % {"year": one.year} if one.year else ""
+        facts = [place.title if place else "", born, phones.mask_phone(one.phone)]
+        return f"{name}（{_('，').join(fact for fact in facts if fact)}）"

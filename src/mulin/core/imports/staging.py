@@ -1,0 +1,157 @@
+"""Storage of uploaded lists that await confirmation: kept for a day, for the uploader only.
+
+Lists hold identity numbers, so the file and its problems are encrypted.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import asdict, astuple, dataclass, field
+from datetime import datetime, timedelta
+from pathlib import Path, PurePosixPath
+from uuid import UUID, uuid4
+
+from django.conf import settings
+
+from mulin.core import storage
+from mulin.core.imports.plan import RowProblem
+from mulin.core.people.encryption import FILE_HEAD, decrypt_file, encrypt_file, find_file_key
+
+FOLDER = "imports"
+UPLOAD_LIFETIME = timedelta(days=1)
+
+
+@dataclass(frozen=True)
+class StagedUpload:
+    """The metadata of an uploaded list that awaits confirmation."""
+
+    uuid: str
+    kind: str
+    owner: str
+    name: str
+    at: str
+    sheet: str = ""
+    coordinates: str = ""
+    answers: dict[str, str] = field(default_factory=dict)
+    choices: dict[str, str] = field(default_factory=dict)  # what its returned rows take along
+    quantities: list[int] = field(default_factory=list)  # the columns that hold them
+    waiting: list[str] = field(default_factory=list)  # its sheets that are still to be imported
+    digest: str = ""  # of a workbook whose sheets are all imported
+    by_community: bool = False  # some of its sheets are named after communities
+
+    @property
+    def path(self) -> Path:
+        """Return the uploaded file's path when the storage backend is the file system."""
+        return get_uploads_folder() / f"{self.uuid}.data"
+
+    @property
+    def data(self) -> bytes:
+        """Return the uploaded file's decrypted bytes."""
+        return decrypt_file(b"".join(storage.read_file_chunks(_format_storage_name(self.uuid, "data"))))
+
+
+def get_uploads_folder() -> Path:
+    """Return the folder of staged uploads when the storage backend is the file system."""
+    return Path(settings.MEDIA_ROOT) / FOLDER
+
+
+def _format_storage_name(uuid: UUID | str, ending: str) -> str:
+    return f"{FOLDER}/{uuid}.{ending}"
+
+
+def stage_upload(data: bytes, *, kind: str, owner: str, name: str, now: datetime) -> StagedUpload:
+    """Encrypt and store an upload, after deleting uploads older than a day."""
+    delete_expired_uploads(now=now)
+    staged = StagedUpload(str(uuid4()), kind, owner, name[:120], now.isoformat())
+    # The file is encrypted because lists may hold identity numbers.
+    storage.save_file(_format_storage_name(staged.uuid, "data"), encrypt_file(data))
+    save_upload_metadata(staged)
+    return staged
+
+
+def save_upload_metadata(staged: StagedUpload) -> None:
+    """Save an upload's metadata, such as the chosen sheet and the answers so far."""
+    storage.save_file(
+        _format_storage_name(staged.uuid, "json"), json.dumps(asdict(staged), ensure_ascii=False).encode()
+    )
+
+
+def _load_upload_metadata(uuid: UUID | str) -> StagedUpload | None:
+    try:
+        staged = StagedUpload(**json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b""))
+        datetime.fromisoformat(staged.at)
+    except (OSError, ValueError, TypeError):
+        return None
+    return staged
+
+
+def load_all_uploads() -> dict[str, StagedUpload | None]:
+    """Return every staged upload by uuid; the value is None if its metadata is unreadable."""
+    names = [PurePosixPath(file.name) for file in storage.list_files(f"{FOLDER}/")]
+    return {name.stem: _load_upload_metadata(name.stem) for name in names if name.suffix == ".json"}
+
+
+def find_staged_upload(uuid: UUID, *, owner: str, now: datetime) -> StagedUpload | None:
+    """Return an upload if it belongs to the owner, has not expired and can be decrypted."""
+    staged = _load_upload_metadata(uuid)
+    try:
+        head = storage.read_file(_format_storage_name(uuid, "data"), range(FILE_HEAD))
+        if staged is None or head is None:
+            return None
+        find_file_key(head)
+    except (OSError, ValueError, TypeError):
+        return None
+    fresh = now - datetime.fromisoformat(staged.at) < UPLOAD_LIFETIME
+    return staged if fresh and owner and staged.owner == owner else None
+
+
+def save_upload_problems(uuid: str, problems: Sequence[RowProblem]) -> None:
+    """Store an upload's validation problems beside it; an empty list deletes the stored ones."""
+    name = _format_storage_name(uuid, "problems")
+    if problems:
+        storage.save_file(
+            name, encrypt_file(json.dumps([astuple(one) for one in problems], ensure_ascii=False).encode())
+        )
+    else:
+        storage.delete_file(name)
+
+
+def load_upload_problems(uuid: str) -> list[RowProblem]:
+    """Return the validation problems stored for an upload."""
+    try:
+        data = storage.read_file(_format_storage_name(uuid, "problems"))
+        return [RowProblem(*one) for one in json.loads(decrypt_file(data))] if data else []
+    except (OSError, ValueError, TypeError):
+        return []
+
+
+def delete_staged_upload(uuid: str) -> None:
+    """Delete an upload, its metadata last, so that a retry can find what an interrupted attempt left."""
+    for ending in ("problems", "data", "json"):
+        storage.delete_file(_format_storage_name(uuid, ending))
+
+
+def delete_expired_uploads(*, now: datetime) -> int:
+    """Delete uploads older than a day and return their number.
+
+    Files without a `.json`, left by a process killed between the two writes, expire by their own age.
+    """
+    old = [
+        uuid
+        for uuid, one in load_all_uploads().items()
+        if not one or now - datetime.fromisoformat(one.at) >= UPLOAD_LIFETIME
+    ]
+    for uuid in old:
+        delete_staged_upload(uuid)
+    return len(old) + delete_orphaned_upload_files(before=now - UPLOAD_LIFETIME)
+
+
+def delete_orphaned_upload_files(*, before: datetime) -> int:
+    """Delete files that belong to no upload and were written before a given time; return their number."""
+    files = storage.list_files(f"{FOLDER}/")
+    names = {file.name for file in files}
+    strays = [file for file in files if f"{file.name.rpartition('.')[0]}.json" not in names and file.modified < before]
+    for file in strays:
+        storage.delete_file(file.name)
+    return len(strays)

@@ -1,0 +1,204 @@
+"""The import step that asks which column to read when rows name several people or columns compete.
+
+A column that the user chose is never asked about; only fields that still have their guessed column are.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.spreadsheet.column_guessing import SheetHeadings
+from mulin.core.spreadsheet.column_owners import FORMER_HOMES, ColumnOwner, is_contact_role
+from mulin.core.spreadsheet.fields import analyze_headings, guess_column_mapping
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS, ImportField
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+NONE = "none"
+_NO_NAMES = EMPTY_WORDS | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}
+_CURRENT_HOME = re.compile("^(?:现|常住|实际|居住)")
+_ANY_HOME = re.compile("(?:家庭|详细)?[住地]址")
+_FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
+
+
+def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
+    """Settle the column of each field whose headings leave more than one possibility."""
+    heads, guessed = analyze_headings(draft.sheet.head), guess_column_mapping(draft.fields, draft.sheet.head)
+    for field in draft.fields:
+        if draft.mapped.get(field.code) != guessed.get(field.code):
+            continue
+        if field.person:
+            _ask_which_person_to_import(draft, heads, field)
+        elif field.personal and "name" in draft.mapped:
+            _ask_whom_column_describes(draft, heads, field)
+        elif (
+            not (field.code == "door" and _ask_about_address_column(draft, heads, field)) and field.code in draft.mapped
+        ):
+            _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
+
+
+def _ask_to_choose_column(
+    draft: ImportDraft, field: ImportField, columns: Sequence[int], question: ImportQuestion
+) -> None:
+    """Offer columns, each with its first value as an example, and map the field to the chosen one."""
+    head, choices = draft.sheet.head, list(question.choices)
+    for at, column in enumerate(columns):
+        example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
+        label = _("读“%(column)s”（比如 %(example)s）") % {
+            "column": head[column],
+            "example": mask_identity_numbers_in_text(example)[:20],
+        }
+        choices.insert(at, (head[column], label))
+    answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=tuple(choices)))
+    if answer == NONE:
+        draft.mapped.pop(field.code, None)
+    elif answer:
+        draft.mapped[field.code] = head.index(answer)
+
+
+def _filter_available_columns(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> list[int]:
+    """Keep the columns that are not empty and not mapped to another field."""
+    taken = {column for code, column in draft.mapped.items() if code != field.code}
+    lines = draft.sheet.lines
+    return [
+        one for one in columns if one not in taken and any(field.normalize_cell(line.cells[one]).text for line in lines)
+    ]
+
+
+def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen: int, other: int) -> bool:
+    """Return whether another column adds anything to the chosen one; 1944 and 1944-03-05 count as equal."""
+    pairs = (
+        (field.normalize_cell(line.cells[chosen]).text, field.normalize_cell(line.cells[other]).text)
+        for line in draft.sheet.lines
+    )
+    return any(text and text not in mine and not (mine and text.startswith(mine)) for mine, text in pairs)
+
+
+def _has_person_names(draft: ImportDraft, column: int) -> bool:
+    """Return whether a column such as 配偶 (spouse) holds names, rather than only yes, no or blanks."""
+    return any(len(text := line.cells[column].text) > 1 and text not in _NO_NAMES for line in draft.sheet.lines)
+
+
+def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
+    chosen = draft.mapped.get(field.code)
+    if chosen is None:
+        return
+    named = [column for column, role in heads.people.roles.items() if column != chosen and not is_contact_role(role)]
+    named = [column for column in named if _has_person_names(draft, column)]
+    others = [
+        column
+        for column in _filter_available_columns(draft, field, named)
+        if _has_different_column_values(draft, field, chosen, column)
+    ]
+    if others:
+        name, text = draft.sheet.head[chosen], _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
+        evidence = _("从列名看，每行说的是“%(column)s”这一位。别的人要登记，请再导入一次，选那一列。") % {
+            "column": name
+        }
+        _ask_to_choose_column(
+            draft, field, [chosen, *others], ImportQuestion("", text, (), preselected=name, evidence=evidence)
+        )
+
+
+def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
+    chosen, head = draft.mapped[field.code], draft.sheet.head
+    others = [
+        one
+        for one in _filter_available_columns(draft, field, columns)
+        if one != chosen and _has_different_column_values(draft, field, chosen, one)
+    ]
+    if not others or field.either:
+        return
+    # Beside 现住址, a plain 住址 is often the one on the identity card.
+    outdated = _ANY_HOME.fullmatch(normalize_heading(head[chosen])) and any(
+        _CURRENT_HOME.match(head[one]) for one in others
+    )
+    text = _("有几列都可能是“%(field)s”，写的不一样。读哪一列？") % {"field": field.label}
+    _ask_to_choose_column(
+        draft, field, [chosen, *others], ImportQuestion("", text, (), default="" if outdated else head[chosen])
+    )
+
+
+def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
+    """Ask when the only address is a household number or a former address; return False if a real one exists."""
+    chosen, head = draft.mapped.get(field.code), draft.sheet.head
+    former = _filter_available_columns(
+        draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
+    )
+    none = ((NONE, _("不读门牌，新登记的人只记到社区（村）")),)
+    if chosen is None:
+        if former and field.others:
+            text = _("没有现在的住址，只有“%(column)s”。人就住在那里吗？") % {"column": head[former[0]]}
+            _ask_to_choose_column(draft, field, former, ImportQuestion("", text, none, default=NONE))
+        return True
+    numbers = heads.keys[chosen] == "户号" and "building" not in draft.mapped and not draft.sheet.divided
+    texts = {field.normalize_cell(line.cells[chosen]).text for line in draft.sheet.lines} - {""} if numbers else set()
+    if not texts or not all(map(str.isdecimal, texts)):
+        return False
+    text = _("“%(column)s”只有一个数，像是户的编号，不是门牌。门牌读哪一列？") % {"column": head[chosen]}
+    _ask_to_choose_column(draft, field, [*former, chosen], ImportQuestion("", text, none))
+    return True
+
+
+def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
+    """Map a personal field to the column about the row's person, asking if it may be somebody else's."""
+    subject = draft.mapped["name"]
+    owners = heads.find_column_owners(field, subject)
+    taken = {column for code, column in draft.mapped.items() if code != field.code}
+    own = [column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken]
+    if own and (field.code in draft.mapped or len(heads.find_personal_columns(field, subject)) == 1):
+        draft.mapped[field.code] = draft.mapped[field.code] if draft.mapped.get(field.code) in own else own[0]
+        _ask_which_column_holds_field(draft, field, own)
+    elif not own:
+        if draft.mapped.get(field.code) in owners:
+            del draft.mapped[field.code]
+        unsure = _filter_available_columns(
+            draft, field, [column for column, owner in owners.items() if owner is not ColumnOwner.OTHER]
+        )
+        neighbour = heads.people.find_preceding_name_column(unsure[0]) if unsure else None
+        if neighbour is not None and not _has_person_names(draft, neighbour):
+            draft.mapped[field.code] = unsure[0]  # nobody else stands in any row
+        elif unsure:
+            _ask_to_choose_column(
+                draft,
+                field,
+                unsure,
+                _build_column_ownership_question(draft, heads, field, unsure[0], owners[unsure[0]]),
+            )
+
+
+def _build_column_ownership_question(
+    draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
+) -> ImportQuestion:
+    head, subject = draft.sheet.head, draft.mapped["name"]
+    other = heads.people.find_preceding_name_column(column) or 0
+    facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
+    text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts
+    question = ImportQuestion("", text, ((NONE, _("不读，是别人的")),))
+    shared = _is_value_repeated_per_other_person(draft, column, subject, other)
+    if shared is False:
+        evidence = _("“%(other)s”是同一位的几行，这一列各不相同。") % facts
+        return replace(question, preselected=head[column], evidence=evidence)
+    if owner is ColumnOwner.EARLIER:
+        return replace(question, preselected=NONE, evidence=_("“%(subject)s”排在这一列后面。") % facts)
+    if shared and field.code in {"birth_year", "id_card"}:
+        return replace(question, evidence=_("“%(other)s”是同一位的几行，这一列都一样。") % facts)
+    return replace(question, default=head[column] if owner is ColumnOwner.LIKELY else "")
+
+
+def _is_value_repeated_per_other_person(draft: ImportDraft, column: int, subject: int, other: int) -> bool | None:
+    """Return whether import rows naming the same other person repeat a column's value; None if unknown."""
+    first: dict[str, tuple[str, str]] = {}
+    same = Counter[bool]()
+    for line in draft.sheet.lines:
+        beside, name, value = (line.cells[index].text for index in (other, subject, column))
+        if beside and value:
+            first_name, first_value = first.setdefault(beside, (name, value))
+            same[value == first_value] += name != first_name
+    return same[True] > same[False] if same.total() else None

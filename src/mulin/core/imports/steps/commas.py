@@ -1,0 +1,64 @@
+"""The import step for CSV rows with more cells than headings, caused by unquoted commas."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.steps.states import BACK, format_line_numbers
+from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
+
+KEY, JOIN, APART = "commas", "join", "apart"
+EXAMPLE_LENGTH = 60
+FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
+
+
+def ask_about_extra_commas(draft: ImportDraft) -> None:
+    """Ask whether a CSV row's surplus cells belong to the last column, into which the reader has joined them."""
+    sheet = draft.sheet
+    lines = [line for line in sheet.lines if line.number in sheet.overflow]
+    if not lines or sheet.overflow_head not in sheet.head:
+        return
+    column = sheet.head.index(sheet.overflow_head)
+    fields = {index: code for code, index in draft.mapped.items()}
+    chosen = max(fields, default=0) > column  # somebody reads one of the cells behind it as a column of its own
+    answer = APART if chosen else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
+    if answer == APART:
+        draft.sheet = split_overflow_cells(sheet)
+    else:
+        draft.sheet = replace(sheet, head=(*sheet.head[: column + 1], *[""] * (len(sheet.head) - column - 1)))
+    for line in lines if answer == BACK else ():
+        said = _("这一行的格子比列名多，多半是内容里有逗号。请核对每一格是不是在自己的列里。")
+        draft.reject_row(line.number, fields.get(column, ""), said)
+
+
+def split_overflow_cells(sheet: Sheet) -> Sheet:
+    """Return the sheet with its joined surplus cells split at the commas again."""
+    column = sheet.head.index(sheet.overflow_head)
+    return replace(
+        sheet, lines=tuple(_replace_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
+    )
+
+
+def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetRow:
+    return line if cell is None else SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
+
+
+def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:
+    facts = {
+        "lines": format_line_numbers([line.number for line in lines]),
+        "column": draft.sheet.overflow_head,
+        "whole": lines[0].cells[column].text[:EXAMPLE_LENGTH],
+        "first": draft.sheet.overflow[lines[0].number].text[:EXAMPLE_LENGTH],
+    }
+    choices = (
+        (JOIN, _("连同逗号都算“%(column)s”：%(whole)s") % facts),
+        (APART, _("多出来的是别的东西，不读。“%(column)s”只是：%(first)s") % facts),
+        (BACK, _("逗号在前面的列里，把这些行退回来")),
+    )
+    text = _("%(lines)s的格子比列名多，多半是“%(column)s”里有逗号，又没有加引号。多出来的怎么读？") % facts
+    harmless = column not in draft.mapped.values() and not FREE_TEXT & draft.mapped.keys()
+    # Not remembered: in the next file the commas may stand in another column.
+    return ImportQuestion(KEY, text, choices, default=JOIN if harmless else "", remember=False)

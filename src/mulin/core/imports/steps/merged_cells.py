@@ -1,0 +1,40 @@
+"""Handling of quantities in cells merged across rows, which count once and are never given to each row."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.quantities import get_quantity_fields, list_quantity_columns
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.spreadsheet import SheetRow
+
+
+def find_merged_row_groups(lines: Iterable[SheetRow], column: int) -> list[list[SheetRow]]:
+    """Return the groups of two or more rows that share a merged cell in a column."""
+    groups: dict[int, list[SheetRow]] = defaultdict(list)
+    for line in lines:
+        if line.cells[column].group:
+            groups[line.cells[column].group].append(line)
+    return [group for group in groups.values() if len(group) > 1]
+
+
+def resolve_quantities_in_merged_cells(draft: ImportDraft) -> None:
+    """Reject the rows that share a merged quantity, unless its field joins them into one."""
+    fields = get_quantity_fields(draft)
+    for code, column, _measure in list_quantity_columns(draft):
+        groups = [
+            group for group in find_merged_row_groups(draft.all_lines, column) if draft.get_row_text(group[0], code)
+        ]
+        if join_rows := fields[code].join_rows:
+            groups = join_rows(draft, groups)
+
+        for group in groups:
+            message = _(
+                "第 %(first)s 至 %(last)s 行合用一格“%(text)s”，这是几行一共的数。请拆开合并的格子，每一行写自己的数。"
+            )
+            details = {"first": group[0].number, "last": group[-1].number, "text": group[0].cells[column].text[:20]}
+            for line in group:
+                draft.reject_row(line.number, code, message % details)

@@ -1,0 +1,362 @@
+"""The import step that asks about status words such as ended, lost, deceased or moved away.
+
+Each import type has a `StatusVocabulary` (in its `columns.py`), whose questions run after the type's own steps.
+There is one question for each distinct word: import its rows, skip them, or import them as ended. In the
+last case, a row's validation finds the code of the `EndedStatus` in `row.text(ENDED)`, the cell that said so in
+`row.text(ENDED_WORDS)`, and the cell of a date column such as 注销日期 in `row.text(ENDED_ON)`.
+
+In a status column (状态, 是否注销) every word that is not known to be harmless is asked about. Remarks are
+free text, so only the words of an `EndedStatus` are, and all remarks with the same word make one question.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field
+from enum import IntEnum
+from functools import cache, cached_property, partial
+from typing import NamedTuple
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT
+from mulin.core.spreadsheet.fields import get_known_headings
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+ENDED, ENDED_WORDS, ENDED_ON = "ended", "ended_words", "ended_on"
+KEEP, SKIP, BACK = "keep", "skip", "back"
+MOST_UNKNOWN = 8  # unknown words of a column with a question each; the rarer ones share one
+LONGEST_WORD, MAX_QUOTE_LENGTH, MAX_EXAMPLES = 8, 20, 3
+YES = frozenset({"是", "是的", "y", "yes", "true", "1", "√", "✓", "✔", "有"})
+NO = frozenset({"否", "不是", "不", "n", "no", "false", "0", "×", "x", "未"})
+
+_OTHER_TOPIC = (
+    "婚|健康|身体|就业|就学|学籍|政治|党|参保|保险|[医社低]保|缴|[付收]款|租金|支付|发放|经济|生活|自理|残|能力|接种|孕|育|"
+    "兵役|审[核批]|核[实验查]|认证|采集|绑定|激活|同步|上报|录入|打印|编目|加工|回访|评价|满意|超期|逾期|时限|督办|签收|"
+    "签约|培训|房屋|住房|产权|权属|确权|抵押|卫生|交通"
+)
+_STATE_HEAD = re.compile(
+    rf"(?!.*(?:{_OTHER_TOPIC})).{{0,6}}(?:状态|现状)|(?:使用|经营|营业|运营|运行|开放|履行|履约|存续|生存|馆藏)(?:情况|状况)"
+    "|状况|status|state"
+)
+_REMARK_HEAD = re.compile(
+    r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
+)
+_REMARK_HEADS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
+_CLAUSES = re.compile(r"[，,；;。！!\n（）()]")
+_NEGATED_OR_HYPOTHETICAL = re.compile(  # before the word: denied, planned or only a condition
+    r"(?:[未没非]|不(?![幸慎善久])).?$|(?:未办理|[无将])$|如果|如有|若|一旦|否则|有权|(?<![许认])可(?!能)|拟|即将|将[于要在]|"
+    "准备|计划|打算|防止|避免"
+)
+
+
+@dataclass(frozen=True)
+class EndedStatus:
+    """One way in which an imported record can have ended, such as lost or deceased.
+
+    Attributes
+    ----------
+    code
+        The answer that brings rows in as ended this way, and what `row.text(ENDED)` then gives.
+    words
+        A pattern of the words that say so.
+    label
+        What is stored for that answer. Without it the rows can only be brought in or left out.
+    default, default_elsewhere
+        What the command assumes for these words in a state column, and in other columns. Only for words with which
+        version 0.2.0 did the right thing.
+    """
+
+    code: str
+    words: str
+    label: str | Promise = ""
+    default: str = ""
+    default_elsewhere: str = ""
+
+
+@dataclass(frozen=True)
+class StatusVocabulary:
+    """The status words of one import type.
+
+    Attributes
+    ----------
+    harmless
+        A pattern of the whole cells of a state column that need no question.
+    others_before, others
+        Patterns that make a remark about something else: before the word (老伴去世), or anywhere near (注销了低保).
+    other_heads
+        A pattern that, like `others_before`, makes a whole column about something else.
+    name_field
+        The field whose brackets may hold such a word: 孙三（迁出）.
+    state_field
+        A field that stores the state itself. It is given the code of the ending.
+    exists
+        A pattern of the harmless words whose denial ends a row: 是否在世.
+    """
+
+    harmless: str
+    endings: tuple[EndedStatus, ...]
+    others_before: str = "(?!)"
+    others: str = "(?!)"
+    other_heads: str = "(?!)"
+    name_field: str = "name"
+    state_field: str = ""
+    exists: str = "在世|健在|在住|在院|在册|在用|在营|在租|营业|正常(?:营业|使用)?|开放|有效|启用|存续"
+
+    @cached_property
+    def _words(self) -> re.Pattern[str]:
+        """A pattern that matches the words of every ended status, with one named group for each."""
+        return re.compile("|".join(f"(?P<e{index}>{one.words})" for index, one in enumerate(self.endings)))
+
+    def is_active_status(self, word: str) -> bool:
+        """Return whether a whole cell of a status column says that the record has not ended."""
+        bare = word.removeprefix("未")
+        return bool(
+            re.fullmatch(f"正常|有效|normal|active|{self.harmless}", word)
+            or (bare != word and self.match_status_word(bare))
+        )
+
+    def match_status_word(self, word: str) -> EndedStatus | None:
+        """Return the ended status that a word names exactly, if any."""
+        found = self._words.fullmatch(word) or self._words.fullmatch(word.removeprefix("已"))
+        return self._get_matched_status(found) if found else None
+
+    def search_remark(self, remark: str) -> tuple[str, EndedStatus] | None:
+        """Return the first word in a remark that says the row's own record has ended, with its status."""
+        if not self._words.search(remark):
+            return None
+        subject = ""
+        for clause in filter(None, map(str.strip, _CLAUSES.split(remark))):
+            if found := self._words.search(clause):
+                before = clause[: found.start()]
+                about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
+                if not about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
+                    return found[0], self._get_matched_status(found)
+            subject = clause if len(clause) <= 3 else ""  # 老伴，2020年去世
+        return None
+
+    def _get_matched_status(self, found: re.Match[str]) -> EndedStatus:
+        return self.endings[int(str(found.lastgroup)[1:])]
+
+    def ask_about_status_words(self, draft: ImportDraft) -> None:
+        """Ask about each status word in a list and apply the answers, which may drop rows."""
+        columns = sorted(_find_status_columns(draft, self), key=lambda column: column.sort)
+        groups = list(_group_rows_by_status(draft, self, columns))
+        answers = [(group, draft.ask_question(_build_status_question(draft, self, group))) for group in groups]
+        read = [*(one for one in columns if one.sort < StatusColumnType.NAME), *(group.column for group in groups)]
+        draft.mark_columns_read(*(column.position for column in read))
+        skipped = {line for group, answer in answers if answer == SKIP for line in group.cells}
+        for group, answer in reversed(answers):  # so that the word of a state column is the one that stays
+            for line in group.cells:
+                _apply_status_answer(draft, self, group, answer, line)
+        for column in (one for one in columns if one.sort is StatusColumnType.DAY):
+            draft.mark_columns_read(column.position)
+            for row in draft.sheet.lines:
+                if text := row.cells[column.position].text:
+                    draft.set_text(row.number, ENDED_ON, text)
+        skip_declined_rows(draft, skipped)
+
+
+class StatusColumnType(IntEnum):
+    """The ways in which a column can state a status, most explicit first."""
+
+    STATE = 0
+    FLAG = 1  # 是否注销
+    NEGATED_FLAG = 2  # 是否在世
+    DAY = 3  # 注销日期
+    DETAIL = 4  # 注销原因
+    NAME = 5
+    REMARK = 6
+
+
+class StatusColumn(NamedTuple):
+    """A column that may state a status; `ending` is the status that its heading names."""
+
+    position: int
+    sort: StatusColumnType
+    ending: EndedStatus | None = None
+
+
+@dataclass
+class StatusGroup:
+    """The import rows with the same status word in one column, and the ended status it means, if known."""
+
+    column: StatusColumn
+    word: str
+    ending: EndedStatus | None
+    cells: dict[int, str] = field(default_factory=dict)
+
+
+def _find_status_columns(draft: ImportDraft, words: StatusVocabulary) -> Iterator[StatusColumn]:
+    fields = {index: code for code, index in draft.mapped.items()}
+    for index, head in enumerate(draft.sheet.head):
+        key = normalize_heading(head)
+        if index in fields:
+            if sort := {words.name_field: (StatusColumnType.NAME,), words.state_field: (StatusColumnType.STATE,)}.get(
+                fields[index]
+            ):
+                yield StatusColumn(index, *sort)
+        elif _is_heading_about_something_else(key, words):
+            continue
+        elif _STATE_HEAD.fullmatch(key):
+            yield StatusColumn(index, StatusColumnType.STATE)
+        elif column := _parse_status_heading(index, key, words):
+            yield column
+        elif _REMARK_HEAD.fullmatch(key) or key in _REMARK_HEADS:
+            yield StatusColumn(index, StatusColumnType.REMARK)
+
+
+def _is_heading_about_something_else(key: str, words: StatusVocabulary) -> bool:
+    """Return whether a heading is about something other than the row itself, such as a spouse or a benefit."""
+    about = re.fullmatch(r"(.+?)(?:状态|现状|状况|情况|类别|类型|是否.+)", key)
+    return about is not None and re.search(f"{words.other_heads}|{words.others_before}", about[1]) is not None
+
+
+def _parse_status_heading(index: int, key: str, words: StatusVocabulary) -> StatusColumn | None:
+    """Recognise a column whose heading itself contains the status word, such as 是否注销 or 注销日期."""
+    asked = re.sub(r"^.{0,4}?是否(?:已经?|仍然?|还)?|标[志记识]$", "", key)
+    if ending := words.match_status_word(asked):
+        return StatusColumn(index, StatusColumnType.FLAG, ending)
+    if asked != key and re.fullmatch(words.exists, asked) and words.is_active_status(asked):
+        return StatusColumn(index, StatusColumnType.NEGATED_FLAG, words.endings[0])
+    found = re.fullmatch(r"(?:实际)?(.+?)的?(?:(日期|日子|时间|年月|年份)|原因|方式|地点?)", key)
+    if found and key not in get_known_headings() and (ending := words.match_status_word(found[1])):
+        return StatusColumn(index, StatusColumnType.DAY if found[2] else StatusColumnType.DETAIL, ending)
+    return None
+
+
+def _read_status_word(
+    words: StatusVocabulary, column: StatusColumn, text: str
+) -> tuple[str, EndedStatus | None] | None:
+    """Return a cell's status word to ask the user about, and its meaning if known; None for a harmless cell."""
+    key = build_name_key(text)
+    if not key or text.lower() in EMPTY_WORDS:
+        return None
+    if column.sort in {StatusColumnType.NAME, StatusColumnType.REMARK}:
+        return words.search_remark(
+            "，".join(BRACKETED_TEXT.findall(text)) if column.sort is StatusColumnType.NAME else text
+        )
+    if column.sort is StatusColumnType.NEGATED_FLAG:
+        return (
+            None if key in YES or words.is_active_status(key) else ("否", column.ending) if key in NO else (key, None)
+        )
+    if column.sort is not StatusColumnType.STATE:
+        if key in NO or words.is_active_status(key):
+            return None
+        said_so = (
+            column.sort is not StatusColumnType.FLAG
+            or key in YES
+            or words.search_remark(text)
+            or re.match(r"是|(?:19|20)\d\d", key)
+        )
+        return ("是", column.ending) if said_so else (key, None)
+    return _read_status_column_cell(words, text)
+
+
+def _read_status_column_cell(words: StatusVocabulary, text: str) -> tuple[str, EndedStatus | None] | None:
+    key = build_name_key(text)
+    found = None if words.is_active_status(key) else words.search_remark(text)
+    if found is None:
+        return None if words.is_active_status(build_name_key(BRACKETED_TEXT.sub("", text))) else (key, None)
+    return (key, found[1]) if len(key) <= LONGEST_WORD and key.isalpha() else found
+
+
+def _group_rows_by_status(
+    draft: ImportDraft, words: StatusVocabulary, columns: Sequence[StatusColumn]
+) -> Iterator[StatusGroup]:
+    """Yield the rows to ask about, by word; a row that one column marks as ended is skipped in later ones."""
+    ended: set[int] = set()
+    for column in columns:
+        read = cache(partial(_read_status_word, words, column))
+        cells: dict[tuple[str, EndedStatus | None], dict[int, str]] = defaultdict(dict)
+        for line in draft.sheet.lines:
+            text = line.cells[column.position].text
+            if text and line.number not in ended and (found := read(text)):
+                cells[found][line.number] = text
+        groups = [StatusGroup(column, word, ending, rows) for (word, ending), rows in cells.items()]
+        ended.update(line for group in groups if group.ending for line in group.cells)
+        yield from _merge_rare_status_words([group for group in groups if group.ending])
+        yield from _merge_rare_status_words([group for group in groups if not group.ending])
+
+
+def _merge_rare_status_words(groups: list[StatusGroup]) -> Iterator[StatusGroup]:
+    """Merge the rarer words of a free-text status column by status, to keep the questions few."""
+    if len(groups) <= MOST_UNKNOWN + 1 or (groups[0].column.sort is not StatusColumnType.STATE and groups[0].ending):
+        yield from groups
+        return
+    by_size = sorted(groups, key=lambda group: -len(group.cells))
+    yield from by_size[:MOST_UNKNOWN]
+    rare: dict[EndedStatus | None, list[StatusGroup]] = defaultdict(list)
+    for group in by_size[MOST_UNKNOWN:]:
+        rare[group.ending].append(group)
+    for ending, some in rare.items():
+        # Named by all its words, so that the answer is not remembered for other ones.
+        name = hashlib.sha256("\0".join(sorted(group.word for group in some)).encode()).hexdigest()[:8]
+        cells = dict(sorted(cell for group in some for cell in group.cells.items()))
+        yield StatusGroup(some[0].column, name, ending, cells) if some[1:] else some[0]
+
+
+def format_line_numbers(lines: Sequence[int]) -> str:
+    """Format line numbers for a message: the first few, and the total if there are more."""
+    first = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
+    return _("%(lines)s 等 %(count)s 行") % {"lines": first, "count": len(lines)} if lines[MAX_EXAMPLES:] else first
+
+
+def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
+    head, ending = draft.sheet.head[group.column.position], group.ending
+    texts = list(dict.fromkeys(collapse_whitespace(text)[:MAX_QUOTE_LENGTH] for text in group.cells.values()))
+    quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
+        "…" if texts[MAX_EXAMPLES:] else ""
+    )
+    facts = {"column": head, "words": quoted, "lines": format_line_numbers(list(group.cells))}
+    if ending is None:
+        text = _("“%(column)s”写着%(words)s（%(lines)s），看不出是什么意思。这些行怎么办？")
+        default = BACK if draft.mapped.get(words.state_field) == group.column.position else ""
+    else:
+        text = _("“%(column)s”写着%(words)s（%(lines)s）。这些行怎么办？")
+        default = ending.default if group.column.sort is StatusColumnType.STATE else ending.default_elsewhere
+    labels = {one.code: str(one.label) for one in words.endings if one.label}
+    choices = {code: label for code, label in labels.items() if ending is None or code == ending.code}
+    choices |= {SKIP: _("不导入"), KEEP: _("不管这个词，照常导入")}
+    choices |= {BACK: _("先退回来，核对了再导入")} if default == BACK else {}
+    return ImportQuestion(
+        f"state:{head}:{group.word[: MAX_QUOTE_LENGTH * 2]}", text % facts, tuple(choices.items()), default=default
+    )
+
+
+def _apply_status_answer(
+    draft: ImportDraft, words: StatusVocabulary, group: StatusGroup, answer: str, line: int
+) -> None:
+    column, text = group.column, group.cells[line]
+    if draft.mapped.get(words.state_field) == column.position and answer in {KEEP, BACK, ""}:
+        draft.set_text(line, words.state_field, "")
+    if answer == BACK:
+        said = _("这一行写着“%(text)s”。请核对“%(column)s”，再上传时选这样的行怎么办。")
+        shown = next((aside for aside in BRACKETED_TEXT.findall(text) if group.word in aside), "")
+        facts = {
+            "text": (shown if column.sort is StatusColumnType.NAME else text)[:MAX_QUOTE_LENGTH],
+            "column": draft.sheet.head[column.position],
+        }
+        draft.reject_row(line, words.state_field or words.name_field, said % facts)
+    elif answer not in {KEEP, SKIP, ""}:
+        draft.set_text(line, ENDED, answer)
+        draft.set_text(line, ENDED_WORDS, text)
+        if words.state_field:
+            draft.set_text(line, words.state_field, answer)
+        if column.sort is StatusColumnType.NAME:
+            name = BRACKETED_TEXT.sub(lambda aside: "" if group.word in aside[0] else aside[0], text)
+            draft.set_text(line, words.name_field, name.strip())
+
+
+def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:
+    """Drop the rows that the user chose not to import, and add a note saying so."""
+    if lines:
+        draft.skip_rows(lines)
+        draft.add_note(_("照您的回答没有导入：%(lines)s。") % {"lines": format_line_numbers(sorted(lines))})

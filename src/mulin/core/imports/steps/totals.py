@@ -1,0 +1,160 @@
+"""Comparison of a sheet's total rows with its data; a mismatch stops the import until the user confirms."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from itertools import accumulate
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.quantities import Measure, format_measurement_unit_key, list_quantity_columns
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import SheetRow
+from mulin.core.spreadsheet.data_rows import is_labelled_total
+
+KEY = "total:"
+MAX_DIFFERENCES_SHOWN = 3
+_ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")
+
+
+def separate_total_rows(draft: ImportDraft) -> None:
+    """Treat every row labelled as a total (合计) as one, whatever else it holds; no asset or shop has that name."""
+    more = {line.number: line for line in draft.sheet.lines if is_labelled_total(line)}
+    if more:
+        lines = tuple(line for line in draft.sheet.lines if line.number not in more)
+        totals = tuple(sorted([*draft.sheet.totals, *more.values()], key=lambda line: line.number))
+        draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
+        named = _("、").join(_("第 %(line)s 行") % {"line": number} for number in list(more)[:10])
+        draft.add_note(_("合计没有当作名单里的一条：%(lines)s。") % {"lines": named})
+
+
+class CandidateSums:
+    """The sums that a total row may stand for: the whole list, or the rows up to or from another total."""
+
+    def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
+        numbers, running = list(values), [0, *accumulate(values.values())]
+        self.whole, self._slack = running[-1], slack
+        self._above = {total.number: running[bisect_left(numbers, total.number)] for total in totals}
+        self._marks = [0, *self._above.values(), self.whole]
+        self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
+
+    def matches_total(self, total: SheetRow, written: int) -> bool:
+        """Return whether a written total equals one of the candidate sums."""
+        here = self._above[total.number]
+        if not written:
+            return not self._part[total.number]
+        return (
+            abs(written - self.whole) <= self._slack
+            or self._is_section_boundary(here - written)
+            or self._is_section_boundary(here + written)
+        )
+
+    def get_expected_total(self, total: SheetRow) -> int:
+        """Return the sum to quote against a total row: its section's for a subtotal, else the whole list's."""
+        return self._part[total.number] if any("小计" in cell.text for cell in total.cells) else self.whole
+
+    def _is_section_boundary(self, value: int) -> bool:
+        at = bisect_left(self._marks, value - self._slack)
+        return at < len(self._marks) and self._marks[at] <= value + self._slack
+
+
+def ask_about_wrong_totals(draft: ImportDraft) -> None:
+    """Ask the user to confirm each total that is not the sum of its rows."""
+    if not draft.sheet.totals:
+        return
+    for code, column, measure in list_quantity_columns(draft):
+        head = draft.sheet.head[column]
+        unit = draft.asked.get(f"unit:{head}")
+        if unit is None or unit.answer:
+            _ask_to_confirm_mismatched_totals(draft, head, list(_compare_column_totals(draft, code, measure)))
+    _ask_to_confirm_mismatched_totals(draft, "rows", list(_compare_row_counts(draft)))
+
+
+def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences: Sequence[str]) -> None:
+    if differences:
+        text = "".join(differences[:MAX_DIFFERENCES_SHOWN]) + ("…" if differences[MAX_DIFFERENCES_SHOWN:] else "")
+        advice = _("可能有一行写错了、漏了或者被隐藏了。要改，请改好文件再上传。")
+        choices = (("rows", _("核对过了，照各行写的存")),)
+        draft.ask_question(ImportQuestion(f"{KEY}{name}", text, choices, evidence=advice, remember=False))
+
+
+def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> Iterator[str]:
+    """Yield a message for each total of a column that differs from the sum of its rows."""
+    column, values, rounded, unread = draft.mapped[code], dict[int, int](), 0, 0
+    groups = set()
+    for line in draft.all_lines:
+        text, cell = draft.get_row_text(line, code), line.cells[column]
+        if cell.group and cell.group in groups:
+            continue
+        groups.add(cell.group)
+        if not text and cell.text[:1].isdecimal():  # a column of areas and numbers of things
+            return
+        try:
+            quantity = measure.read(
+                text or ("1" if code == "count" else "0"), draft.get_row_text(line, format_measurement_unit_key(code))
+            )
+        except Refusal:
+            unread += bool(text)
+            continue
+        values[line.number], rounded = quantity.hundredths, rounded + quantity.rounded
+    if unread and not values:  # each of these rows goes back with its reason
+        return
+    sums = CandidateSums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
+    for total in draft.sheet.totals:
+        readings = _parse_possible_total_values(draft, total, code, measure)
+        if readings and not any(sums.matches_total(total, written) for written in readings):
+            written, added = readings[0], sums.get_expected_total(total)
+            said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
+            figures = {"written": written, "added": added, "gap": abs(written - added)}
+            said %= {"line": total.number, "column": draft.sheet.head[column]} | {
+                name: measure.show(value) for name, value in figures.items()
+            }
+            yield said + (_("有 %(n)s 格没看懂，没有算。") % {"n": unread} if unread else "")
+
+
+def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
+    """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
+    column, found = draft.mapped[code], []
+    text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
+    label = next(cell.text for cell in total.cells if cell.text)
+    unit = draft.get_row_text(total, format_measurement_unit_key(code))
+    units = [unit, *(one for one in measure.units if one in label)] if unit else measure.units or [""]
+    for one in units if text else ():
+        with suppress(Refusal):
+            found.append(measure.read(text, one).hundredths)
+    return found
+
+
+def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
+    """Yield a message for each count such as 共 35 人 that matches neither the row count nor a column's sum."""
+    lines, totals = draft.all_lines, draft.sheet.totals
+    counts = {
+        total.number: [int(count) for cell in total.cells for count in _ROWS_COUNTED.findall(cell.text)]
+        for total in totals
+    }
+    if not any(counts.values()):
+        return
+    rows = CandidateSums({line.number: 1 for line in lines}, totals)
+    every = [rows]
+    for column in range(len(draft.sheet.head)):
+        cells = [(line.number, line.cells[column]) for line in lines]
+        figures = ((number, cell.text.rstrip("人名条家项份处")) for number, cell in cells if cell.group in {0, number})
+        every.append(CandidateSums({n: int(text) for n, text in figures if text.isdecimal() and len(text) < 7}, totals))
+        every.append(
+            CandidateSums({number: 1 for number, cell in cells if cell.text and cell.group in {0, number}}, totals)
+        )
+    for total in totals:
+        if counts[total.number] and not any(
+            sums.matches_total(total, n) for n in counts[total.number] for sums in every
+        ):
+            said = _("第 %(line)s 行的合计写着 %(written)s，名单里是 %(added)s 行。")
+            yield said % {
+                "line": total.number,
+                "written": counts[total.number][0],
+                "added": rows.get_expected_total(total),
+            }

@@ -1,0 +1,1 @@
+"""The imports that describe the sub-district itself: places, units and accounts."""

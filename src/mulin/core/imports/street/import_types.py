@@ -1,0 +1,91 @@
+"""The import types of places, units and accounts."""
+
+from __future__ import annotations
+
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core.access.capabilities import ROLES
+from mulin.core.groups.models import GroupKind
+from mulin.core.imports import registry
+from mulin.core.imports.hints import format_choices_hint, format_enum_hint
+from mulin.core.imports.registry import Hints, ImportType
+from mulin.core.imports.street import columns
+from mulin.core.imports.street.logins import LoginsImport, get_role_labels
+from mulin.core.imports.street.places import PlacesImport
+from mulin.core.imports.street.undo import register_undo_handlers
+from mulin.core.imports.street.units import UnitsImport
+from mulin.core.places.models import Kind as PlaceKind
+
+
+def _build_place_import_column_hints() -> Hints:
+    return {
+        "kind": format_enum_hint(PlaceKind),
+        "code": _("社区和村用 2 到 8 个大写字母，比如 GH；楼栋和户用号码"),
+        "parent": _("上一级的代号，比如 GH 或 GH/3；社区和村不用写"),
+    }
+
+
+def _build_unit_import_column_hints() -> Hints:
+    return {
+        "kind": format_enum_hint(GroupKind),
+        "community": _("社区或村的名称、代号；街道一级的不用写"),
+        "answers": _("是或否"),
+    }
+
+
+def _build_login_import_column_hints() -> Hints:
+    return {
+        "role": format_choices_hint(get_role_labels().values(), several=True),
+        "community": _("社区或村的名称、代号；街道一级的不用写"),
+        "username": _("空着就用姓名"),
+        "group": _("只有单位人员要写"),
+    }
+
+
+PLACES = ImportType(
+    "places",
+    gettext_lazy("地方名单"),
+    "places.edit",
+    columns.PLACES,
+    PlacesImport,
+    columns.PLACE_STATUSES,
+    rank=10,
+    points=True,
+    has_total_rows=True,
+    hints=_build_place_import_column_hints,
+    note=gettext_lazy("小区、楼栋和门牌也可以不单独导入：导入居民名单时会照住址一起建好。"),
+    template_page="imports:form",
+)
+UNITS = ImportType(
+    "units",
+    gettext_lazy("单位名单"),
+    "places.edit",
+    columns.UNITS,
+    UnitsImport,
+    columns.UNIT_STATUSES,
+    rank=30,
+    has_total_rows=True,
+    hints=_build_unit_import_column_hints,
+    template_page="imports:form",
+)
+LOGINS = ImportType(
+    "logins",
+    gettext_lazy("登录名单"),
+    "access.manage",
+    columns.LOGINS,
+    LoginsImport,
+    columns.LOGIN_STATUSES,
+    rank=40,
+    hints=_build_login_import_column_hints,
+    value_labels=lambda: {"role": {code: role.name for code, role in ROLES.items()}},
+    note=gettext_lazy("一行一位，各社区的可以写在一张表里。存好以后印初始密码。"),
+    undo_note=gettext_lazy("这份名单给的角色全部收回；还没有设过密码的账号停用，条子作废。"),
+    template_page="imports:form",
+)
+
+
+def register_imports() -> None:
+    """Register the import types and how to undo them."""
+    registry.register(PLACES, UNITS, LOGINS)
+    register_undo_handlers()

@@ -1,0 +1,264 @@
+"""The import of accounts: staff with their roles, and members of units; it never contains passwords."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cache
+
+from django.conf import settings
+from django.utils import translation
+from django.utils.translation import gettext as _
+
+from mulin.core.access import actions
+from mulin.core.access.actions.logins import clean_username
+from mulin.core.access.capabilities import ROLES
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.table import get_role_name
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.steps.states import ENDED
+from mulin.core.imports.street.columns import LOGINS
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.records.days import to_local_date
+from mulin.core.records.writing import write_to_register
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+UNIT = "unit"  # stands in the column of roles, and is none
+COMMUNITY_ROLES = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
+OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
+_ROLE_SYNONYMS = {
+    "worker": ("社区工作者", "专职社工", "网格员", "副书记", "副主任", "委员"),
+    "secretary": (
+        "书记",
+        "支书",
+        "村支书",
+        "村书记",
+        "支部书记",
+        "党支部书记",
+        "党总支书记",
+        "社区党委书记",
+        "党委书记",
+    ),
+    "office": ("街道办事处",),
+    "steward": ("系统管理员",),
+}
+_DIRECTOR = frozenset(
+    {"主任", "居委会主任", "村委会主任", "村主任"}
+)  # most secretaries are this too; alone it is unclear
+_STREET = frozenset({"街道", "全街道", "街道办", "街道办事处"})
+
+
+def get_role_labels() -> dict[str, str]:
+    """Return the labels allowed in the role column, by role code."""
+    return {**{code: get_role_name(code) for code in ROLES}, UNIT: str(Login.Kind.UNIT.label)}
+
+
+@cache
+def _build_role_lookup() -> dict[str, str]:
+    words = {word: code for code, some in _ROLE_SYNONYMS.items() for word in some}
+    for language, _name in settings.LANGUAGES:
+        with translation.override(language):
+            words |= {build_name_key(word): code for code, name in get_role_labels().items() for word in (code, name)}
+    return words
+
+
+def is_role_name(text: str) -> bool:
+    """Return whether a text consists only of role names or job titles."""
+    return all(build_name_key(word) in _build_role_lookup().keys() | _DIRECTOR for word in re.split("[/+兼]", text))
+
+
+def _parse_roles(text: str) -> list[str]:
+    words = [word.strip() for word in re.split(r"[、，,；;/／+兼\n]", text) if word.strip()]
+    codes = {word: _build_role_lookup().get(build_name_key(word), "") for word in words}
+    if "secretary" in codes.values():
+        codes = {word: code for word, code in codes.items() if build_name_key(word) not in _DIRECTOR}
+    found = list(codes.values())
+    if not found or not all(found):
+        unknown = [_("看不懂“%(word)s”。") % {"word": word} for word, code in codes.items() if not code]
+        allowed = _("角色只能写：%(roles)s。") % {"roles": _("、").join(get_role_labels().values())}
+        raise Wrong("role", " ".join([*unknown, allowed]))
+    if UNIT in found and len(set(found)) > 1:
+        raise Wrong("role", _("只有工作人员的登录可以担任角色。"))
+    return list(dict.fromkeys(found))
+
+
+@dataclass
+class _Account:
+    """An account in the list or the database; `roles` are all it will hold, each with its place's path."""
+
+    name: str
+    username: str
+    home: Place | Group | None
+    roles: set[tuple[str, str]]
+    login: Login | None = None
+
+
+class LoginsImport:
+    """The importer of accounts; it never revokes a role, and disables an account only when the user says so."""
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now, self._community = by, now, community
+        self._atlas = PlaceIndex(doors=False)
+        self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
+        self._people: dict[str, _Account] = {}
+        self._wanted: list[tuple[_Account, list[str], Place | Group]] = []
+        self._closing: dict[int, Login] = {}
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row, and add a note about roles that cover the whole sub-district."""
+        logins = Login.objects.exclude(kind=Login.Kind.RESIDENT).select_related("place", "group")
+        self._people = {
+            one.username: _Account(one.display_name, one.username, one.group or one.place, set(), one) for one in logins
+        }
+        held = RoleGrant.objects.current(to_local_date(self._now))
+        for username, role, path in held.values_list("login__username", "role", "place__path"):
+            if username in self._people:
+                self._people[username].roles.add((role, path))
+        self._wanted, self._closing = [], {}
+        plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
+        wide = Counter(
+            get_role_name(role)
+            for _who, roles, at in self._wanted
+            for role in roles
+            if isinstance(at, Place) and at.kind == Kind.STREET
+        )
+        if wide:
+            told = _("、").join(f"{name} {count}" for name, count in wide.items())
+            plan.notes.append(_("这些角色管全街道，请再看一眼：%(roles)s。") % {"roles": told})
+        return plan
+
+    def _plan_account_row(self, row: ImportRow) -> str:
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), 120)
+        roles: list[str] = row.parse_field("role", [], _parse_roles, row.text("role"))
+        typed = row.parse_field("username", "", clean_username, row.text("username")) if row.text("username") else ""
+        at = row.parse_field(
+            "community", None, self._resolve_unit if UNIT in roles else self._resolve_workplace, row, roles
+        )
+        if row.faults or at is None:
+            return ""
+        who = self._find_existing_account(name, typed, at, ended=bool(row.text(ENDED)))
+        # The user needs the permission both at the new workplace and at the account's current one.
+        paths = [_get_place_path(at), *([_get_place_path(who.home)] if who and who.home else [])]
+        if self._by.ref != SYSTEM.ref and not all(self._by.can("access.manage", path) for path in paths):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": at.title})
+        if row.text(ENDED):
+            return self._plan_account_disabling(row, who)
+        outcome = "changed" if who and who.login else "new"
+        adding = [role for role in roles if role != UNIT and not (who and (role, _get_place_path(at)) in who.roles)]
+        if who is not None and not adding:
+            return "same"
+        who = who or _Account(name, typed or _derive_username(name), at, set())
+        if self._people.setdefault(who.username, who) is not who:
+            raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
+        who.roles |= {(role, _get_place_path(at)) for role in adding}
+        self._wanted.append((who, adding, at))
+        given = _("、").join(get_role_labels()[role] for role in adding or roles)
+        row.note_change(name, _("角色"), "", _("%(role)s（%(place)s）") % {"role": given, "place": at.title})
+        return outcome
+
+    def _plan_account_disabling(self, row: ImportRow, who: _Account | None) -> str:
+        """Queue an account for disabling; refuse administrators and accounts outside the user's scope."""
+        if who is None or who.login is None or not who.login.is_active or who.login.pk in self._closing:
+            return "same"
+        manages_all = self._by.ref == SYSTEM.ref or all(
+            self._by.can("access.manage", path) for _role, path in who.roles
+        )
+        if not manages_all or any(role == "steward" for role, _path in who.roles):
+            raise Wrong("name", _("这个登录不能用名单停用，请到它的页面上办。"))
+        row.note_change(who.name, _("登录名"), who.username, _("停用了"))
+        self._closing[who.login.pk] = who.login
+        return "changed"
+
+    def _find_existing_account(self, name: str, typed: str, at: Place | Group, *, ended: bool) -> _Account | None:
+        """Find an account by username, or else by name and workplace, so that namesakes are never confused."""
+        if typed:
+            who = self._people.get(typed)
+            other_kind = who and (isinstance(at, Group) or isinstance(who.home, Group)) and who.home != at
+            if who and (build_name_key(who.name) != build_name_key(name) or other_kind):
+                raise Wrong("username", _("登录名“%(name)s”已经有人用了，请换一个。") % {"name": typed})
+        else:
+            there = [
+                one
+                for one in self._people.values()
+                if one.home == at and build_name_key(one.name) == build_name_key(name)
+            ]
+            there = [one for one in there if one.login is None or one.login.is_active]
+            if len(there) > 1:
+                raise Wrong("username", _("已经有一位%(name)s了，请写一个登录名来分开。") % {"name": name})
+            who = there[0] if there else None
+        if who and who.login and not who.login.is_active and not ended:
+            raise Wrong("username", _("这个登录已经停用了。"))
+        return who
+
+    def _find_groups_by_name(self, text: str) -> list[Group]:
+        key = build_name_key(text)
+        return [
+            one
+            for one in self._groups
+            if key and key in {one.name_key, build_name_key(one.key), build_name_key(one.name_en)}
+        ]
+
+    def _resolve_workplace(self, row: ImportRow, roles: list[str]) -> Place:
+        """Resolve a row's community or sub-district, which may be named by its committee or in the unit column."""
+        text = row.text("community") or row.text("group")
+        streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
+        if not text and self._community and not {"office", "steward"} & set(roles):
+            return self._community
+        if len(streets) == 1 and (build_name_key(text) in _STREET or not (text or COMMUNITY_ROLES & set(roles))):
+            return streets[0]
+        if not text:
+            raise Wrong("community", _("请写在哪个社区。"))
+        bodies = {one.place for one in self._find_groups_by_name(text) if one.kind in OWN_BODIES}
+        found = self._atlas.find_place_by_name(text, (Kind.STREET, *COMMUNITIES)) or (
+            bodies.pop() if len(bodies) == 1 else None
+        )
+        return found or self._atlas.get_community(text, "community")
+
+    def _resolve_unit(self, row: ImportRow, _roles: list[str]) -> Group:
+        found = [one for one in self._find_groups_by_name(row.text("group") or row.text("community")) if one.answers]
+        if len(found) > 1 and row.text("group") and row.text("community"):
+            here = self._atlas.get_community(row.text("community"), "community")
+            found = [one for one in found if one.place_path.startswith(here.path)]
+        if len(found) != 1:
+            raise Wrong("group", _("请写一家登记过、承接事项的单位；几家同名的，再写上在哪个社区。"))
+        return found[0]
+
+    def write(self, journal: ImportJournal) -> None:
+        """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
+        by, now, grants = self._by, self._now, []
+        with write_to_register(by=by, now=now):
+            journal.track_changes(Login, self._closing)
+            for login in self._closing.values():
+                actions.disable_login(login, by=by, now=now)
+            for who, roles, at in self._wanted:
+                if who.login is None:
+                    who.login = self._create_account(who, at)
+                    journal.track_created([who.login])
+                if isinstance(at, Place):
+                    grants += [actions.grant_role(who.login, role=role, place=at, by=by, now=now) for role in roles]
+        journal.track_created(grants)
+
+    def _create_account(self, who: _Account, at: Place | Group) -> Login:
+        name, by, now = who.name, self._by, self._now
+        if isinstance(at, Group):
+            return actions.create_unit_login(username=who.username, display_name=name, group=at, by=by, now=now)
+        return actions.create_staff_login(username=who.username, display_name=name, place=at, by=by, now=now)
+
+
+def _get_place_path(at: Place | Group) -> str:
+    return at.path if isinstance(at, Place) else at.place_path
+
+
+def _derive_username(name: str) -> str:
+    """Derive a username from a person's name, dropping punctuation such as the dot in 阿依古丽·买买提."""
+    return clean_username(re.sub(r"[^\w.\-]", "", name))

@@ -1,0 +1,198 @@
+"""The import of places: sub-districts, communities, estates, buildings and doors."""
+
+from __future__ import annotations
+
+import re
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.imports.coordinates import parse_coordinates
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.row_numbers import find_row_numbers
+from mulin.core.imports.street.columns import PLACES
+from mulin.core.parsing import normalize_input, phones
+from mulin.core.places.actions import (
+    LONGEST_NAME,
+    LONGEST_PATH,
+    clean_place_code,
+    clean_place_name,
+    rename_place,
+    set_place_location,
+    validate_place_level,
+)
+from mulin.core.places.bulk import bulk_create_places
+from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.door_names import derive_door_name
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+_KINDS = {build_name_key(text): kind for kind in Kind for text in (kind.value, str(kind.label))} | {
+    build_name_key(text): kind
+    for text, kind in {
+        "行政村": Kind.VILLAGE, "居委会": Kind.COMMUNITY, "自然村落": Kind.HAMLET, "楼": Kind.BUILDING,
+        "楼房": Kind.BUILDING, "幢": Kind.BUILDING, "栋": Kind.BUILDING, "组": Kind.BUILDING, "门牌": Kind.DOOR,
+        "房号": Kind.DOOR, "室": Kind.DOOR,
+    }.items()
+}  # fmt: skip
+
+
+def _parse_place_kind(text: str) -> Kind | None:
+    kind = _KINDS.get(build_name_key(text))
+    if kind is None:
+        labels = _("、").join(str(one.label) for one in Kind)
+        raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
+    return kind
+
+
+def _is_place_code_match_accidental(known: Place, name: str) -> bool:
+    """Return whether a row shares a known place's code only because two lists both number their rows from 1.
+
+    The code of a building or door is its number, so a new name is another place only if it has another number.
+    """
+    old, new = known.name_key, build_name_key(name, LONGEST_NAME)
+    if old == new or not find_row_numbers([known.code]):
+        return False
+    if known.kind not in {Kind.BUILDING, Kind.DOOR}:
+        return old not in new and new not in old
+    numbers = [int(number) for number in re.findall(r"\d{1,9}", new)]
+    return bool(numbers) and int(known.code) not in numbers
+
+
+class PlacesImport:
+    """The importer of places, which updates a stored place with the same path.
+
+    A row's parent may be an earlier row of the same list.
+    """
+
+    def __init__(
+        self,
+        *,
+        by: Viewer,
+        now: datetime,
+        community: Place | None = None,
+        coordinates: str = CoordinateSystem.WGS84,
+    ) -> None:
+        self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
+        self._atlas = PlaceIndex()
+        self._new: list[Place] = []
+        self._changed: list[tuple[Place, Place]] = []
+        self._seen: set[str] = set()
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self._new, self._changed, self._seen = [], [], set()
+        return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
+
+    def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
+        if text:
+            place = self._atlas.by_path.get(text.strip("/").upper() + "/") or self._atlas.find_place_by_name(text)
+            if place is None and "/" in text:
+                roots = [path for path, row in self._atlas.by_path.items() if row.kind == Kind.STREET]
+                tails = (f"{root}{text.strip('/').upper()}/" for root in roots)
+                place = next((self._atlas.by_path[tail] for tail in tails if tail in self._atlas.by_path), None)
+            if place is None:
+                raise Wrong(
+                    "parent", _("没有“%(text)s”这个地方，或者有好几个。可以写成 GH/3 这样。") % {"text": text[:40]}
+                )
+            return place
+        if kind == Kind.STREET:
+            return None
+        if kind in COMMUNITIES:
+            streets = [row for row in self._atlas.by_path.values() if row.kind == Kind.STREET]
+            return streets[0] if len(streets) == 1 else None
+        return self._community
+
+    def _resolve_valid_parent(self, kind: Kind, text: str) -> Place | None:
+        parent = self._find_parent_place(kind, text)
+        validate_place_level(parent.kind if parent else None, kind)
+        return parent
+
+    def _plan_place_row_import(self, row: ImportRow) -> str:
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
+        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
+        lon, lat = point or (None, None)
+        kind, code, parent = row.parse_field("kind", None, _parse_place_kind, row.text("kind")), "", None
+        if kind is not None:
+            code = row.parse_field("code", "", clean_place_code, kind, row.text("code"))
+            parent = row.parse_field(
+                "parent", None, self._resolve_valid_parent, kind, normalize_input(row.text("parent"))
+            )
+        if row.faults or kind is None:
+            return ""
+        above = parent.path if parent else ""
+        path = f"{above}{code}/"
+        self._validate_place_path(kind, code, above, path)
+        before = self._atlas.by_path.get(path)
+        if before is not None and _is_place_code_match_accidental(before, name):
+            said = _("代号 %(code)s 是%(name)s的。改了名，请到“地方”里改；是另一处，请换一个代号。")
+            raise Wrong("code", said % {"code": code, "name": before.title})
+        phone = row.parse_field(
+            "phone", "", phones.clean_phone_number, row.text("phone"), [before.phone] if before else []
+        )
+        if row.faults:
+            return ""
+        if parent and kind == Kind.DOOR and not (before and before.name == name):
+            name = derive_door_name(name, code, parent.name, parent.code)
+        place = Place(
+            kind=kind,
+            code=code,
+            path=path,
+            name=name,
+            name_key=build_name_key(name, LONGEST_NAME),
+            name_en=collapse_whitespace(row.text("name_en"))[:120] or (before.name_en if before else ""),
+            phone=phone or (before.phone if before else ""),
+            lat_e7=lat if lat is not None else before.lat_e7 if before else None,
+            lon_e7=lon if lon is not None else before.lon_e7 if before else None,
+        )
+        return self._queue_place(place, before)
+
+    def _validate_place_path(self, kind: Kind, code: str, above: str, path: str) -> None:
+        if len(path) > LONGEST_PATH:
+            raise Wrong("parent", _("这个地方的层级太深了。"))
+        if path in self._seen:
+            raise Wrong("code", _("和前面一行重复了。"))
+        before = self._atlas.by_path.get(path)
+        if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", path if before else above or path):
+            raise Wrong("parent", _("这里不归您登记。"))
+        if before is not None and before.kind != kind:
+            kinds = {"code": code, "kind": before.get_kind_display()}
+            raise Wrong("kind", _("代号 %(code)s 已经登记为%(kind)s。") % kinds)
+        if before is None and kind in COMMUNITIES:
+            taken = [row for row in self._atlas.by_path.values() if row.kind in COMMUNITIES and row.code == code]
+            if taken:
+                raise Wrong("code", _("代号 %(code)s 已经有别的社区在用。") % {"code": code})
+
+    def _queue_place(self, row: Place, before: Place | None) -> str:
+        self._seen.add(row.path)
+        if before is None:
+            self._new.append(row)
+            self._atlas.add_place(row)
+            return "new"
+        columns = ("name", "name_en", "phone", "lat_e7", "lon_e7")
+        if all(getattr(row, name) == getattr(before, name) for name in columns):
+            return "same"
+        self._changed.append((before, row))
+        return "changed"
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated places, all or none."""
+        with transaction.atomic():
+            journal.track_changes(Place, [old.pk for old, _new in self._changed])
+            bulk_create_places(rows=self._new, by=self._by, now=self._now)
+            journal.track_created(self._new)
+            for old, new in self._changed:
+                self._update_place(old, new)
+
+    def _update_place(self, old: Place, new: Place) -> None:
+        if (old.name, old.name_en, old.phone) != (new.name, new.name_en, new.phone):
+            rename_place(place=old, name=new.name, name_en=new.name_en, phone=new.phone, by=self._by, now=self._now)
+        if (old.lat_e7, old.lon_e7) != (new.lat_e7, new.lon_e7):
+            set_place_location(place=old, lat_e7=new.lat_e7, lon_e7=new.lon_e7, by=self._by, now=self._now)

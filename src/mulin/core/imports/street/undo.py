@@ -1,0 +1,70 @@
+"""Undoing an import of places, units or accounts."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.access.actions import revoke_role
+from mulin.core.access.actions.logins import discard_unused_login, enable_login
+from mulin.core.gate import Viewer
+from mulin.core.groups.actions import update_group
+from mulin.core.groups.models import Group
+from mulin.core.groups.undoing import delete_unused_groups, reopen_group
+from mulin.core.imports.journal import Values
+from mulin.core.imports.undo import handlers
+from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_row_by_row_undo
+from mulin.core.places.actions import rename_place, set_place_location
+from mulin.core.places.models import Place
+from mulin.core.places.removal import delete_unused_places
+
+
+def _remove_imported_places(rows: Sequence[Place], by: Viewer, now: datetime) -> dict[int, str]:
+    return delete_unused_places(places=rows, by=by, now=now, but=IMPORT_MODELS)
+
+
+def _revert_place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
+    was = {
+        name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape")
+    }
+    rename_place(place=row, name=was["name"], name_en=was["name_en"], phone=was["phone"], by=by, now=now)
+    if {"lat_e7", "lon_e7", "shape"} & old.keys():
+        set_place_location(place=row, lat_e7=was["lat_e7"], lon_e7=was["lon_e7"], shape=was["shape"], by=by, now=now)
+
+
+def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
+    return delete_unused_groups(groups=rows, by=by, now=now)
+
+
+def _revert_group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
+    was = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
+    update_group(group=row, by=by, now=now, **was)
+    if "ended_on" in old:
+        reopen_group(group=row, by=by, now=now)
+
+
+def _revert_account_disabling(row: Any, old: Values, by: Viewer, now: datetime) -> None:
+    """Re-enable an account that an import disabled; its old sessions stay ended."""
+    if old.get("is_active"):
+        enable_login(row, by=by, now=now)
+
+
+def register_undo_handlers() -> None:
+    """Register how imported places, units, accounts and roles are taken back."""
+    discard_logins = build_row_by_row_undo(discard_unused_login)
+    handlers.register("places.Place", UndoHandler(_remove_imported_places, _revert_place))
+    handlers.register("groups.Group", UndoHandler(_remove_imported_groups, _revert_group))
+    handlers.register("access.Login", UndoHandler(discard_logins, _revert_account_disabling, checks_itself=True))
+    handlers.register("access.RoleGrant", UndoHandler(build_row_by_row_undo(revoke_role), checks_itself=True))
+
+    handlers.register_in_use_reason("access.Card", _("已经领了邻里卡"))
+    handlers.register_in_use_reason("access.Login", _("已经有了登录名"))
+    handlers.register_in_use_reason("access.RoleGrant", _("已经有人在这里管事"))
+    handlers.register_in_use_reason("groups.Group", _("那里已经登记了组织"))
+    handlers.register_in_use_reason("groups.Membership", _("已经有成员关系"))
+    handlers.register_in_use_reason("groups.Office", _("已经有人任职"))
+    handlers.register_in_use_reason("places.Facility", _("那里已经登记了设施"))
+    handlers.register_in_use_reason("places.Place", _("下面还登记了别的地方"))

@@ -1,0 +1,244 @@
+"""The import of units: local organisations, committees, property companies and departments."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import (
+    LONGEST_ENGLISH,
+    LONGEST_KEY,
+    LONGEST_NAME,
+    RESPONSIBLE_KINDS,
+    create_group,
+    dissolve_group,
+    update_group,
+)
+from mulin.core.groups.models import Group, GroupKind
+from mulin.core.imports.journal import ImportJournal
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
+from mulin.core.imports.steps.states import ENDED
+from mulin.core.imports.street.columns import UNITS
+from mulin.core.people import phone as phones
+from mulin.core.places.actions import clean_place_name
+from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.fields import Mapped
+
+_KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.value, str(kind.label))} | {
+    build_name_key(text): kind
+    for text, kind in {
+        "居委会": GroupKind.COMMITTEE,
+        "村委会": GroupKind.COMMITTEE,
+        "支部": GroupKind.BRANCH,
+        "志愿队": GroupKind.TEAM,
+        "物业公司": GroupKind.PROPERTY,
+        "单位": GroupKind.UNIT,
+        "企业": GroupKind.UNIT,
+        "公司": GroupKind.UNIT,
+        "科室": GroupKind.BUREAU,
+        "街道办": GroupKind.OFFICE,
+    }.items()
+}
+_YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", "false", "不承接"}
+
+
+@dataclass(frozen=True)
+class _PendingUnit:
+    key: str
+    kind: GroupKind
+    name: str
+    name_en: str
+    place: Place
+    phone: str
+    hours: str
+    answers: bool
+    known: Group | None
+    ended: bool = False
+
+
+class UnitsImport:
+    """The importer of units (organisations).
+
+    A stored unit with the same code (代号), or the same place and name, is updated. A code that is a mere
+    row number identifies a unit only if this is the list that assigned it.
+    """
+
+    def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
+        self._by, self._now, self._community = by, now, community
+        self._atlas = PlaceIndex()
+        groups = list(Group.objects.all())
+        self._by_key = {group.key: group for group in groups}
+        self._phones = {group.phone for group in groups}
+        self._by_name = {(group.place_path, group.name_key): group for group in groups}
+        self._rows: list[_PendingUnit] = []
+        self._ending: list[Group] = []
+        self._seen: set[str] = set()
+
+    def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
+        """Validate every row and return the import plan, with all problems found."""
+        self._rows, self._ending, self._seen = [], [], set()
+        lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
+        names = {
+            collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
+            for line in lines
+        }
+        self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
+        stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
+        self._another_list = compare_names_by_number(names, stored).is_another_list
+        return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
+
+    def _resolve_unit_place(self, text: str) -> Place:
+        if text:
+            found = self._atlas.find_place_by_name(text)
+            if found is None or found.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
+                raise Wrong("community", _("没有“%(text)s”这个社区、小区或街道。") % {"text": text[:40]})
+            place = found
+        elif self._community is not None:
+            place = self._community
+        else:
+            streets = [row for row in self._atlas.by_path.values() if row.kind == PlaceKind.STREET]
+            if len(streets) != 1:
+                raise Wrong("community", _("请写在哪个社区。"))
+            place = streets[0]
+        return place
+
+    def _require_edit_permission(self, place: Place) -> None:
+        """Require permission to edit a place; called only for changes, so an export may list others' units."""
+        if self._by.ref != SYSTEM.ref and not self._by.can("places.edit", place.path):
+            raise Wrong("community", _("%(name)s不归您登记。") % {"name": place.title})
+
+    def _plan_unit_row_import(self, row: ImportRow) -> str:
+        kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
+        name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
+        phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
+        place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
+        key = row.parse_field("key", "", _parse_unit_code, row.text("key"))
+        answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
+        if row.faults or kind is None or place is None:
+            return ""
+        if key in self._row_numbers and not self._is_row_number_unit_code(key, name, phone, place):
+            key = ""
+        known = self._find_existing_unit(key, name, kind, place)
+        key = known.key if known else key or f"{place.code}:{build_name_key(name)}"[:LONGEST_KEY]
+        if key in self._seen or (known is None and key in self._by_key):
+            raise Wrong("name", _("和前面一行重复了。") if key in self._seen else _("代号已经有了，请写另一个代号。"))
+        self._seen.add(key)
+        if answers is None:
+            answers = known.answers if known else kind in RESPONSIBLE_KINDS
+        hours = collapse_whitespace(row.text("hours"))[:80] or (known.hours if known else "")
+        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or (known.name_en if known else "")
+        unit = _PendingUnit(
+            key, kind, name, name_en, place, phone or (known.phone if known else ""), hours, answers, known
+        )
+        if known is None:
+            self._require_edit_permission(place)
+            self._rows.append(replace(unit, ended=bool(row.text(ENDED))))
+            return "new"
+        if row.text(ENDED):
+            return self._plan_unit_dissolution(row, known, place)
+        old = (known.name, known.name_en, known.phone, known.hours, known.answers)
+        if old == (unit.name, unit.name_en, unit.phone, unit.hours, unit.answers):
+            return "same"
+        self._require_edit_permission(place)
+        self._rows.append(unit)
+        return "changed"
+
+    def _plan_unit_dissolution(self, row: ImportRow, known: Group, place: Place) -> str:
+        """Queue a unit's dissolution; refuse one with members or officers, since that could not be undone."""
+        if known.ended_on:
+            return "same"
+        self._require_edit_permission(place)
+        if known.memberships.filter(ends_on=None).exists() or known.offices.filter(ends_on=None).exists():
+            raise Wrong("name", _("%(name)s还有成员或者任职的人。请到“单位”里撤销。") % {"name": known.title})
+        row.note_change(known.title, _("单位"), "", _("撤销了"))
+        self._ending.append(known)
+        return "changed"
+
+    def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
+        """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
+        holder, wanted = self._by_key.get(key), build_name_key(name, LONGEST_NAME)
+        if (place.path, wanted) in self._by_name or self._another_list:
+            return False
+        if holder is None:
+            return True
+        if holder.name_key in self._listed_names:  # the rows were numbered anew
+            return False
+        if holder.name_key == wanted or (phone and phone == holder.phone):
+            return True
+        said = _("代号 %(key)s 是%(name)s的。改了名，请到“单位”里改；是另一家，请把代号空着。")
+        raise Wrong("key", said % {"key": key, "name": holder.title})
+
+    def _find_existing_unit(self, key: str, name: str, kind: GroupKind, place: Place) -> Group | None:
+        known = self._by_key.get(key) if key else self._by_name.get((place.path, build_name_key(name, LONGEST_NAME)))
+        if known is not None and (known.kind != kind or known.place_path != place.path):
+            where = {"where": known.place_path, "name": known.title}
+            raise Wrong("key", _("这个代号已经是%(where)s的%(name)s。") % where)
+        return known
+
+    def write(self, journal: ImportJournal) -> None:
+        """Save the validated units, all or none."""
+        with transaction.atomic():
+            journal.track_changes(
+                Group, [group.pk for group in (*self._ending, *(row.known for row in self._rows)) if group]
+            )
+            for group in self._ending:
+                dissolve_group(group=group, by=self._by, now=self._now)
+            for row in self._rows:
+                if row.known is not None:
+                    update_group(
+                        group=row.known,
+                        name=row.name,
+                        name_en=row.name_en,
+                        phone=row.phone,
+                        hours=row.hours,
+                        answers=row.answers,
+                        by=self._by,
+                        now=self._now,
+                    )
+                else:
+                    made = create_group(
+                        key=row.key,
+                        kind=row.kind,
+                        name=row.name,
+                        name_en=row.name_en,
+                        place=row.place,
+                        phone=row.phone,
+                        hours=row.hours,
+                        answers=row.answers,
+                        by=self._by,
+                        now=self._now,
+                    )
+                    journal.track_created(
+                        [dissolve_group(group=made, by=self._by, now=self._now) if row.ended else made]
+                    )
+
+
+def _parse_unit_kind(text: str) -> GroupKind | None:
+    kind = _KINDS.get(build_name_key(text))
+    if kind is None:
+        labels = _("、").join(str(one.label) for one in GroupKind)
+        raise Wrong("kind", _("类别只能写：%(kinds)s。") % {"kinds": labels})
+    return kind
+
+
+def _parse_unit_code(text: str) -> str:
+    kept = collapse_whitespace(text)
+    if len(kept) > LONGEST_KEY:
+        raise Wrong("key", _("代号最多 %(most)s 个字。") % {"most": LONGEST_KEY})
+    return kept
+
+
+def _parse_handles_matters_flag(text: str) -> bool | None:
+    said = build_name_key(text)
+    if said and said not in _YES | _NO:
+        raise Wrong("answers", _("承接事项请写“是”或“否”。"))
+    return said in _YES if said else None

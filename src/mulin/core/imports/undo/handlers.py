@@ -1,0 +1,80 @@
+"""The registration point for undoing an import: how the rows of each model are removed or restored."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core.gate import Viewer
+from mulin.core.imports.journal import Values
+from mulin.core.refusals import Refusal
+from mulin.core.registry import Registry
+
+_MODEL_LABEL = re.compile(r"\w+\.\w+")
+IMPORT_MODELS = ("imports.Changed", "imports.Import")  # that a list named somebody or a place is no use of them
+
+
+def _reject_unsupported_revert(*_what: object) -> None:
+    """Raise for models that imports never change, such as reports, contracts, stakes and roles."""
+    raise NotImplementedError
+
+
+@dataclass(frozen=True)
+class UndoHandler:
+    """The pair of functions that undo an import for one model.
+
+    `remove` returns the rows that must stay, by key, each with what uses it: a model label or a message.
+    `restore` writes old values back to one row, or refuses with a message.
+    With `checks_itself`, `remove` also gets rows that were changed since the import, and decides about them.
+    """
+
+    remove: Callable[[Sequence[Any], Viewer, datetime], dict[int, str]]
+    restore: Callable[[Any, Values, Viewer, datetime], None] = _reject_unsupported_revert
+    checks_itself: bool = False
+
+
+_handlers: Registry[str, UndoHandler] = Registry()
+_in_use_reasons: Registry[str, str | Promise] = Registry()
+
+
+def register(model: str, handler: UndoHandler) -> None:
+    """Register how the imported rows of a model are taken back; `model` is its label."""
+    _handlers.add(model, handler)
+
+
+def register_in_use_reason(model: str, reason: str | Promise) -> None:
+    """Register what to tell the user when an imported row stays because a row of this model refers to it."""
+    _in_use_reasons.add(model, reason)
+
+
+def get_undo_handler(model: str) -> UndoHandler:
+    """Return the handler of a model by its label."""
+    return _handlers[model]
+
+
+def describe_row_in_use(user: str) -> str:
+    """Return why a row stays; `user` is the label of a model that refers to it, or already a message."""
+    if _MODEL_LABEL.fullmatch(user):
+        return str(_in_use_reasons.get(user, _("别处已经用到")))
+    return user
+
+
+def build_row_by_row_undo(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
+    """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
+
+    def remove_each_row(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
+        stay: dict[int, str] = {}
+        for row in rows:
+            try:
+                act(row, by=by, now=now)
+            except Refusal as refusal:
+                stay[row.pk] = str(refusal)
+        return stay
+
+    return remove_each_row

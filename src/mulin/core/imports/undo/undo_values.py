@@ -1,0 +1,119 @@
+"""The old values that an import replaced: retained a month for undoing, and part of a person's data."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+
+from django.db.models import Exists, OuterRef, Q, QuerySet, TextChoices
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+
+from mulin.core.gate import Viewer
+from mulin.core.imports.models import Changed, Import, Made
+from mulin.core.people import merging, personal_data
+from mulin.core.people.choices import HukouKind, Relation, Sex
+from mulin.core.people.merging import MergeRules
+from mulin.core.people.models import Person
+from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.records import retention
+from mulin.core.records.retention import RetentionCategory
+
+MONTH, YEAR = 30, 365
+UNDO_RETENTION_KEY = "imports.undo"
+LABELS = {
+    "name": gettext_lazy("姓名"),
+    "place_path": gettext_lazy("门牌"),
+    "phone": gettext_lazy("电话"),
+    "birth_year": gettext_lazy("出生年份"),
+    "birth_date": gettext_lazy("出生日期"),
+    "sex": gettext_lazy("性别"),
+    "relation": gettext_lazy("与户主关系"),
+    "ethnicity": gettext_lazy("民族"),
+    "hukou_kind": gettext_lazy("户籍类别"),
+    "hukou_address": gettext_lazy("户籍地址"),
+    "value": gettext_lazy("具体情况"),
+    "ends_on": gettext_lazy("结束日期"),
+    "checked_on": gettext_lazy("上次核实"),
+    "source_key": gettext_lazy("编号"),
+    "left_on": gettext_lazy("离开了"),
+}
+CHOICES: dict[str, type[TextChoices]] = {"sex": Sex, "relation": Relation, "hukou_kind": HukouKind}
+
+
+def _list_import_changes_to_person(person: Person) -> QuerySet[Changed]:
+    return Changed.objects.filter(person=person)
+
+
+def _format_stored_value(name: str, value: object) -> object:
+    return CHOICES[name](str(value)).label if value and name in CHOICES else value or "—"
+
+
+def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    for one in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
+        old, new = json.loads(one.old), json.loads(one.new)
+        said = [
+            f"{LABELS[name]}：{_format_stored_value(name, old[name])} → {_format_stored_value(name, new[name])}"
+            for name in old
+            if name in LABELS
+        ]
+        text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
+        yield PersonalDataRow(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))
+
+
+def _list_erasure_effects(person: Person) -> Iterator[ErasureOutcome]:
+    yield ErasureOutcome(rows=_list_import_changes_to_person(person))
+
+
+def _erase_persons_import_undo_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
+    return ErasureResult(_list_import_changes_to_person(person).delete()[0])
+
+
+def _list_imports_past_undo_period(now: datetime, days: int) -> QuerySet[Import]:
+    wrote = (Exists(model.objects.filter(source=OuterRef("pk"))) for model in (Made, Changed))
+    made, changed = wrote
+    return Import.objects.filter(Q(made) | Q(changed), at__lt=retention.compute_retention_cutoff(now, days)).order_by(
+        "pk"
+    )
+
+
+def _delete_undo_data(rows: Sequence[Import], now: datetime) -> int:  # noqa: ARG001
+    for model in (Made, Changed):
+        model.objects.filter(source__in=rows).delete()
+    return len(rows)
+
+
+def _list_expired_imports(now: datetime, days: int) -> QuerySet[Import]:
+    return Import.objects.filter(at__lt=retention.compute_retention_cutoff(now, days)).order_by("pk")
+
+
+def get_undo_period_days(now: datetime) -> int:
+    """Return the number of days for which an import can be undone."""
+    kept = retention.find_retention_category(UNDO_RETENTION_KEY)
+    return retention.get_retention_days(kept, on=now.date()) if kept else MONTH
+
+
+def register_import_undo_data() -> None:
+    """Register the old values kept for undoing imports with person merging, personal data and retention."""
+    merging.register("imports", MergeRules(stays=("imports.Changed.person",)))  # it is undone on the row it was made on
+    title = gettext_lazy("名单改过的登记")
+    personal_data.register(
+        "imports-changes",
+        title,
+        lines=_list_personal_data_rows,
+        fates=_list_erasure_effects,
+        erase=_erase_persons_import_undo_data,
+        covers=["imports.Changed"],
+        rank=31,
+    )
+    ground = gettext_lazy("只为撤销导入留着原来的内容")
+    retention.register(
+        RetentionCategory(UNDO_RETENTION_KEY, title, MONTH, ground, _list_imports_past_undo_period, _delete_undo_data)
+    )
+    ground = gettext_lazy("查得到哪天导入过哪份名单")
+    retention.register(
+        RetentionCategory(
+            "imports.list", gettext_lazy("导入过的名单"), YEAR, ground, _list_expired_imports, retention.delete_rows
+        )
+    )

@@ -1,0 +1,170 @@
+"""Human-readable descriptions of an import's parsed values, for the preview and the command."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from datetime import date, datetime
+from typing import Any, NamedTuple
+
+from django.db.models import Choices
+from django.utils.timezone import localtime
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.place_index import ResolvedHome
+from mulin.core.imports.plan import ImportPlan, ImportRow
+from mulin.core.imports.quantities import get_quantity_fields
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.places import geometry, opening_hours
+from mulin.core.spreadsheet import SheetRow
+from mulin.core.spreadsheet.import_field import ImportField
+
+UNREAD = "?"
+YEARS = {"birth_year", "id_card", "year"}
+
+
+class CellReading(NamedTuple):
+    """A cell's text and its parsed value, which is empty if it equals the text; `label` names the column."""
+
+    label: str
+    text: str
+    value: str = ""
+
+    @property
+    def is_unread(self) -> bool:
+        """Return whether the cell could not be parsed."""
+        return self.value == UNREAD
+
+
+class ColumnSummary(NamedTuple):
+    """The total, minimum and maximum of a column; years and dates have no total."""
+
+    label: str
+    total: str
+    least: str
+    least_line: int
+    greatest: str
+    greatest_line: int
+
+
+@dataclass(frozen=True)
+class ParsedPreview:
+    """The first rows as parsed and the summaries of all valid rows; `columns` are (heading, label) pairs."""
+
+    columns: list[tuple[str, str]]
+    rows: list[tuple[int, list[CellReading]]]
+    figures: list[ColumnSummary]
+
+
+def _format_value_by_type(value: object) -> str | None:
+    """Format a parsed value according to its type; return None for a value that has no display form."""
+    if isinstance(value, list):
+        return _("、").join(filter(None, map(_format_value_by_type, value)))
+    if isinstance(value, datetime):
+        return f"{localtime(value):%Y-%m-%d %H:%M}"
+    ways: tuple[tuple[Any, Callable[[Any], object]], ...] = (
+        (Choices, lambda one: one.label),
+        (bool, lambda one: _("是") if one else _("否")),
+        (str | int | date, str),
+        (ResolvedHome, lambda home: f"{home.place.title} {home.door.code}" if home.door else home.place.title),
+        (opening_hours.OpeningHours, opening_hours.describe_opening_hours),
+    )
+    found = next((way(value) for types, way in ways if isinstance(value, types)), None)
+    found = getattr(value, "title", None) or getattr(value, "name", None) if found is None else found
+    return None if found is None else str(found)
+
+
+class _ValueFormatter:
+    """A formatter of the values that one type of import parses."""
+
+    def __init__(self, kind: ImportType, draft: ImportDraft) -> None:
+        self.quantities = get_quantity_fields(draft)
+        self._labels = kind.value_labels()
+        self._formats = kind.value_formats
+
+    def format_value(self, code: str, value: Any) -> str | None:
+        """Format the parsed value of a field; return None for a value that has no display form."""
+        if code in self.quantities and isinstance(value, int):
+            measure = self.quantities[code].measure
+            return measure.show(value * 100 if measure.is_whole else value)
+        if code in self._labels:
+            choices = value if isinstance(value, list) else [value]
+            return _("、").join(str(self._labels[code].get(choice, choice)) for choice in choices)
+        if code in self._formats:
+            return self._formats[code](value)
+        if code == "id_card":
+            return _("%(year)s 年生") % {"year": value}
+        return _format_value_by_type(value)
+
+
+def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> dict[str, Any]:
+    """Key a row's parsed values by the column that displays them, since one value may span several cells."""
+    values = dict(row.values)
+    place = values.get("community")
+    if isinstance(place, ResolvedHome):
+        finest = next((code for code in ("door", "building", "compound") if row.text(code)), "community")
+        values[finest] = values.pop("community")
+    elif isinstance(place, tuple):  # a message's place, and the words for it
+        spot = next((code for code in ("where", "door") if row.text(code)), "community")
+        values[spot] = values.pop("community")[0]
+    if isinstance(point := values.get("lat"), tuple):
+        lon, lat = map(geometry.format_degrees, point)
+        values |= {"lat": lat, "lon": lon} if "lon" in columns else {"lat": f"{lat}, {lon}"}
+    values.pop("words", None)  # kept word for word
+    return values
+
+
+def _format_parsed_cell_value(row: ImportRow, code: str, text: str, value: str | None) -> str:
+    """Return the parsed value to display beside a cell, or "" if it equals the cell's text."""
+    if code in row.faults:
+        return UNREAD
+    if not row.text(code) or value == "":
+        return _("不存") if text else ""
+    value = row.text(code) if value is None else value
+    return "" if value == text else value
+
+
+def _build_parsed_cell_previews(
+    draft: ImportDraft, line: SheetRow, row: ImportRow, fields: list[ImportField], formatter: _ValueFormatter
+) -> Iterator[CellReading]:
+    values = _assign_values_to_columns(row, draft.mapped)
+    for one in fields:
+        text = draft.get_raw_text(line, one.code)
+        value = formatter.format_value(one.code, values[one.code]) if one.code in values else None
+        if one.code == "birth_year" and row.text("birth_date"):
+            value = row.text("birth_date")
+        yield CellReading(
+            str(one.label),
+            mask_identity_numbers_in_text(text),
+            mask_identity_numbers_in_text(_format_parsed_cell_value(row, one.code, text, value)),
+        )
+    for column, (label, describe) in sorted(draft.further.items()):
+        text = line.cells[column].text
+        value = describe(text) or (_("不存") if text else "")
+        yield CellReading(label, mask_identity_numbers_in_text(text), "" if value == text else value)
+
+
+def _summarize_columns(
+    plan: ImportPlan, fields: list[ImportField], formatter: _ValueFormatter
+) -> Iterator[ColumnSummary]:
+    for one in fields:
+        found = plan.ranges.get(one.code)
+        is_quantity = one.code in formatter.quantities
+        if found and (is_quantity or one.code in YEARS or isinstance(found.least, date)):
+            total = formatter.format_value(one.code, found.total) if is_quantity else ""
+            least, greatest = (formatter.format_value(one.code, value) or "" for value in (found.least, found.greatest))
+            yield ColumnSummary(str(one.label), total or "", least, found.least_line, greatest, found.greatest_line)
+
+
+def build_parsed_preview(kind: str, draft: ImportDraft, plan: ImportPlan) -> ParsedPreview:
+    """Build the display of how an import's first rows were parsed, with column totals and ranges."""
+    formatter = _ValueFormatter(IMPORT_TYPES[kind], draft)
+    mapped = draft.mapped
+    fields = [one for one in draft.fields if one.code in mapped or any(row.text(one.code) for row in plan.first_rows)]
+    first = zip(draft.sheet.lines, plan.first_rows, strict=False)
+    rows = [(row.line, list(_build_parsed_cell_previews(draft, line, row, fields, formatter))) for line, row in first]
+    columns = [(draft.sheet.head[mapped[one.code]] if one.code in mapped else "", str(one.label)) for one in fields]
+    columns += [(draft.sheet.head[column], label) for column, (label, _describe) in sorted(draft.further.items())]
+    return ParsedPreview(columns, rows, list(_summarize_columns(plan, fields, formatter)))

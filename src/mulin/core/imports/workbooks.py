@@ -1,0 +1,87 @@
+"""Imports of workbooks with a list on each of several sheets, often one per community.
+
+Every sheet is a separate import, since sheets differ in headings, units and totals. In the browser the
+upload holds the sheets still to be imported, and each is previewed as a copy of that upload.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime
+from typing import NamedTuple
+
+from mulin.core.gate import Viewer
+from mulin.core.imports import history, staging
+from mulin.core.imports.personal_data import list_pending_uploads
+from mulin.core.places.models import Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import list_communities
+
+MIN_SHORT_NAME_LENGTH = 2  # characters of a community's name without 社区 or 村
+
+
+class SheetChoice(NamedTuple):
+    """A sheet, the community that it is named after, and whether the user may import there."""
+
+    name: str
+    community: Place | None
+    allowed: bool
+
+
+def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
+    """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
+    key, places = build_name_key(sheet), list(list_communities()) if known is None else known
+    bare = key.strip("0123456789、-_")
+    found = [place for place in places if place.name_key in key]
+    found = [place for place in found if not any(place.name_key in one.name_key for one in found if one != place)]
+    for place in () if found else places:
+        short = place.name_key.removesuffix("社区").removesuffix("村")
+        if key == build_name_key(place.code) or (
+            len(short) >= MIN_SHORT_NAME_LENGTH and bare.removesuffix("社区").removesuffix("村") == short
+        ):
+            found.append(place)
+    return found[0] if len(found) == 1 else None
+
+
+def list_sheet_choices(names: Sequence[str], *, by: Viewer, verb: str) -> list[SheetChoice]:
+    """List a workbook's sheets, each with its community and whether the user may import there."""
+    known = list(list_communities())
+    places = (find_community_by_worksheet_name(name, known) for name in names)
+    return [
+        SheetChoice(name, one, one is None or by.can(verb, one.path)) for name, one in zip(names, places, strict=True)
+    ]
+
+
+def queue_worksheets_for_import(upload: staging.StagedUpload, offers: Sequence[SheetChoice]) -> staging.StagedUpload:
+    """Return the upload with every sheet that the user may import queued as waiting."""
+    waiting = [one.name for one in offers if one.allowed]
+    by_community = any(one.community for one in offers)
+    return replace(upload, waiting=waiting, digest=history.hash_import_file(upload.data), by_community=by_community)
+
+
+def stage_queued_worksheet_as_upload(
+    workbook: staging.StagedUpload, name: str, *, now: datetime
+) -> staging.StagedUpload:
+    """Stage one waiting sheet as its own upload; the workbook's upload is deleted with the last sheet."""
+    one = staging.stage_upload(workbook.data, kind=workbook.kind, owner=workbook.owner, name=workbook.name, now=now)
+    one = replace(one, sheet=name, digest=workbook.digest, by_community=workbook.by_community)
+    staging.save_upload_metadata(one)
+    if waiting := [other for other in workbook.waiting if other != name]:
+        staging.save_upload_metadata(replace(workbook, waiting=waiting))
+    else:
+        staging.delete_staged_upload(workbook.uuid)
+    return one
+
+
+def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> staging.StagedUpload | None:
+    """Return the user's latest upload of a file that still has sheets waiting to be imported."""
+    found = [one for one in list_pending_uploads() if one.waiting and (one.digest, one.owner) == (digest, by.ref)]
+    return found[-1] if found and now - datetime.fromisoformat(found[-1].at) < staging.UPLOAD_LIFETIME else None
+
+
+def choose_default_community(upload: staging.StagedUpload, own: Sequence[str]) -> str:
+    """Return the default community's code for rows that name none, from `own`; "" if the user must choose."""
+    if place := find_community_by_worksheet_name(upload.sheet) if upload.sheet else None:
+        return place.code if place.code in own else ""
+    return own[0] if len(own) == 1 and not upload.by_community else ""

@@ -1,0 +1,186 @@
+"""Conversion of stored spreadsheet values to cells: the text a person sees, and any sign of corruption."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from datetime import datetime, time, timedelta
+from functools import lru_cache
+
+from django.utils.translation import gettext as _
+
+from mulin.core.spreadsheet.table import SheetCell
+
+EMPTY = SheetCell("")
+# blanks, and marks nobody sees that come along when a number is copied out of a phone's contacts
+_ENDS = (
+    " \t\r\n\v\f\x00\x1c\x1d\x1e\x1f\x85\xa0\u2002\u2003\u2009\u3000"
+    "\u200b\u200c\u200d\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2060\ufeff"
+)
+_ERROR = re.compile(r"#(N/A|REF!|VALUE!|DIV/0!|NAME\?|NUM!|NULL!|SPILL!|CALC!|GETTING_DATA)")
+_COMBINING_MARKS = re.compile("[\u0300-\u036f]")
+_WIDTH = re.compile(r"#{4,}")
+_SCIENTIFIC = re.compile(r"([1-9])(?:\.(\d+))?E\+(\d{2,3})")
+_QUOTED = re.compile(r'="([^"]*)"')  # how exports keep a spreadsheet from reading a number
+_MARKED = re.compile(
+    r"'[\d-]+|'[=+@＝＋－＠-].*", re.DOTALL
+)  # what this product and others put before what begins a formula
+_MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
+_LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
+_UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
+# formats that Chinese Excel and WPS know by number only (ECMA-376, 18.8.30)
+_DAY, _MONTH, _SHORT = 'yyyy"年"m"月"d"日"', 'yyyy"年"m"月"', 'm"月"d"日"'
+_HOUR, _SECOND = 'h"时"mm"分"', 'h"时"mm"分"ss"秒"'
+CHINESE_FORMATS = (
+    dict.fromkeys((27, 36, 50, 52, 57), _MONTH)
+    | dict.fromkeys((28, 29, 51, 53, 54, 58), _SHORT)
+    | dict.fromkeys((32, 34, 55), _HOUR)
+    | dict.fromkeys((33, 35, 56), _SECOND)
+    | {30: "m-d-yy", 31: _DAY}
+)
+LONGEST_NUMBER = 10**15  # spreadsheets keep 15 digits
+
+
+def resolve_number_format(number: int, own: str = "") -> str:
+    """Return a cell's custom number format, or else the built-in one with that id."""
+    from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
+
+    if own.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
+        number, own = int(own[11:] or "0", 16), ""
+    return own or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
+
+
+def build_text_cell(text: str) -> SheetCell:
+    """Build a cell from text, trimming invisible characters and undoing export escapes."""
+    text = text.strip(_ENDS)
+    if not text:
+        return EMPTY
+    if _COMBINING_MARKS.search(text):  # é as two signs, as a Mac writes it; other texts stay sign for sign
+        text = unicodedata.normalize("NFC", text)
+    first = text[0]
+    if first == "#" and (_ERROR.fullmatch(text) or _WIDTH.fullmatch(text)):
+        return build_error_cell(text)
+    if first == "=" and (quoted := _QUOTED.fullmatch(text)):
+        return SheetCell(quoted[1].strip(_ENDS))
+    if first == "'" and _MARKED.fullmatch(text):
+        return SheetCell(text[1:])
+    if "E+" in text and (found := _SCIENTIFIC.fullmatch(text)):
+        return _expand_exponent_notation(text, found[1], found[2] or "", int(found[3]))
+    return SheetCell(text)
+
+
+def build_displayed_text_cell(text: str) -> SheetCell:
+    """Build a cell from a format such as CSV that stores only displayed text, recognising 3月12日 as a date."""
+    cell = build_text_cell(text)
+    if cell.text.endswith("日") and (day := _MONTH_DAY.fullmatch(cell.text)):
+        return SheetCell(cell.text, date=True, typed=f"{int(day[1])}-{int(day[2])}")
+    return cell
+
+
+def flag_struck_through(cell: SheetCell) -> SheetCell:
+    """Flag a struck-through cell as an error, since offices mark obsolete values that way."""
+    if cell is EMPTY:
+        return cell
+    return cell._replace(fault=_("这一格在表里划掉了。不要了，请删掉；还要，请去掉删除线。"))
+
+
+def build_error_cell(text: str) -> SheetCell:
+    """Build an invalid cell from a spreadsheet error value such as #REF! or ####."""
+    if text.startswith("##"):
+        return SheetCell(text, fault=_("这一格只有 ####：列太窄，存的时候丢了内容。请把列拉宽，重新保存再来。"))
+    return SheetCell(text, fault=_("这一格是算错了的公式（%(error)s），请改成要写的内容。") % {"error": text})
+
+
+def build_formula_cell(text: str) -> SheetCell:
+    """Build an invalid cell for a formula whose result the file does not store."""
+    said = _("这一格是公式（%(formula)s），还没有算出来。请用 Excel 或 WPS 打开，保存一次再来。")
+    return SheetCell(text, fault=said % {"formula": text[:40]})
+
+
+def build_boolean_cell(value: bool) -> SheetCell:  # noqa: FBT001 - the cell's value
+    """Build a cell that reads 是 (yes) or 否 (no)."""
+    return SheetCell("是" if value else "否")
+
+
+def _expand_exponent_notation(text: str, first: str, part: str, moved: int) -> SheetCell:
+    """Expand exponent notation if no digit is lost: 1.944E+03 is 1944, but 1.38E+10 is flagged as rounded."""
+    if len(part) < moved:
+        return SheetCell(text, fault=_format_rounded_number_error(text))
+    return SheetCell(f"{first}{part[:moved]}.{part[moved:]}".rstrip("0").rstrip("."))
+
+
+def _format_rounded_number_error(text: str) -> str:
+    said = _("表格软件把这个长数字变成了 %(text)s，后面几位丢了。请把这一列设成“文本”格式，照原件重新填。")
+    return said % {"text": text}
+
+
+@lru_cache(maxsize=512)
+def _classify_number_format(form: str) -> str:
+    """Classify a number format: zero-padded, duration, date without year, date, percent, unit, or plain."""
+    from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # noqa: PLC0415 - slow to load
+
+    if re.fullmatch(r"0{2,}", form):
+        return "noughts"
+    if is_timedelta_format(form):
+        return "duration"
+    if not is_date_format(form):
+        return "percent" if "%" in _LITERAL.sub("", form) else "unit" if _UNIT_OR_SCALE.search(form) else ""
+    signs = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", form.lower())
+    return "short" if "m" in signs and "d" in signs and not set(signs) & set("yhse") else "date"
+
+
+def build_number_cell(value: float, form: str, epoch: datetime) -> SheetCell:
+    """Build a cell from a number, as a date, time or percentage if its format says so."""
+    kind = _classify_number_format(form)
+    if kind == "percent":
+        return SheetCell(f"{value * 100:.12g}%")
+    if kind == "unit":
+        return _build_plain_number_cell(value)._replace(format=form)
+    if kind and kind != "noughts":
+        return _convert_serial_date(value, kind, epoch)
+    return _build_plain_number_cell(value, len(form) if kind else 0)
+
+
+def _build_plain_number_cell(value: float, digits: int = 0) -> SheetCell:
+    """Build a cell from a plain number, zero-padded to `digits` if given."""
+    if value != int(value):
+        return SheetCell(f"{value:.15f}".rstrip("0").rstrip(".") if abs(value) < 1 else f"{value:.15g}")
+    text = str(int(value))
+    if abs(value) >= LONGEST_NUMBER:
+        return SheetCell(text, fault=_format_rounded_number_error(text))
+    if digits:
+        return SheetCell(text.zfill(digits))
+    return SheetCell(text, number=may_lack_leading_zero(text))
+
+
+def may_lack_leading_zero(text: str) -> bool:
+    """Return whether a number could be a landline that lost its leading zero; mobiles begin with 1.
+
+    >>> may_lack_leading_zero("57188880001"), may_lack_leading_zero("13800001234"), may_lack_leading_zero("88880001")
+    (True, False, False)
+    """
+    return len(text) > 8 and not (len(text) == 11 and text[0] == "1")
+
+
+def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
+    from openpyxl.utils.datetime import from_excel  # noqa: PLC0415 - slow to load
+
+    try:
+        if kind == "duration":
+            minutes = round(value * 24 * 60)
+            return SheetCell(f"{minutes // 60}:{minutes % 60:02}")
+        found = from_excel(value, epoch)
+    except (OverflowError, ValueError):
+        return build_error_cell("####")
+    if isinstance(found, time):
+        return SheetCell(found.isoformat("seconds" if found.second else "minutes"))
+    if not isinstance(found, datetime):
+        return build_error_cell("####")
+    return build_date_cell(found, short=kind == "short")
+
+
+def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:
+    """Build a date cell, with the time if there is one; `short` means it is displayed without its year."""
+    moment = (moment + timedelta(milliseconds=500)).replace(microsecond=0)
+    text = moment.date().isoformat() if moment.time() == time() else moment.isoformat(" ")
+    return SheetCell(text, date=True, typed=f"{moment.month}-{moment.day}" if short else "")

@@ -1,0 +1,108 @@
+"""Guessing which column holds which field from the headings alone; `imports/columns.py` asks about the rest."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from mulin.core.spreadsheet.column_owners import (
+    BRACKETED_TEXT,
+    HOUSEHOLD_HEAD,
+    ColumnOwner,
+    NameColumns,
+    is_contact_role,
+    is_family_role,
+    is_main_person_role,
+    is_other_persons_column,
+)
+from mulin.core.spreadsheet.import_field import ImportField
+
+
+class SheetHeadings:
+    """A sheet's headings; `keys` are their normalised forms, empty for a column that must not be guessed."""
+
+    def __init__(self, names: Sequence[str], keys: Sequence[str]) -> None:
+        self.names, self.keys, self.people = names, keys, NameColumns(names, keys)
+
+    def find_columns_named(self, field: ImportField, wanted: Collection[str]) -> list[int]:
+        """Return the columns with one of the wanted headings, except those marked as somebody else's."""
+        columns = (index for index, key in enumerate(self.keys) if key in wanted)
+        return [index for index in columns if not is_other_persons_column(self.names, index, field.others)]
+
+    def find_column_owners(self, field: ImportField, subject: int) -> dict[int, ColumnOwner]:
+        """Map each column that may hold a personal field to whom it seems to describe, likeliest first."""
+        owners = {}
+        for column in range(len(self.keys)):
+            if (role := self.people.find_column_role(column, field.keys)) is not None:
+                owner = self.people.classify_column_owner(
+                    column, role, subject=subject, telephone=field.code == "phone"
+                )
+                # The rows may be about the relative, if the relative's name column was chosen.
+                hers = self.people.find_preceding_name_column(column) == subject and not BRACKETED_TEXT.search(
+                    self.names[column]
+                )
+                anothers = not role and not hers and is_other_persons_column(self.names, column, field.others)
+                owners[column] = ColumnOwner.OTHER if anothers else owner
+        return dict(sorted(owners.items(), key=lambda item: self._rank_column_for_field(field, *item)))
+
+    def _rank_column_for_field(self, field: ImportField, column: int, owner: ColumnOwner) -> tuple[int, int]:
+        key = self.keys[column]
+        return owner.value, field.keys.index(key) if key in field.keys else len(field.keys)
+
+    def find_personal_columns(self, field: ImportField, subject: int) -> list[int]:
+        """Return the best column for a personal field of the people whom the rows are about; several if tied."""
+        owners = self.find_column_owners(field, subject).items()
+        ranks = {
+            column: self._rank_column_for_field(field, column, one)
+            for column, one in owners
+            if one in {ColumnOwner.OWN, ColumnOwner.LIKELY}
+        }
+        best = min(ranks.values(), default=None)
+        return self._prefer_heading_without_brackets([column for column, rank in ranks.items() if rank == best])
+
+    def _prefer_heading_without_brackets(self, columns: list[int]) -> list[int]:
+        plain = [
+            index for index in columns if all("填" in aside for aside in BRACKETED_TEXT.findall(self.names[index]))
+        ]
+        return plain if len(plain) == 1 else columns
+
+    def _find_columns_by_heading(self, field: ImportField, names: Sequence[str], taken: Collection[int]) -> list[int]:
+        for wanted in [names] if field.alone else [(name,) for name in names]:
+            if columns := [index for index in self.find_columns_named(field, wanted) if index not in taken]:
+                return self._prefer_heading_without_brackets(columns)
+        return []
+
+    def _find_main_person_name_columns(self, columns: list[int]) -> list[int]:
+        """Return the columns that may name the row's person; beside a household head's column, either may."""
+        roles = self.people.roles
+        subjects = [column for column, role in roles.items() if is_main_person_role(role)]
+        if columns:
+            return (
+                [*columns, *subjects]
+                if all(self.keys[column].startswith(HOUSEHOLD_HEAD) for column in columns)
+                else columns
+            )
+        unknown = [
+            column for column, role in roles.items() if role and not is_family_role(role) and not is_contact_role(role)
+        ]
+        return subjects or unknown
+
+    def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
+        """Map each field to its matching columns; several if the headings do not decide between them."""
+        found: dict[str, list[int]] = {}
+        taken: set[int] = set()
+        for field in fields:
+            if field.personal and len(found.get("name", ())) == 1:
+                columns = [
+                    column for column in self.find_personal_columns(field, found["name"][0]) if column not in taken
+                ]
+            else:
+                columns = self._find_columns_by_heading(field, field.keys, taken)
+            if columns := self._find_main_person_name_columns(columns) if field.person else columns:
+                found[field.code] = columns
+                taken.update(columns)
+        for field in fields:
+            absent = field.code not in found and field.instead not in found
+            if absent and (columns := self._find_columns_by_heading(field, field.last_resort, taken)):
+                found[field.code] = columns
+                taken.update(columns)
+        return {field.code: found[field.code] for field in fields if field.code in found}

@@ -1,0 +1,206 @@
+"""The data rows below a sheet's headings: merged cells are filled, and other rows are skipped and reported."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.spreadsheet.cells import EMPTY
+from mulin.core.spreadsheet.form_rows import UnfilledRowDetector, is_column_legend_row
+from mulin.core.spreadsheet.grid import RawGrid
+from mulin.core.spreadsheet.headings import count_known_headings, list_filled_columns
+from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+
+MAX_LINES_SHOWN = 10
+LONGEST_COUNT = 60
+# 王小计 is a name; 第三组小计 and 本页小计 are not
+_TOTAL = re.compile(
+    r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
+    r"|(以上)?(共|共计|总计|合计)|(grand)?total)([(（].{1,8}[)）])?[:：]?"
+    r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
+    re.IGNORECASE,
+)
+_PLAIN_TOTAL = re.compile(r"[合总小]\s*计[:：]?")
+_COUNTED = re.compile(
+    r"[\d,.]{1,6}|[¥￥]?\d{1,3}(,\d{3})+(\.\d+)?|[¥￥]?\d+\.\d*[1-9]\d*|[总共]?(人|户|件|条)数[:：]?\d*"
+    r"|([,，、\s]*+(共计?|其中|[男女])*+\s*+[\d,.]++\s*+[万千]?([人户名个条件次元本册种项份家处台股亩%㎡]|小时|平方米))++"
+    r"|(人民币|大写|[:：()（）])*+[零壹贰叁肆伍陆柒捌玖拾佰仟万亿元圆角分整]{3,}"
+)
+# 金额单位：万元, or 本表金额以万元计, alone in its row
+_UNIT_NOTE = re.compile(
+    r"(备?注|说明|本表|表[中内]|以上|所有|金额|面积|货币|计量|价值|原值|年?租金|[的均中\d.、:：*()（）\s])*+"
+    r"(单位均?[为是:：(（\s]*+|[以按为])(人民币)?[万千亿]?([元亩㎡]|平方米)"
+)
+_DASHES = re.compile(r"[-—–－_=/`]+")  # a rule across the sheet, or a cell that is struck out
+_WHOLE = re.compile(r"\d{1,15}")
+_YEAR = re.compile(r"(19|20)\d\d")
+_DAY = re.compile(r"\d{4}\s*[-/.年]")
+_NOTE = re.compile(
+    r"(注|备注|附注|说明|填表说明|单位负责人|负责人|联系人|主管领导|日期|盖章|时间|填报单位|填表单位|制表单位|单位)\s*[:：]"
+    r"|(填表|填报|制表|统计|审核|审批|经办|打印|导出)(人|日期|时间)?\s*([:：]|$)"
+    r"|第\s*\d+\s*页|共\s*\d+\s*页|[-—–*·.\s（(]*以下(空白|无正文)|(填写)?(示例|样例)\s*[:：]"
+)
+_PART = re.compile(r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?")
+
+
+def extract_data_rows(
+    grid: RawGrid, heads: slice, known: Collection[str]
+) -> tuple[list[SheetRow], dict[str, str], list[SheetRow], list[str]]:
+    """Return a sheet's data rows, a message per reason for skipping rows, the total rows and the notes.
+
+    Raises
+    ------
+    BadTable
+        Another list with other columns begins further down.
+    """
+    width = max(len(line.cells) for line in grid.lines[heads])
+    names = [[cell.text for cell in line.cells] for line in grid.lines[heads]]
+    merged, wide = _index_merged_cells(grid)
+    unfilled = UnfilledRowDetector(grid.lines[heads])
+    above: dict[
+        int, tuple[int, SheetCell]
+    ] = {}  # by column, the last row and the value of the merged cell that reaches here
+    found: list[SheetRow] = []
+    totals: list[SheetRow] = []
+    notes: list[str] = []
+    out: dict[str, list[str]] = defaultdict(list)
+    for line in grid.lines[heads.stop :]:
+        for left, bottom in merged.get(line.number, ()):
+            above[left] = bottom, line.cells[left]._replace(group=line.number) if left < len(line.cells) else EMPTY
+        here = list_filled_columns(line)
+        why = (
+            "hidden"
+            if line.number in grid.hidden
+            else _classify_non_data_row(line, here, width, wide.get(line.number, 0), found)
+        )
+        if why != "hidden" and not _continues_merged_row(line, above, unfilled):
+            why = "unfilled" if unfilled.is_unfilled_row(line, here, found[-1] if found else None) else why
+        if not why and is_column_legend_row(line):
+            why = "columns"
+        if not why and line.cells[here[0]].text in known and 2 * count_known_headings(line, known) >= max(len(here), 4):
+            if [cell.text for cell in line.cells] not in names:
+                raise BadTable(
+                    _("第 %(line)s 行又是列名，下面是另一份名单。一个工作表只放一份名单：请把它移到别的工作表或文件。")
+                    % {"line": line.number}
+                )
+            why = "heads"
+        if why:
+            said = _("第 %(line)s 行") if why in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
+            out[why].append(said % {"line": line.number, "text": line.cells[here[0]].text[:20]})
+            totals += [line] if why == "total" else []
+            notes += [" ".join(line.cells[column].text for column in here)] if why in {"note", "part"} else []
+            continue
+        found.append(_fill_merged_cells(line, above) if above else line)
+    return found, {why: _describe_skipped_rows(why, lines) for why, lines in out.items()}, totals, notes
+
+
+def is_labelled_total(line: SheetRow) -> bool:
+    """Return whether a row's first cell labels it as a total."""
+    first = next((cell.text for cell in line.cells if cell.text), "")
+    return _TOTAL.fullmatch("".join(first.split())) is not None
+
+
+def is_section_title(name: str) -> bool:
+    """Return whether a text is the name of a building or village group, such as 第三组."""
+    return _PART.fullmatch(name) is not None
+
+
+def _index_merged_cells(grid: RawGrid) -> tuple[dict[int, list[tuple[int, int]]], dict[int, int]]:
+    """Index by first row the downward merges, as (column, last row), and the width of the widest merge."""
+    down: dict[int, list[tuple[int, int]]] = defaultdict(list)
+    wide: dict[int, int] = {}
+    for area in grid.merged:
+        if area.bottom > area.top:
+            down[area.top].append((area.left, area.bottom))
+        wide[area.top] = max(wide.get(area.top, 0), area.right - area.left + 1)
+    return down, wide
+
+
+def _continues_merged_row(
+    line: SheetRow, above: dict[int, tuple[int, SheetCell]], unfilled: UnfilledRowDetector
+) -> bool:
+    """Return whether a merged cell other than a place name reaches down into a row."""
+    return any(
+        line.number <= bottom and cell.text and not unfilled.is_place_column(column)
+        for column, (bottom, cell) in above.items()
+    )
+
+
+def _fill_merged_cells(line: SheetRow, above: dict[int, tuple[int, SheetCell]]) -> SheetRow:
+    row = list(line.cells)
+    for column, (bottom, cell) in list(above.items()):
+        if line.number > bottom:
+            del above[column]
+            continue
+        while len(row) <= column:
+            row.append(EMPTY)
+        if cell.text and row[column].text in {"", cell.text}:  # some programs keep a copy in each covered cell
+            row[column] = cell
+    return SheetRow(line.number, tuple(row))
+
+
+def _classify_non_data_row(
+    line: SheetRow, here: Sequence[int], width: int, merged: int, entries: Sequence[SheetRow]
+) -> str:
+    """Classify a row as a total, note or section title; return "" for a data row.
+
+    A person may be called 合计, so a row is a total only if everything else in it is a count.
+    """
+    first = line.cells[here[0]].text
+    rest = [(column, line.cells[column].text) for column in here[1:]]
+    if _is_total_row(first, rest, entries):
+        return "total"
+    rule = len(first) > 2 and _DASHES.fullmatch(first) and all(_DASHES.fullmatch(text) for _column, text in rest)
+    if rule or (not rest and _UNIT_NOTE.match(first)):
+        return "note"
+    if width < 2:
+        return ""
+    if here[0] == 0 and _NOTE.match(first):
+        few = 2 * len(here) <= width or merged * 2 > width
+        if few or all(_NOTE.match(text) or _DAY.match(text) for _column, text in rest):
+            return "note"
+    if not rest and (merged > 2 or (merged and merged == width) or (width > 2 and _PART.fullmatch(first))):
+        return "part"
+    return ""
+
+
+def _is_total_row(first: str, rest: Sequence[tuple[int, str]], entries: Sequence[SheetRow]) -> bool:
+    """Return whether a row is labelled as a total and holds only counts; a number or section may precede it."""
+    if not _TOTAL.fullmatch("".join(first.split())):
+        if len(rest) < 2 or not _PLAIN_TOTAL.fullmatch(rest[0][1]):
+            return False
+        rest = rest[1:]
+    return all(_is_total_of_rows_above(column, text, entries) for column, text in rest)
+
+
+def _is_total_of_rows_above(column: int, text: str, entries: Sequence[SheetRow]) -> bool:
+    """Return whether a value is a count of the rows above; a year below another year is data."""
+    before = entries[-1].cells if entries else ()
+    if _YEAR.fullmatch(text) and column < len(before) and _YEAR.match(before[column].text):
+        return False
+    if len(text) > LONGEST_COUNT:
+        return False
+    if _COUNTED.fullmatch(text) or _TOTAL.fullmatch(text) or _DASHES.fullmatch(text):
+        return True
+    # AutoSum adds up every column of numbers, also telephones and tickets
+    above = (line.cells[column].text for line in entries if column < len(line.cells))
+    return len(entries) > 1 and text == str(sum(int(one) for one in above if _WHOLE.fullmatch(one)))
+
+
+def _describe_skipped_rows(why: str, lines: Sequence[str]) -> str:
+    named = "、".join(lines[:MAX_LINES_SHOWN])
+    if len(lines) > MAX_LINES_SHOWN:
+        named = _("%(lines)s 等 %(count)s 行") % {"lines": named, "count": len(lines)}
+    said = {
+        "hidden": _("被隐藏或筛选掉的行没有读：%(lines)s。要读它们，请在表格里取消筛选和隐藏，再来一次。"),
+        "total": _("合计没有当作名单里的一条：%(lines)s。"),
+        "note": _("说明没有当作名单里的一条：%(lines)s。"),
+        "part": _("小标题没有当作名单里的一条：%(lines)s。"),
+        "unfilled": _("只有序号、没有填的行没有读：%(lines)s。"),
+        "columns": _("栏号或填写说明没有当作名单里的一条：%(lines)s。"),
+        "heads": _("重复的列名没有当作名单里的一条：%(lines)s。"),
+    }
+    return said[why] % {"lines": named}

@@ -1,0 +1,63 @@
+"""Decoding of text files in an unknown encoding."""
+
+from __future__ import annotations
+
+import codecs
+
+from django.utils.translation import gettext as _
+
+from mulin.core.spreadsheet.table import BadTable
+
+REPLACEMENT_CHARACTER = (
+    "\ufffd"  # stands for what no encoding knows: half a character, cut off by the program that wrote the file
+)
+MIN_CHARACTERS_PER_ERROR = 200  # characters for each broken one: with more of them it is another encoding, or no text
+ENCODINGS = ("utf-8", "gb18030")
+_UTF16_BOMS = {codecs.BOM_UTF16_LE: "utf-16-le", codecs.BOM_UTF16_BE: "utf-16-be"}
+_SEPARATOR_BYTES = b"\n\r,;\t"  # between cells and rows
+
+
+def decode_unknown_encoding(data: bytes) -> str:
+    """Decode bytes as UTF-8 or UTF-16, with or without a byte order mark, or else as GB 18030.
+
+    A few NULs, as some programs strew them in, are dropped; a text full of them is none, which its reader says. A few
+    broken characters become `REPLACEMENT_CHARACTER`, for the reader to send their rows back.
+
+    Raises
+    ------
+    BadTable
+        It is none of them.
+    """
+    if wide := _UTF16_BOMS.get(data[:2]) or _detect_utf16_without_bom(data):
+        text = data.decode(wide, "replace")
+        if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR <= len(text):
+            return _strip_bom_and_nuls(text)
+    for encoding in ENCODINGS:
+        try:
+            return _strip_bom_and_nuls(data.decode(encoding))
+        except UnicodeDecodeError:
+            continue
+    text = min(
+        (data.decode(encoding, "replace") for encoding in ENCODINGS), key=lambda one: one.count(REPLACEMENT_CHARACTER)
+    )
+    if text.count(REPLACEMENT_CHARACTER) * MIN_CHARACTERS_PER_ERROR > max(len(text), MIN_CHARACTERS_PER_ERROR):
+        raise BadTable(_("这个文件的文字编码看不懂。请在 Excel 里另存为“CSV UTF-8”再来。"))
+    return _strip_bom_and_nuls(text)
+
+
+def _detect_utf16_without_bom(data: bytes) -> str:
+    """Detect UTF-16 without a byte order mark, from the NUL bytes beside line ends and separators."""
+    start = data[:4000]
+    if b"\x00" not in start:
+        return ""
+    even, odd = start[0::2], start[1::2]
+    for encoding, low, high in (("utf-16-le", even, odd), ("utf-16-be", odd, even)):
+        wide = sum(sign in _SEPARATOR_BYTES and not beside for sign, beside in zip(low, high, strict=False))
+        if wide > sum(sign in _SEPARATOR_BYTES for sign in high):  # a NUL beside one of them may stand in any text
+            return encoding
+    return ""
+
+
+def _strip_bom_and_nuls(text: str) -> str:
+    text = text.lstrip("\ufeff")
+    return text if text.count("\x00") * 8 > len(text) else text.replace("\x00", "")

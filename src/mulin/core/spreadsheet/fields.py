@@ -1,0 +1,60 @@
+"""The fields that the reader looks for in a sheet, and guessing their columns from the headings."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from itertools import chain
+
+from mulin.core.registry import Registry
+from mulin.core.spreadsheet.column_guessing import SheetHeadings
+from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX
+from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.spreadsheet.table import Sheet
+from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
+
+Mapped = Mapping[str, int]
+
+_fields: Registry[str, tuple[ImportField, ...]] = Registry()
+
+
+def register_fields(name: str, fields: tuple[ImportField, ...]) -> None:
+    """Make the headings of a type of list known to the reader, which finds a sheet's heading row by them."""
+    _fields.add(name, fields)
+
+
+def get_known_headings() -> frozenset[str]:
+    """Return the normalised column headings of every type of list."""
+    return frozenset(key for field in chain(*_fields.values()) for key in (*field.keys, *field.last_resort))
+
+
+def get_free_text_headings() -> frozenset[str]:
+    """Return the normalised headings of the columns that hold free text."""
+    return frozenset(key for field in chain(*_fields.values()) if field.free_text for key in field.keys)
+
+
+def analyze_headings(head: tuple[str, ...]) -> SheetHeadings:
+    """Prepare a sheet's headings for guessing columns; a hidden column is never guessed."""
+    return SheetHeadings(
+        [strip_heading_hint(name) for name in head],
+        ["" if HIDDEN_SUFFIX in name else normalize_heading(name) for name in head],
+    )
+
+
+def guess_column_mapping(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
+    """Map fields to columns by heading synonyms; each column is used once, and ambiguous fields are left out."""
+    return {
+        code: columns[0]
+        for code, columns in analyze_headings(head).match_fields_to_columns(fields).items()
+        if len(columns) == 1
+    }
+
+
+def find_ambiguous_fields(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
+    """Return the fields that several columns could hold, with those columns' headings, for the user to choose."""
+    found = analyze_headings(head).match_fields_to_columns(fields)
+    return {code: tuple(head[index] for index in columns) for code, columns in found.items() if len(columns) > 1}
+
+
+def list_unmapped_headings(sheet: Sheet, mapped: Mapped) -> list[str]:
+    """List the headings of the columns that will not be imported."""
+    return [name for index, name in enumerate(sheet.head) if name and index not in mapped.values()]

@@ -1,0 +1,114 @@
+"""Detection of a spreadsheet's file format from its bytes, since its name is unreliable."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from functools import partial
+from struct import error as StructError  # noqa: N812 - an exception, named like one
+from xml.etree.ElementTree import ParseError
+
+import xlrd
+from django.utils.translation import gettext as _
+from lxml.etree import LxmlError
+
+from mulin.core.spreadsheet import markup, text, xls
+from mulin.core.spreadsheet.encoding import decode_unknown_encoding
+from mulin.core.spreadsheet.grid import SheetSource
+from mulin.core.spreadsheet.table import BadTable
+from mulin.core.spreadsheet.xlsx import XlsxReader
+
+_OLD_EXCEL = b"\xd0\xcf\x11\xe0"
+_BARE_EXCEL = b"\x09\x08"  # Excel 5 without the container
+CORRUPT_FILE_ERRORS = (
+    *(zipfile.BadZipFile, LxmlError, ParseError, xlrd.XLRDError, xlrd.compdoc.CompDocError, StructError),
+    *(KeyError, ValueError, TypeError, IndexError, AttributeError, AssertionError, OSError, EOFError),
+    *(NotImplementedError, RuntimeError, ArithmeticError),
+)
+
+
+def open_spreadsheet(data: bytes, most_unpacked: int) -> list[SheetSource]:
+    """Detect a file's format and return its sheets.
+
+    Raises
+    ------
+    BadTable
+        It is no table, or broken, or has a password. The message says what to do.
+    """
+    if other := _detect_non_spreadsheet(data):
+        raise BadTable(_("这是%(kind)s，不是表格。只收 Excel 表格（XLSX、XLS）和 CSV。") % {"kind": other})
+    try:
+        if data.startswith(b"PK"):
+            return _open_zip_workbook(data, most_unpacked)
+        if data.startswith((_OLD_EXCEL, _BARE_EXCEL)):
+            return _open_legacy_workbook(data)
+        start = data[:3000].decode("utf-16" if data[:2] in {b"\xff\xfe", b"\xfe\xff"} else "latin-1", "replace")
+        start = start.removeprefix("ï»¿")  # the mark of UTF-8
+        if markup.is_excel_2003_xml(start):
+            return markup.open_excel_2003_xml(data)
+        if markup.is_html_document(start):
+            return markup.open_html_tables(data)
+    except BadTable:
+        raise
+    except CORRUPT_FILE_ERRORS as error:
+        raise BadTable(get_damaged_file_message()) from error
+    return [SheetSource("", hidden=False, grid=partial(text.parse_csv_grid, decode_unknown_encoding(data)))]
+
+
+def get_damaged_file_message() -> str:
+    """Return the message that tells the user what to do about a corrupt Excel file."""
+    return _("这个 Excel 文件打不开，可能已经损坏。请用 Excel 或 WPS 打开，另存一份再来。")
+
+
+def _detect_non_spreadsheet(data: bytes) -> str:
+    """Name the type of a file that is not a spreadsheet, from its first bytes; return "" otherwise."""
+    if data[4:8] == b"ftyp":
+        return _("照片或视频")
+    kinds = {
+        b"%PDF": _("PDF 文件"),
+        b"\xff\xd8\xff": _("图片"),
+        b"\x89PNG": _("图片"),
+        b"GIF8": _("图片"),
+        b"BM": _("图片"),
+        b"RIFF": _("图片"),
+        b"{\\rtf": _("Word 文档"),
+        b"Rar!": _("压缩包"),
+        b"7z\xbc\xaf": _("压缩包"),
+        b"\x1f\x8b": _("压缩包"),
+    }
+    return next(
+        (kind for start, kind in kinds.items() if data.startswith(start) and not _is_text_starting_with_bm(data)), ""
+    )
+
+
+def _is_text_starting_with_bm(data: bytes) -> bool:
+    """Return whether a file that starts with "BM", like a bitmap, is actually text."""
+    return data[:2] == b"BM" and b"\x00" not in data[:30]
+
+
+def _open_zip_workbook(data: bytes, most_unpacked: int) -> list[SheetSource]:
+    with zipfile.ZipFile(io.BytesIO(data)) as file:
+        names = {name.replace("\\", "/").lower() for name in file.namelist()}
+        said = file.read("mimetype")[:80] if "mimetype" in names else b""
+    save = _("请用能打开它的程序另存为 .xlsx 再来。")
+    if "xl/workbook.bin" in names:
+        raise BadTable(_("这是二进制的 Excel 文件（.xlsb）。") + save)
+    if b"opendocument.spreadsheet" in said:
+        raise BadTable(_("这是 OpenDocument 表格（.ods）。") + save)
+    if any(name.endswith(".iwa") or name == "index.zip" for name in names):
+        raise BadTable(_("这是苹果电脑的 Numbers 表格（.numbers）。请在 Numbers 里导出为 Excel 再来。"))
+    if "word/document.xml" in names or b"opendocument.text" in said:
+        raise BadTable(_("这是 Word 文档。请把里面的表格复制到 Excel，存成 .xlsx 再来。"))
+    if any(name.startswith("ppt/") for name in names):
+        raise BadTable(_("这是演示文稿，不是表格。只收 Excel 表格（XLSX、XLS）和 CSV。"))
+    if not any(name.startswith("xl/") for name in names):
+        raise BadTable(_("这是压缩包。请先解开，再上传里面的表格。"))
+    return XlsxReader(data, most_unpacked).list_worksheets()
+
+
+def _open_legacy_workbook(data: bytes) -> list[SheetSource]:
+    if "EncryptedPackage".encode("utf-16-le") in data:
+        raise BadTable(xls.get_password_protected_message())
+    if "WordDocument".encode("utf-16-le") in data:
+        raise BadTable(_("这是 Word 文档。请把里面的表格复制到 Excel，存成 .xlsx 再来。"))
+    return xls.open_xls_workbook(data)

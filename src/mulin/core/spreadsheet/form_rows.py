@@ -1,0 +1,64 @@
+"""Detection of a printed form's boilerplate rows: column numbers, and numbered rows left blank."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Sequence
+
+from mulin.core.spreadsheet.table import SheetRow
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+# (3), 3, 3栏, (7)=(5)-(6), and -3, which is what a spreadsheet makes of a typed (3)
+_COLUMN_NUMBER = re.compile(r"[(\[-]?(\d{1,3})[)\]]?栏?(?:=[\d()+\-*/×÷]{1,60})?")
+_COLUMN_LABEL = re.compile(r"\(?[甲乙丙丁戊]\)?|[栏列][次号]|序号|[-—/]+")
+_INSTRUCTION = re.compile(r"\(?(?:[必选]填|非必填|可不填)项?\b.*|\(?(?:请|下拉)(?:填写|选择|输入).*", re.DOTALL)
+_NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")
+_ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")
+_PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|镇街?|社区|村居?|行政村|小区|网格)(?:名称)?")
+_COMPUTED = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
+
+
+def is_column_legend_row(line: SheetRow) -> bool:
+    """Return whether a row numbers the columns, as in (1) (2) (3), or says how to fill them in."""
+    texts = [cell.text for cell in line.cells if cell.text]
+    if len(texts) < 2:
+        return False
+    numbers, bare, instructions = list[int](), True, 0
+    for written in texts:
+        text = "".join(unicodedata.normalize("NFKC", written).split())
+        if found := _COLUMN_NUMBER.fullmatch(text):
+            numbers.append(int(found[1]))
+            bare = bare and written.isdecimal()
+        elif _INSTRUCTION.fullmatch(text):
+            instructions += 1
+        elif not _COLUMN_LABEL.fullmatch(text):
+            return False
+    if instructions:
+        return instructions == len(texts)
+    return len(numbers) >= (3 if bare else 2) and numbers == list(range(numbers[0], numbers[0] + len(numbers)))
+
+
+class UnfilledRowDetector:
+    """A detector of rows that hold only their row number and values copied down beside it."""
+
+    def __init__(self, heads: Sequence[SheetRow]) -> None:
+        names = {column: cell.text for line in heads for column, cell in enumerate(line.cells) if cell.text}
+        keys = {column: normalize_heading(name) for column, name in {0: "", **names}.items()}
+        self._numbers = {column for column, key in keys.items() if _NUMBER_HEAD.fullmatch(key)}
+        self._places = {column for column, key in keys.items() if _PLACE_HEAD.fullmatch(key)}
+
+    def is_place_column(self, column: int) -> bool:
+        """Return whether a column names the sub-district or community, which forms come prefilled with."""
+        return column in self._places
+
+    def is_unfilled_row(self, line: SheetRow, filled: Sequence[int], last_entry: SheetRow | None) -> bool:
+        """Return whether a row, whose non-empty columns are `filled`, is a numbered but unfilled row."""
+        if filled[0] not in self._numbers:
+            return False
+        above = {column: cell.text for column, cell in enumerate(last_entry.cells)} if last_entry else {}
+        return _ROW_NUMBER.fullmatch(line.cells[filled[0]].text) is not None and all(
+            _COMPUTED.fullmatch(line.cells[column].text)
+            or (column in self._places and line.cells[column].text == above.get(column))
+            for column in filled[1:]
+        )

@@ -1,0 +1,142 @@
+"""Detection of a sheet's heading rows and of each column's name."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+
+from django.utils.translation import gettext as _
+
+from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
+from mulin.core.spreadsheet.form_rows import is_column_legend_row
+from mulin.core.spreadsheet.grid import RawGrid, format_column_letters
+from mulin.core.spreadsheet.table import BadTable, SheetRow
+from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
+
+HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
+LONGEST_HEAD = 100  # with its advice in brackets
+_DATA = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d+")  # a telephone, a date, a door: no head has them
+_UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
+
+
+def count_known_headings(line: SheetRow, known: Collection[str]) -> int:
+    """Count the distinct known column headings in a row."""
+    words = (cell.text for cell in line.cells if 0 < len(strip_heading_hint(cell.text)) < LONGEST_HEAD)
+    return len({key for text in words if (key := normalize_heading(text)) in known})
+
+
+def list_filled_columns(line: SheetRow) -> list[int]:
+    """List the indexes of a row's non-empty cells."""
+    return [index for index, cell in enumerate(line.cells) if cell.text]
+
+
+def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
+    """Return the indexes in `grid.lines` of the first heading row and of the first row below the headings.
+
+    They are where known names of columns stand, else in the first row that looks like heads.
+
+    Raises
+    ------
+    BadTable
+        The list begins with its first entry.
+    """
+    start = grid.lines[:HEADING_SEARCH_ROWS]
+    found = [count_known_headings(line, known) for line in start]
+    enough = max(2, max(found) / 2)
+    best = next((index for index, number in enumerate(found) if number >= enough), -1)
+    if best < 0:
+        widest = max(len(list_filled_columns(line)) for line in start)
+        # A list of one column is narrower than its rows where these have commas in them.
+        wide = (2 * len(list_filled_columns(line)) > widest or _is_single_column_heading(line, known) for line in start)
+        best = next(index for index, fits in enumerate(wide) if fits)
+        if not found[best] and not _could_be_heading_row(start[best]):
+            raise BadTable(
+                _("第 %(line)s 行应该是列名，现在像是名单的内容。请在上面加一行列名，例如“姓名”“门牌”“电话”。")
+                % {"line": start[best].number}
+            )
+    top, below = best, best + 1
+    while top and _is_upper_heading_row(start[top - 1], start[top]):
+        top -= 1
+    while below < len(start) and _is_lower_heading_row(grid, start[top:below], start[below], known):
+        below += 1
+    return top, below
+
+
+def _is_single_column_heading(line: SheetRow, known: Collection[str]) -> bool:
+    return len(line.cells) == 1 and line.cells[0].text in known and line.number == 1
+
+
+def _could_be_heading_row(line: SheetRow) -> bool:
+    """Return whether a row holds only words, with no numbers, dates or other data values."""
+    return not any(cell.number or cell.date or _DATA.search(cell.text) for cell in line.cells)
+
+
+def _is_upper_heading_row(above: SheetRow, line: SheetRow) -> bool:
+    """Return whether the row above also holds headings: group names, or headings spanning both rows."""
+    said = "".join(cell.text for cell in above.cells)
+    return (
+        above.number == line.number - 1
+        and len(list_filled_columns(above)) > 1
+        and _could_be_heading_row(above)
+        and "：" not in said
+    )
+
+
+def _is_lower_heading_row(grid: RawGrid, heads: Sequence[SheetRow], line: SheetRow, known: Collection[str]) -> bool:
+    """Return whether the headings continue in the next row, by a merged cell, units or names below a group."""
+    last = heads[-1].number
+    if line.number != last + 1 or not _could_be_heading_row(line) or is_column_legend_row(line):
+        return False
+    if any(heads[0].number <= area.top <= last < area.bottom for area in grid.merged):
+        return True
+    here, above = list_filled_columns(line), {index for head in heads for index in list_filled_columns(head)}
+    if all(index in above and _UNIT.fullmatch(line.cells[index].text) for index in here):
+        return True
+    return 2 * count_known_headings(line, known) >= len(here) and any(index not in above for index in here)
+
+
+def build_column_names(heads: Sequence[SheetRow], used: Collection[int], hidden: Collection[int]) -> list[str]:
+    """Return each column's name in the file's own words; `used` are the columns that hold data.
+
+    The lowest heading counts. Columns with equal names also get their group's name, or else their letter.
+    A column also gets its group's name if that marks it as somebody else's: 电话（紧急联系人）. A hidden
+    column's name says that it is hidden.
+    """
+    width = max([len(line.cells) for line in heads] + [column + 1 for column in used])
+    rows = [
+        [" ".join(strip_heading_hint(cell.text).split()) for cell in line.cells] + [""] * (width - len(line.cells))
+        for line in heads
+    ]
+    own = [_pick_column_heading([row[column] for row in rows if row[column]]) for column in range(width)]
+    own = [name + HIDDEN_SUFFIX if name and column in hidden else name for column, name in enumerate(own)]
+    groups = _list_group_headings(rows) if len(rows) > 1 else [""] * width
+    found = []
+    for column, name in enumerate(own):
+        letter = _("%(letter)s 列") % {"letter": format_column_letters(column)}
+        alike = [other for other in range(width) if name and own[other] == name and other in used]
+        if column not in used:
+            found.append("" if alike else name)
+        elif len(alike) > 1:
+            told = groups[column] and [groups[other] for other in alike].count(groups[column]) == 1
+            found.append(f"{name}（{groups[column] if told else letter}）")
+        elif heading_may_mean_other_person(groups[column]) and groups[column] != name:
+            found.append(f"{name}（{groups[column]}）")
+        else:
+            found.append(name or letter)
+    return found
+
+
+def _pick_column_heading(texts: Sequence[str]) -> str:
+    """Return a column's lowest heading; if that is only a unit, append it to the heading above."""
+    if len(texts) > 1 and (unit := _UNIT.fullmatch(texts[-1])):
+        return f"{texts[-2]}（{unit[1]}）"
+    return texts[-1] if texts else ""
+
+
+def _list_group_headings(rows: Sequence[Sequence[str]]) -> list[str]:
+    """Return the group heading above each column, continuing it across the blank cells of a merge."""
+    found, name = [], ""
+    for above, own in zip(rows[0], rows[-1], strict=True):
+        name = above or name
+        found.append(name if own else "")
+    return found

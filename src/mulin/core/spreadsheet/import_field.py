@@ -1,0 +1,77 @@
+"""One field of an import, with the headings under which a sheet may hold it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any
+
+from django.conf import settings
+from django.utils import translation
+from django.utils.translation import gettext
+
+from mulin.core.spreadsheet.table import SheetCell
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+EMPTY_WORDS = frozenset((
+    "-", "--", "—", "——", "－", "/", "\\", "无", "暂无", "没有", "不详", "未知", "不清楚",
+    "n/a", "na", "nan", "null", "none",
+))  # fmt: skip
+
+
+@dataclass(frozen=True)
+class ImportField:
+    """One field of an import, with the column headings it may appear under.
+
+    An `identifier` must be text, because numbers lose their zeros. A `numbered` value looks like 3-12, which
+    spreadsheets turn into a date.
+    Unless `may_lack` is set, a word like 无 is not read as empty, because there it would mean something else.
+    A field marked `alone` is guessed only if no second column has any of its names.
+    `free_text` may hold commas that split an unquoted CSV cell.
+    A field that is not `offered` is read if present, but has no column in the blank template.
+    `others` are words that mark a column as somebody else's; such a column is not guessed.
+    `person` marks the field that names the row's person, and a `personal` field must be about that person.
+    With `either`, any of the matching columns will do.
+    A `last_resort` heading is guessed only if neither this field nor the one named by `instead` has a column.
+    A `required` field may be missing if the list has the field named by `unless`.
+    """
+
+    code: str
+    label: Any
+    heads: tuple[str, ...]
+    required: bool = False
+    identifier: bool = False
+    offered: bool = True
+    numbered: bool = False
+    may_lack: bool = True
+    alone: bool = False
+    free_text: bool = False
+    others: str = ""
+    person: bool = False
+    personal: bool = False
+    either: bool = False
+    last_resort: tuple[str, ...] = ()
+    instead: str = ""
+    unless: str = ""
+
+    @cached_property
+    def keys(self) -> tuple[str, ...]:
+        """Return the field's normalised headings: its label in every language, and its synonyms."""
+        printed = []
+        for language, _name in settings.LANGUAGES:
+            with translation.override(language):
+                printed.append(str(self.label))
+        return tuple(dict.fromkeys(map(normalize_heading, (*printed, *self.heads))))
+
+    def normalize_cell(self, cell: SheetCell) -> SheetCell:
+        """Normalise a cell for this field: blank words like 无, and restore a 3-12 that was turned into a date."""
+        if self.may_lack and not self.required and cell.text.lower() in EMPTY_WORDS:
+            return cell._replace(text="", number=False, date=False)
+        if self.numbered and cell.text.endswith(".0") and cell.text[:-2].isdecimal():  # 88 among decimals
+            return cell._replace(text=cell.text[:-2])
+        if not (self.numbered and cell.date):
+            return cell
+        if cell.typed:
+            return cell._replace(text=cell.typed)
+        said = gettext("表格软件把它变成了日期（%(date)s）。请把这一列设成“文本”格式，重新填。")
+        return cell._replace(fault=said % {"date": cell.text})

@@ -1,0 +1,167 @@
+"""Reading of HTML and XML tables saved under an Excel file name, as hotlines and registers export them."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+from lxml import etree, html
+from openpyxl.utils.datetime import WINDOWS_EPOCH
+
+from mulin.core.spreadsheet import cells
+from mulin.core.spreadsheet.encoding import decode_unknown_encoding
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
+from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+
+_HIDDEN = re.compile(r"display\s*:\s*none", re.IGNORECASE)
+_DECLARED = re.compile(r"^\s*<\?xml[^>]*\?>")
+_OFFICE = "{urn:schemas-microsoft-com:office:spreadsheet}"
+
+
+def is_html_document(start: str) -> bool:
+    """Return whether a text begins like an HTML page or fragment."""
+    return bool(
+        re.match(
+            r"\s*(<\?xml[^>]*>\s*)?(<!--.*?-->\s*)?<(!doctype html|html|head|meta|body|table|div|style)\b",
+            start,
+            re.IGNORECASE | re.DOTALL,
+        )
+    )
+
+
+def open_html_tables(data: bytes) -> list[SheetSource]:
+    """Return the tables of an HTML page as one sheet, one below the other.
+
+    Raises
+    ------
+    BadTable
+        There is no table in it.
+    """
+    text = _DECLARED.sub("", decode_unknown_encoding(data))
+    root = html.document_fromstring(text)
+    if root.find(".//table") is None:
+        raise BadTable(_("这是一个网页，里面没有表格。请用 Excel 或 WPS 打开它，另存为 .xlsx 再来。"))
+    return [SheetSource("", hidden=False, grid=lambda most: _read_html_grid(root, most))]
+
+
+def _read_html_grid(root: Any, most: int) -> RawGrid:
+    grid = RawGrid()
+    covered: dict[int, int] = {}  # by column, the last row that a merged cell above reaches
+    unseen = Counter[int]()  # by column, how many more of its cells are hidden than shown
+    rows = (row for row in root.iter("tr") if row.find(".//table") is None)  # else it only places the tables in it
+    for number, row in enumerate(rows, start=1):
+        line: dict[int, SheetCell] = {}
+        column = 0
+        for one in row.iterchildren("td", "th"):
+            while covered.get(column, 0) >= number:
+                column += 1
+            down, right = _read_span_attribute(one, "rowspan"), _read_span_attribute(one, "colspan")
+            if down > 1 or right > 1:
+                grid.merged.append(MergedArea(number, column, number + down - 1, column + right - 1))
+                covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
+            line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(one))
+            unseen[column] += 1 if _is_html_element_hidden(one) else -1
+            column += right
+        _append_grid_row(grid, number, line, hidden=_is_html_element_hidden(row))
+        if len(grid.lines) >= most:
+            break
+    grid.hidden_columns = set(+unseen)
+    for table in root.iter("table"):
+        column = 0
+        for one in table.xpath("col|colgroup/col"):
+            if _is_html_element_hidden(one):
+                grid.hide_columns(column, _read_span_attribute(one, "span"))
+            column += _read_span_attribute(one, "span")
+    return grid
+
+
+def _is_html_element_hidden(element: Any) -> bool:
+    return _HIDDEN.search(element.get("style", "")) is not None
+
+
+def _read_span_attribute(cell: Any, name: str) -> int:
+    text = cell.get(name, "1").strip()
+    return min(int(text), 10_000 if name == "rowspan" else MAX_COLUMNS) if text.isascii() and text.isdigit() else 1
+
+
+def _extract_html_cell_text(cell: Any) -> str:
+    """Return an HTML cell's text; only <br>, <p> and <div> start a new line."""
+    parts: list[str] = []
+    for event, one in etree.iterwalk(cell, events=("start", "end")):
+        if event == "start":
+            if one.tag in {"br", "p", "div"} and one is not cell:
+                parts.append("\n")
+            parts.append(re.sub(r"\s+", " ", one.text or "") if isinstance(one.tag, str) else "")
+        elif one is not cell:
+            parts.append(re.sub(r"\s+", " ", one.tail or ""))
+    return "".join(parts)
+
+
+def _append_grid_row(grid: RawGrid, number: int, line: dict[int, SheetCell], *, hidden: bool) -> None:
+    filled = [column for column, cell in line.items() if cell is not cells.EMPTY]
+    if not filled:
+        return
+    if max(filled) >= MAX_COLUMNS:
+        grid.far = grid.far or number
+    width = min(max(filled) + 1, MAX_COLUMNS)
+    grid.lines.append(SheetRow(number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
+    if hidden:
+        grid.hidden.add(number)
+
+
+def is_excel_2003_xml(start: str) -> bool:
+    """Return whether a text begins like an Excel 2003 XML workbook."""
+    return start.lstrip().startswith("<?xml") and "urn:schemas-microsoft-com:office:spreadsheet" in start
+
+
+def open_excel_2003_xml(data: bytes) -> list[SheetSource]:
+    """Return the sheets of an Excel 2003 XML workbook."""
+    root = etree.fromstring(data, etree.XMLParser(resolve_entities=False, huge_tree=True, recover=True))
+    return [
+        SheetSource(
+            sheet.get(f"{_OFFICE}Name", ""), sheet.find(".//{*}Visible") is not None, _build_xml_sheet_reader(sheet)
+        )
+        for sheet in root.iter(f"{_OFFICE}Worksheet")
+    ]
+
+
+def _build_xml_sheet_reader(sheet: Any) -> Any:
+    return lambda most: _read_xml_grid(sheet, most)
+
+
+def _read_xml_grid(sheet: Any, most: int) -> RawGrid:
+    grid, number, column = RawGrid(), 0, 0
+    for one in sheet.iter(f"{_OFFICE}Column"):
+        column, more = int(one.get(f"{_OFFICE}Index") or column + 1), int(one.get(f"{_OFFICE}Span", 0))
+        if one.get(f"{_OFFICE}Hidden") == "1":
+            grid.hide_columns(column - 1, more + 1)
+        column += more
+    for row in sheet.iter(f"{_OFFICE}Row"):
+        number = int(row.get(f"{_OFFICE}Index") or number + 1)  # said only where rows or cells were passed over
+        line: dict[int, SheetCell] = {}
+        column = 0
+        for one in row.iterchildren(f"{_OFFICE}Cell"):
+            column = int(one.get(f"{_OFFICE}Index") or column + 1)
+            right, down = int(one.get(f"{_OFFICE}MergeAcross", 0)), int(one.get(f"{_OFFICE}MergeDown", 0))
+            if right or down:
+                grid.merged.append(MergedArea(number, column - 1, number + down, column - 1 + right))
+            if (data := one.find(f"{_OFFICE}Data")) is not None:
+                line[column - 1] = _build_xml_cell("".join(data.itertext()), data.get(f"{_OFFICE}Type", "String"))
+            column += right
+        _append_grid_row(grid, number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
+        if len(grid.lines) >= most:
+            break
+    return grid
+
+
+def _build_xml_cell(text: str, kind: str) -> SheetCell:
+    if kind == "Number":
+        return cells.build_number_cell(float(text), "General", WINDOWS_EPOCH)
+    if kind == "DateTime":
+        return cells.build_date_cell(datetime.fromisoformat(text))
+    if kind == "Boolean":
+        return cells.build_boolean_cell(text == "1")
+    return cells.build_text_cell(text)

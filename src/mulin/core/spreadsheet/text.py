@@ -1,0 +1,119 @@
+"""Reading of plain-text tables: CSV and its variants."""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Collection, Sequence
+from functools import partial
+from itertools import islice
+
+from django.utils.translation import gettext as _
+
+from mulin.core.spreadsheet import cells
+from mulin.core.spreadsheet.fields import get_free_text_headings, get_known_headings
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid
+from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+
+_SEPARATORS = ",;\t，|"
+_SEPARATOR_DIRECTIVE = re.compile(r'"?sep=(.)"?\r?\n?', re.IGNORECASE)  # a first line that only Excel reads
+_CELL_CACHE_SIZE, _LONGEST_HEAD = 20_000, 40
+csv.field_size_limit(2**31 - 1)  # holds for the whole process, so no list may set it for itself
+
+
+def parse_csv_grid(text: str, most: int) -> RawGrid:
+    """Parse CSV text into rows, numbered as a spreadsheet shows them even if a cell spans several lines.
+
+    Raises
+    ------
+    BadTable
+        It is no text, or a quotation mark has no end.
+    """
+    if "\x00" in text or sum(not sign.isprintable() and sign not in "\r\n\t" for sign in text[:4000]) > 40:
+        raise BadTable(_("这不是表格文件。只收 Excel 表格（XLSX、XLS）和 CSV。"))
+    said = _SEPARATOR_DIRECTIVE.match(text)
+    separator = said[1] if said else _detect_separator(text)
+    found, seen, number = (
+        RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator)),
+        dict[str, SheetCell](),
+        0,
+    )
+    reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
+    try:
+        for number, row in enumerate(reader, start=1):
+            if not any(row) or (said and number == 1):
+                continue
+            line = tuple(_get_cached_cell(one, seen) for one in row[:MAX_COLUMNS])
+            if any(row[MAX_COLUMNS:]):
+                found.far = found.far or number
+            if not any(cell.text for cell in line):
+                continue
+            if len(found.lines) >= most:
+                break
+            found.lines.append(SheetRow(number, line))
+    except csv.Error as error:
+        raise BadTable(_("第 %(line)s 行读不下去：引号没有配对。") % {"line": number + 1}) from error
+    return found
+
+
+def _read_trailing_csv_cells(text: str, separator: str, lines: Collection[int], column: int) -> dict[int, str]:
+    rows = islice(csv.reader(io.StringIO(text, newline=""), delimiter=separator), max(lines))
+    rests = ((number, row[column:]) for number, row in enumerate(rows, start=1) if number in lines)
+    return {number: separator.join(rest).rstrip(f"{separator} ") for number, rest in rests}
+
+
+def join_overflow_cells(
+    grid: RawGrid, heads: Sequence[SheetRow], lines: list[SheetRow]
+) -> tuple[int, dict[int, SheetCell]]:
+    """Join the cells beyond the last heading into the last column, since an unquoted comma may have split them.
+
+    Return that column's index and, by line, the cells that were replaced. Empty trailing headings count as
+    unnamed columns, unless the last named column is free text: a spreadsheet adds them when it saves such a
+    file again.
+    """
+    width = max(len(line.cells) for line in heads)
+    column, name = max((index, cell.text) for line in heads for index, cell in enumerate(line.cells) if cell.text)
+    if grid.read_rest is None:
+        return column, {}
+    longer = {line.number: line for line in lines if any(cell.text for cell in line.cells[column + 1 :])}
+    if not longer or (
+        normalize_heading(name) not in get_free_text_headings()
+        and all(len(one.cells) <= width for one in longer.values())
+    ):
+        return column, {}
+    rests = grid.read_rest(longer, column)
+    for index, line in enumerate(lines):
+        if line.number in rests:
+            whole = cells.build_text_cell(rests[line.number])
+            lines[index] = SheetRow(line.number, (*line.cells[:column], whole, *line.cells[column + 1 :]))
+    return column, {number: line.cells[column] for number, line in longer.items()}
+
+
+def _get_cached_cell(text: str, seen: dict[str, SheetCell]) -> SheetCell:
+    known = seen.get(text)
+    if known is None:
+        known = cells.build_displayed_text_cell(text)
+        if len(seen) < _CELL_CACHE_SIZE:
+            seen[text] = known
+    return known
+
+
+def _detect_separator(text: str) -> str:
+    """Detect the separator: the one that yields known headings, or else the most rows of equal length."""
+    known = get_known_headings()
+    if text.partition("\n")[0].strip('\r"') in known:  # one column: a Chinese comma in it is no separator
+        return ","
+
+    def score_separator(sign: str) -> tuple[bool, int, int]:
+        try:
+            rows = list(islice(csv.reader(io.StringIO(text[:20_000], newline=""), delimiter=sign), 20))
+        except csv.Error:
+            return False, 0, 0
+        found = (sum(0 < len(one) < _LONGEST_HEAD and normalize_heading(one) in known for one in row) for row in rows)
+        counts = [len(row) for row in rows if len(row) > 1]
+        usual = max(set(counts), key=counts.count) if counts else 0
+        return any(count > 1 for count in found), counts.count(usual) if usual else 0, usual
+
+    return max(_SEPARATORS, key=score_separator)

@@ -1,0 +1,86 @@
+"""Reading of Excel 97-2003 workbooks (.xls, .et), which older Office and WPS versions still write."""
+
+from __future__ import annotations
+
+import io
+from functools import partial
+
+import xlrd
+from django.utils.translation import gettext as _
+from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
+
+from mulin.core.spreadsheet import cells
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
+from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+
+
+def open_xls_workbook(data: bytes) -> list[SheetSource]:
+    """Return the sheets of an Excel 97-2003 workbook, in order.
+
+    Raises
+    ------
+    BadTable
+        It has a password, or is broken.
+    """
+    try:
+        book = xlrd.open_workbook(file_contents=data, formatting_info=True, on_demand=True, logfile=io.StringIO())
+        names = book.sheet_names()
+        sheets = [book.sheet_by_index(index) for index in range(len(names))]
+    except xlrd.XLRDError as error:
+        if "encrypted" in str(error):
+            raise BadTable(get_password_protected_message()) from error
+        raise
+    return [SheetSource(sheet.name, sheet.visibility != 0, partial(_read_xls_grid, book, sheet)) for sheet in sheets]
+
+
+def get_password_protected_message() -> str:
+    """Return the message that tells the user how to remove a workbook's password."""
+    return _(
+        "这个文件有打开密码，读不了。请在 Excel 或 WPS 里打开它，在“文件”的“信息”（WPS 是“文档加密”）里去掉密码，"
+        "保存后再来。"
+    )
+
+
+def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, most: int) -> RawGrid:
+    grid = RawGrid(
+        merged=[MergedArea(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells]
+    )
+    grid.hidden_columns = {column for column, one in sheet.colinfo_map.items() if one.hidden or not one.width}
+    for index in range(sheet.nrows):
+        row = [_read_xls_cell(book, sheet, index, column) for column in range(min(sheet.row_len(index), MAX_COLUMNS))]
+        while row and row[-1] is cells.EMPTY:
+            row.pop()
+        if any(sheet.row_values(index, MAX_COLUMNS)):
+            grid.far = grid.far or index + 1
+        if not row:
+            continue
+        if len(grid.lines) >= most:
+            break
+        grid.lines.append(SheetRow(index + 1, tuple(row)))
+        if index in sheet.rowinfo_map and sheet.rowinfo_map[index].hidden:
+            grid.hidden.add(index + 1)
+    return grid
+
+
+def _read_xls_cell(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> SheetCell:
+    cell = _convert_xls_value(book, sheet, row, column)
+    font = book.font_list[book.xf_list[sheet.cell_xf_index(row, column)].font_index]
+    return cells.flag_struck_through(cell) if font.struck_out else cell
+
+
+def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> SheetCell:
+    kind, value = sheet.cell_type(row, column), sheet.cell_value(row, column)
+    if kind == xlrd.XL_CELL_TEXT:
+        return cells.build_text_cell(value)
+    if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
+        key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
+        own = book.format_map[key].format_str if key in book.format_map else ""
+        form = cells.resolve_number_format(
+            key, "" if own in {None, "General"} else own
+        )  # xlrd has no text for Chinese formats
+        return cells.build_number_cell(value, form, MAC_EPOCH if book.datemode else WINDOWS_EPOCH)
+    if kind == xlrd.XL_CELL_BOOLEAN:
+        return cells.build_boolean_cell(bool(value))
+    if kind == xlrd.XL_CELL_ERROR:
+        return cells.build_error_cell(xlrd.error_text_from_code.get(value, "#N/A"))
+    return cells.EMPTY

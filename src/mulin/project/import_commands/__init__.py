@@ -1,0 +1,1 @@
+"""The `mulin import` commands."""

@@ -1,0 +1,90 @@
+"""Command-line output of an import's questions and parsed values, and parsing of the answers."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping, Sequence
+
+from mulin.core import parsing
+from mulin.core.imports.questions import AnswerOrigin, AskedQuestion, ImportDraft
+from mulin.core.imports.remembered_choices import RememberedChoices
+from mulin.core.imports.value_descriptions import ParsedPreview
+from mulin.core.spreadsheet import BadTable
+
+ORIGIN_NOTES = {
+    AnswerOrigin.GIVEN: "",
+    AnswerOrigin.PRESELECTED: "",
+    AnswerOrigin.REMEMBERED: "这是上次导入同样列名的表时选的。",
+    AnswerOrigin.RETURNED: "这些行退回以前是这样选的。",
+    AnswerOrigin.DEFAULT: "",
+}
+
+
+def parse_answer_options(options: Sequence[str]) -> dict[str, str]:
+    """Parse `--answer KEY=VALUE` options into a dict."""
+    for option in options:
+        if "=" not in option:
+            raise BadTable(f"--answer 要写成 问题=回答，不是“{option}”。")
+    return {key: value for key, _equals, value in (option.rpartition("=") for option in options)}
+
+
+def parse_measurement_unit_options(units: Sequence[str]) -> dict[str, str]:
+    """Parse `--unit` options (units of measurement) into answers, keyed by the alias of each one's question."""
+    return {f"unit:{'money' if unit in parsing.MONEY_UNITS else 'area'}": unit for unit in units}
+
+
+def _needs_explicit_answer(one: AskedQuestion) -> bool:
+    """Return whether a question needs `--answer`; with no preview, a remembered answer cannot override a default."""
+    return not one.answer or (one.origin is AnswerOrigin.REMEMBERED and one.question.default not in {"", one.answer})
+
+
+def validate_given_answers(draft: ImportDraft, given: Mapping[str, str], *, other_sheets: bool = False) -> None:
+    """Refuse an answer that is not a valid choice or matches no question, so that typos are noticed."""
+    for key, value in given.items():
+        if key in draft.asked:
+            question = draft.asked[key].question
+            if not question.find_choice(value):
+                raise BadTable(f"“{key}”不能回答“{value}”；可以写：{'、'.join(dict(question.choices))}")
+        elif not (draft.open_questions or other_sheets):  # these may still lead to this one
+            raise BadTable(f"这份表没有“{key}”这个问题。问到的有：{'、'.join(draft.asked) or '无'}")
+
+
+def describe_remembered_columns(last: RememberedChoices, head: tuple[str, ...]) -> Iterator[str]:
+    """Yield a line naming the column choices reused from an earlier import, if there are any."""
+    if last.columns:
+        chosen = "，".join(f"{what}={'不读' if index is None else head[index]}" for what, index in last.columns.items())
+        yield f"照上次导入同样列名的表时选的：{chosen}。不照上次的，请加 --afresh。"
+
+
+def describe_import_questions(draft: ImportDraft) -> Iterator[str]:
+    """Yield each import question with its answer, or with the options that would answer it."""
+    for key, one in draft.asked.items():
+        question = one.question
+        if not _needs_explicit_answer(one):
+            others = "、".join(value for value, _label in question.choices if value != one.answer)
+            change = "" if one.origin is AnswerOrigin.GIVEN else f"要改：--answer {shlex.quote(f'{key}=…')}（{others}）"
+            yield f"{question.text}{question.evidence} → {one.label}。{ORIGIN_NOTES[one.origin]}{change}"
+        else:
+            last = f"上次导入同样列名的表时选的是“{one.label}”。" if one.answer else ""
+            yield f"请回答：{question.text}{question.evidence}{last}"
+            for value, label in question.choices:
+                yield f"  --answer {shlex.quote(f'{key}={value}')}  {label}"
+
+
+def require_all_answered(draft: ImportDraft) -> None:
+    """Refuse an import while any of its questions is unanswered."""
+    if count := sum(map(_needs_explicit_answer, draft.asked.values())):
+        raise BadTable(f"有 {count} 个问题要先回答，什么也没有存。")
+
+
+def describe_parsed_values(readings: ParsedPreview) -> Iterator[str]:
+    """Yield how the first rows' cells were interpreted, and each numeric column's total, minimum and maximum."""
+    for number, cells in readings.rows:
+        if read := [f"{cell.label} {' '.join(cell.text[:60].split())} → {cell.value}" for cell in cells if cell.value]:
+            yield f"第 {number} 行读作：{'；'.join(read)}"
+    for one in readings.figures:
+        total = f"合计 {one.total}，" if one.total else ""
+        yield (
+            f"{one.label}：{total}最小 {one.least}（第 {one.least_line} 行），"
+            f"最大 {one.greatest}（第 {one.greatest_line} 行）"
+        )

@@ -1,0 +1,44 @@
+"""Importing a list with answers to its questions, as the page and the command do."""
+
+from __future__ import annotations
+
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list, prepare_import_draft
+from mulin.core.imports.models import Import
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.rejected_rows import strip_error_column_and_example_rows
+from mulin.core.imports.undo import undoing
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+
+
+def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
+    """The draft of a list, with those answers by key; `columns` are chosen ones, by field."""
+    sheet, kind = (
+        strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode())),
+        IMPORT_TYPES[code],
+    )
+    mapped = guess_column_mapping(kind.fields, sheet.head) | (columns or {})
+    return prepare_import_draft(kind, sheet, mapped, by=by, community=community, given=answers)
+
+
+def bring(code, text, answers=None, *, community=None, by=SYSTEM):
+    """Import the good rows. Gives how many are new, changed and the same, then what is wrong with the others."""
+    draft, how = ask(code, text, answers, community=community, by=by), {"by": by, "now": timezone.now()}
+    assert draft.open_questions == []
+    assert set(answers or ()) <= set(draft.asked)
+    source = history.create_import_record(kind=code, name="名单.csv", data=b"", **how)
+    plan = import_list(
+        IMPORT_TYPES[code], draft.sheet, draft.mapped, community=community, leave_out=True, source=source, **how
+    )
+    history.mark_import_done(source)
+    return (plan.new, plan.changed, plan.same, *(one.what for one in plan.problems))
+
+
+def undo_last():
+    """Undo the last import that wrote anything; all of it must go back."""
+    source = Import.objects.filter(state="done").exclude(new=0, changed=0).latest("pk")
+    assert list(undoing.list_unreverted_rows(undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now()))) == []

@@ -1,0 +1,104 @@
+"""A workbook with a sheet for each community, on the desk and in the command."""
+
+import argparse
+import re
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from mulin.core.imports import staging
+from mulin.core.imports.workbooks import find_community_by_worksheet_name
+from mulin.core.people.models import Person
+from mulin.project.import_commands.command import add_list_import_parsers
+from tests.core.spreadsheet.files import xlsx
+from tests.core.street_setup import build, client
+
+pytestmark = pytest.mark.django_db
+BOOK = xlsx(
+    ["填表说明"],
+    桂花新村=[["姓名", "门牌"], ["王秀兰", "3-201"]],
+    银杏村=[["银杏村名册"], ["门牌", "姓名", "状态"], ["6组1号", "李建国", "正常"], ["6组2号", "赵大伯", "走了"]],
+    白云村=[["姓名", "电话"], ["孙玉梅", "13800001234"]],
+)
+STORED = [("王秀兰", "BG/GH/3/201/"), ("李建国", "BG/YX/6/1/")]
+
+
+@pytest.fixture(autouse=True)
+def town():
+    return build()
+
+
+def stored():
+    return list(Person.objects.order_by("pk").values_list("name", "place_path"))
+
+
+def press(browser, page, button, **more):
+    """Post the form that has a button with this text."""
+    form = next(form for form in re.findall(r"<form .*?</form>", page.text, re.DOTALL) if button in form)
+    fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form))
+    fields |= dict(re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form))
+    fields |= {name: more.get("answer", "") for name in re.findall(r'name="(answer_\w+)"', form)}
+    action = re.match(r'<form [^>]*action="([^"]*)"', form)
+    return browser.post(action[1] if action else page.request["PATH_INFO"], fields, follow=True)
+
+
+def upload(browser):
+    return browser.post("/desk/import/people/", {"file": SimpleUploadedFile("各村.xlsx", BOOK)}, follow=True)
+
+
+def test_a_sheet_is_named_after_its_community():
+    names = (
+        "银杏村",
+        "银杏",
+        "2.银杏",
+        "银杏村（312人）",
+        "YX",
+        "桂花新村",
+        "银杏村和桂花新村社区",
+        "Sheet1",
+        "银杏路",
+    )
+    found = [place and place.code for place in map(find_community_by_worksheet_name, names)]
+    assert found == ["YX", "YX", "YX", "YX", "YX", "GH", None, None, None]
+
+
+def test_the_office_imports_one_sheet_after_the_other(town):
+    office = client("office", town.street)
+    page = press(office, upload(office), "全部导入")
+    assert "算桂花新村社区的" in page.text
+    page = press(office, press(office, page, "全部存进去"), "接着检查“银杏村”")
+    assert "已经导入过" not in page.text
+    page = press(office, press(office, page, "按这些回答", answer="skip"), "全部存进去", answer="skip")
+    page = press(office, page, "接着检查“白云村”")
+    assert ("请写是哪个社区" in page.text, "还有工作表" in page.text, stored()) == (True, False, STORED)
+    press(office, page, "不导入了")
+    assert list(staging.get_uploads_folder().iterdir()) == []
+
+
+def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
+    worker = client("worker", town.gh)
+    page = upload(worker)
+    assert "全部导入时跳过：银杏村。" in page.text
+    page = press(worker, press(worker, page, "全部导入，"), "跳过这一个，检查“白云村”")
+    assert "请写是哪个社区" in page.text
+    page = worker.post(upload(worker).request["PATH_INFO"], {"sheet": "银杏村"}, follow=True)
+    assert "请写是哪个社区" in press(worker, page, "按这些回答", answer="keep").text
+
+
+def test_the_command_reads_all_sheets(tmp_path, capsys):
+    parser, path = argparse.ArgumentParser(), tmp_path / "各村.xlsx"
+    add_list_import_parsers(parser.add_subparsers(required=True))
+    path.write_bytes(BOOK)
+
+    def run(*options):
+        args = parser.parse_args(["people", str(path), *options])
+        return args.run(args), capsys.readouterr().out
+
+    status, said = run()
+    assert (status, "--all-sheets" in said, stored()) == (2, True, [])
+    status, said = run("--all-sheets", "--answer", "state:状态:走了=skip", "--errors", str(tmp_path / "错.csv"))
+    assert (status, said.splitlines()[-1], stored()) == (1, "读了 3 个工作表。这些没有存或者没有存全：白云村", STORED)
+    assert [one.name for one in tmp_path.glob("*.csv")] == ["错-白云村.csv"]
+    assert run("--all-sheets", "--community", "GH")[0] == 0
+    assert stored() == [*STORED, ("孙玉梅", "BG/GH/")]
+    assert "没变 1" in run("--sheet", "银杏村")[1]

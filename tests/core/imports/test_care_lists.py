@@ -1,0 +1,98 @@
+"""The roll of a team and a stack of signed forms: everybody is a resident, and what is wrong is told by its line."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.care.models import Assessment, Helper
+from mulin.core.gate import Viewer
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.plan import ImportPlan
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.people.models import Consent
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from tests.apps.care.town import person
+from tests.world import NOON, World, build
+
+pytestmark = pytest.mark.django_db
+ROLL = (
+    "姓名,社区,身份,几户,会帮什么,什么时候有空,性别,培训管到哪天\n"
+    "李志强,GH,党员,2,买菜买药、有人说说话,双休日,男,2026-12-31\n"
+)
+FORMS = (
+    "姓名,社区,需要帮什么,有多要紧,多久去一次,上门要注意,本人签了字\n"
+    "王桂芳,桂花新村,有人说说话,一个人，出了事没人知道,每周一次,家里有狗,是\n"
+).replace("一个人，出了事没人知道", '"一个人，出了事没人知道"')
+
+
+@pytest.fixture
+def world() -> World:
+    return build()
+
+
+def run(kind: str, text: str, by: Viewer) -> ImportPlan:
+    sheet, what = read_spreadsheet(text.encode()), IMPORT_TYPES[kind]
+    return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=by, now=NOON)
+
+
+def test_a_teams_roll_makes_helpers_once(world: World) -> None:
+    plan = run("helpers", ROLL, world.worker)
+    assert (plan.new, plan.problems) == (1, [])
+    row = Helper.objects.get(person=world.li)
+    assert (row.kind, row.capacity, row.skills, row.slots, row.sex) == ("party", 2, "company,errands", "weekend", "m")
+    again = run("helpers", ROLL, world.worker)
+    assert (again.new, again.changed, again.same) == (0, 0, 1)
+    assert run("helpers", ROLL.replace(",2,", ",3,"), world.worker).changed == 1
+    row.refresh_from_db()
+    assert row.capacity == 3
+
+
+@pytest.mark.parametrize("rooms", ["两户", "2.0", "２", "二"])
+def test_what_is_ticked_may_be_typed_as_people_do(world: World, rooms: str) -> None:
+    typed = (
+        ROLL.replace(",2,", f",{rooms},").replace("党员", "志愿者").replace("说话,", "说话。,").replace("-12-", ".12.")
+    )
+    assert run("helpers", typed, world.worker).problems == []
+    row = Helper.objects.get(person=world.li)
+    assert (row.kind, row.capacity, row.skills) == ("volunteer", 2, "company,errands")
+    assert row.trained_until.isoformat() == "2026-12-31"
+
+
+def test_signed_forms_become_assessments_with_her_consent(world: World) -> None:
+    plan = run("homes", FORMS, world.worker)
+    assert (plan.new, plan.problems) == (1, [])
+    row = Assessment.objects.get(person=world.wang)
+    assert (row.needs, row.risk, row.every, row.tips) == ("company", 3, 7, "dog")
+    assert Consent.objects.get(person=world.wang, purpose="care").recorded_by == world.worker.ref
+    assert run("homes", FORMS, world.worker).same == 1
+
+
+def test_every_mistake_is_told_by_its_line_and_nothing_is_stored(world: World) -> None:
+    person(world, "李志强", "4")
+    wrong = (
+        "李志强,GH,党员,2,,,,2026-12-31\n"  # two of that name
+        "没有人,GH,党员,2,,,,2026-12-31\n"
+        "王桂芳,GH,党员,7,唱歌,,,去年\n"
+        "王桂芳,GH,党员,1,,,,2020-01-01\n"
+    )
+    plan = run("helpers", ROLL.split("\n", maxsplit=1)[0] + "\n" + wrong, world.worker)
+    assert [(one.line, one.column) for one in plan.problems] == [
+        (2, "门牌"),
+        (3, "姓名"),
+        (4, "最多结对几户"),
+        (4, "会帮什么"),
+        (4, "培训管到哪天"),
+        (5, "培训管到哪天"),
+    ]
+    plan = run("homes", FORMS.replace(",是", ",不"), world.worker)
+    assert [one.column for one in plan.problems] == ["本人签了字"]
+    plan = run("homes", FORMS, world.stranger)
+    assert [one.column for one in plan.problems] == ["社区或村"]
+    assert not Helper.objects.exists()
+    assert not Assessment.objects.exists()
+
+
+def test_a_choice_with_a_comma_is_found_among_others(world: World) -> None:
+    assert run("homes", FORMS.replace("有人说说话", "买菜买药、念信、办手续，打扫"), world.worker).problems == []
+    assert len(Assessment.objects.get(person=world.wang).needs.split(",")) == 3

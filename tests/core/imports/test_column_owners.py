@@ -1,0 +1,136 @@
+"""Rows that name several people, and fields that several columns could hold."""
+
+import pytest
+
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.people.models import Person
+from mulin.core.spreadsheet.fields import find_ambiguous_fields
+from tests.core.imports.import_runner import ask, bring
+from tests.core.street_setup import build
+
+OLD, YOUNG, WIFE = "999999195103050117", "999999201603050314", "999999195303050226"
+pytestmark = pytest.mark.django_db  # a column that no field has may be a community's own
+
+
+def read_columns(kind, text, answers=None, **columns):
+    """The columns that are read by field, and each question with where its answer comes from."""
+    draft = ask(kind, text, answers, columns=columns)
+    asked = {key.removeprefix("column:"): str(one.origin) for key, one in draft.asked.items()}
+    return {code: draft.sheet.head[column] for code, column in draft.mapped.items()}, asked
+
+
+@pytest.mark.parametrize(
+    ("text", "read", "asked"),
+    [
+        (
+            f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{OLD},13900001235,甄小河,{YOUNG}",
+            {"name": "成员姓名", "id_card": "成员身份证号"},
+            {"name": "preselected", "phone": "preselected"},
+        ),
+        (
+            "户主,出生日期,性别,成员姓名\n甄大海,1951-03-05,男,甄小河",
+            {"name": "成员姓名"},
+            {"name": "preselected", "birth_year": "preselected"},
+        ),
+        (
+            f"户主,身份证号,姓名\n甄大海,{WIFE},禹春兰\n甄大海,{YOUNG},甄小河",
+            {"name": "姓名", "id_card": "身份证号"},
+            {"name": "preselected", "id_card": "preselected"},
+        ),
+        (
+            f"户主姓名,户主身份证号,家庭成员姓名,身份证号\n甄大海,{OLD},禹春兰,{WIFE}",
+            {"name": "家庭成员姓名", "id_card": "身份证号"},
+            {"name": "preselected"},
+        ),
+        (
+            f"户主姓名,身份证号,成员姓名,身份证号\n甄大海,{OLD},禹春兰,{WIFE}",
+            {"name": "成员姓名", "id_card": "身份证号（D 列）"},
+            {"name": "preselected"},
+        ),
+        (
+            "姓名,户主姓名,出生年份\n甄小河,甄大海,2016",
+            {"name": "姓名", "birth_year": "出生年份"},
+            {"name": "preselected", "birth_year": "default"},
+        ),
+        (
+            "姓名,户主姓名,出生年份\n甄小河,甄大海,1951\n禹春兰,甄大海,1951",
+            {"name": "姓名"},
+            {"name": "preselected", "birth_year": "none"},
+        ),
+        (
+            "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1953",
+            {"name": "姓名"},
+            {"name": "preselected", "birth_year": "none"},
+        ),
+        ("儿童姓名,家长姓名,家长电话\n甄小河,甄大海,13900001235", {"name": "儿童姓名"}, {"name": "preselected"}),
+        ("姓名,网格员,出生年份\n甄大海,小王,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        ("姓名,配偶,出生年份\n甄大海,,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        ("姓名,户主,出生年份\n甄大海,是,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        ("姓名,党员,出生年份\n甄大海,是,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        (
+            "业主姓名（必填）,业主电话,填表人姓名\n甄大海,13900001235,小王",
+            {"name": "业主姓名（必填）", "phone": "业主电话"},
+            {},
+        ),
+        (
+            "姓名,电话（必填，没有的填子女的）\n甄大海,139",
+            {"name": "姓名", "phone": "电话（必填，没有的填子女的）"},
+            {},
+        ),
+        ("姓名,电话,手机\n甄大海,88001234,13900001235", {"name": "姓名", "phone": "电话"}, {"phone": "default"}),
+        ("姓名,出生年份,出生日期\n甄大海,1951,1951-03-05", {"name": "姓名", "birth_year": "出生年份"}, {}),
+        ("户号,姓名,户籍地址,常住地址\n1,甄大海,3组51号,5幢701", {"name": "姓名", "door": "常住地址"}, {}),
+        ("姓名,住址,现住址\n甄大海,3组51号,5幢701", {"name": "姓名", "door": "住址"}, {"door": "none"}),
+        ("户号,姓名\n1,甄大海", {"name": "姓名", "door": "户号"}, {"door": "none"}),
+        ("户号,姓名\n3-201,甄大海", {"name": "姓名", "door": "户号"}, {}),
+        ("组别,户号,姓名\n3,51,甄大海", {"name": "姓名", "building": "组别", "door": "户号"}, {}),
+        ("姓名,户籍地址\n甄大海,3组51号", {"name": "姓名"}, {"door": "default"}),
+    ],
+)
+def test_the_columns_of_a_resident(text, read, asked):
+    assert read_columns("people", text) == (read, asked)
+
+
+@pytest.mark.parametrize("heads", ["户主姓名,儿童姓名", "业主姓名,租客姓名", "户主,成员1,成员2"])
+def test_nobody_is_guessed_where_a_row_may_be_about_either(heads):
+    assert find_ambiguous_fields(PEOPLE, tuple(heads.split(","))) == {"name": tuple(heads.split(","))}
+
+
+def test_the_other_columns_follow_the_chosen_person():
+    text = f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{OLD},13900001235,甄小河,{YOUNG}"
+    head = {"name": "户主姓名", "id_card": "身份证号", "phone": "联系电话"}
+    assert read_columns("people", text, {"column:name": "户主姓名"}) == (head, {"name": "given"})
+    assert read_columns("people", text, name=0) == (head, {})
+
+
+def test_a_chosen_column_is_not_asked_about():
+    text = "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1951"
+    read = {"name": "姓名", "birth_year": "出生年份"}
+    assert read_columns("people", text, birth_year=2) == (read, {"name": "preselected"})
+    assert read_columns("people", text, {"column:birth_year": "出生年份"})[0] == read
+
+
+@pytest.mark.parametrize(
+    ("heads", "read", "asked"),
+    [
+        ("交办时间,办理期限", {"time": "交办时间", "due": "办理期限"}, {}),
+        ("交办时间,来电时间", {"time": "来电时间"}, {}),
+        ("交办时间,来电日期", {"day": "来电日期"}, {}),
+        ("受理时间,来电时间", {"time": "来电时间"}, {"time": "default"}),
+        ("序号,工单编号", {"id": "工单编号"}, {}),
+        ("被投诉人,联系电话", {}, {}),
+    ],
+)
+def test_the_columns_of_a_hotline(heads, read, asked):
+    assert read_columns("voices", f"内容,{heads}\n停水了,甲,乙") == ({"words": "内容", **read}, asked)
+
+
+@pytest.mark.django_db
+def test_a_child_has_her_own_year_of_birth():
+    head = "户主姓名,身份证号,联系电话,住址,成员姓名,与户主关系,成员身份证号\n"
+    rows = "".join(
+        f"甄大海,{OLD},13900001235,3幢201,{rest}\n" for rest in (f"禹春兰,妻,{WIFE}", f"甄小河,孙女,{YOUNG}")
+    )
+    assert bring("people", head + rows, community=build().gh) == (2, 0, 0)
+    stored = Person.objects.order_by("pk").values_list("name", "birth_year", "phone")
+    assert list(stored) == [("禹春兰", 1953, ""), ("甄小河", 2016, "")]

@@ -1,0 +1,136 @@
+"""The unit of a column of money or area, merged quantities and totals: what is asked, and what is preselected."""
+
+import pytest
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.lists import COMMON_STEPS
+from mulin.core.imports.quantities import format_money_with_scale
+from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from tests.core.spreadsheet.files import xlsx
+
+OPEN = ("", "none")
+
+
+def draft_of(data, kind="assets", **given):
+    sheet, fields = read_spreadsheet(data if isinstance(data, bytes) else data.encode()), IMPORT_TYPES[kind].fields
+    draft = ImportDraft(sheet, fields, guess_column_mapping(fields, sheet.head), by=SYSTEM, given=given)
+    draft.run_steps(COMMON_STEPS)
+    return draft
+
+
+def assets(title="", head="原值", note="", cells=("90", "35")):
+    return f"{title}\n名称,类别,{head}\n厂房,房屋,{cells[0]}\n仓库,房屋,{cells[1]}\n{note}\n"
+
+
+def formatted(*forms, head="原值"):
+    def change(book):
+        for row, form in enumerate(forms, start=2):
+            book.active.cell(row, 3).number_format = form
+
+    return xlsx(["名称", "类别", head], ["厂房", "房屋", 90], ["仓库", "房屋", 35], change=change)
+
+
+@pytest.mark.parametrize(
+    ("data", "answer", "evidence"),
+    [
+        (assets(head="原值（万元）"), ("万元", "preselected"), "列名写着“原值（万元）”"),
+        (assets(head="原值/万元"), ("万元", "preselected"), "列名写着"),
+        (assets(head="原值（万）"), ("万元", "preselected"), "列名写着"),
+        (assets("单位：万元"), ("万元", "preselected"), "表头上写着“单位：万元”"),
+        (assets("固定资产明细表（千元）"), ("千元", "preselected"), "表头上写着"),
+        (assets("填报单位：荷塘村 单位：元、个、台、㎡"), ("元", "preselected"), "单位：元"),
+        (assets(note="注：金额单位为万元。"), ("万元", "preselected"), "说明里写着"),
+        (assets(note="本表金额以万元计"), ("万元", "preselected"), "说明里写着"),
+        (assets(head="原值,单位", cells=("90,万元", "35,万元")), ("万元", "preselected"), "“单位”这一列写着“万元”"),
+        (assets(head="原值,单位", cells=("90,万元", "35,元")), ("rows", "preselected"), "“单位”这一列"),
+        (formatted('0.00"万元"', '0.00"万元"'), ("万元", "preselected"), "数字格式"),
+        (formatted('0.00"万元"', "General"), ("rows", "preselected"), "数字格式"),
+        (formatted('0!.0,"万元"', '0\\.0000"万元"'), ("元", "preselected"), "存的数是元"),
+        (assets("1万元以上固定资产 单位：元"), ("元", "preselected"), "单位：元"),
+        (assets("单位：元、万元", head="原值（万元）"), ("万元", "preselected"), "列名写着"),
+        (assets(head="面积（亩）"), ("亩", "preselected"), "列名写着"),
+        (assets("单位：万元、㎡", head="面积"), ("平方米", "preselected"), "表头上写着"),
+        (assets("单位：亩", "面积,计量单位", cells=("9,亩", "3,㎡")), ("rows", "preselected"), "“计量单位”这一列"),
+        (assets(head="原值,单位：万元"), ("万元", "preselected"), "表头上写着“单位：万元”"),
+        (xlsx(**{"资产（万元）": [["名称", "类别", "原值"], ["甲", "房", 9]]}), ("万元", "preselected"), "工作表叫"),
+        # as version 0.2.0 read them
+        (assets(), ("元", "default"), "表里没有写单位"),
+        (assets("5000元以上资产", note="注：5万元以上的须经会议"), ("元", "default"), "表里没有写单位"),
+        (assets(cells=("1.2万", "8000")), ("元", "default"), "表里没有写单位"),
+        (assets(head="面积"), ("none", "default"), "表里没有写单位"),
+        # hints and conflicts
+        (assets(head="原值,备注", cells=("90,单位万元", "35,")), OPEN, "“备注”这一列写着“单位万元”"),
+        (assets("荷塘村1万元以上固定资产明细表"), OPEN, "1万元以上"),
+        (assets("万元以上固定资产"), OPEN, "看不出这是不是"),
+        (assets("单位：百万元"), OPEN, "百万元"),
+        (assets("单位：元、万元"), OPEN, "看不出这是不是"),
+        (assets(cells=("35万元", "90")), OPEN, "别的格子写着万元"),
+        (assets("单位：元", head="原值（万元）"), OPEN, "对不上"),
+        (assets("单位：万元", note="单位：元"), OPEN, "对不上"),
+        (assets("单位：元", "原值,单位", cells=("90,万元", "35,万元")), OPEN, "对不上"),
+        (formatted('0!.0,"万元"', '0!.0,"万元"', head="原值（万元）"), OPEN, "对不上"),
+        (assets("单位：平方米", head="面积（亩）"), OPEN, "对不上"),
+    ],
+    ids=range(35),
+)
+def test_a_unit_is_preselected_only_from_clear_evidence(data, answer, evidence):
+    (asked,) = draft_of(data).asked.values()
+    assert (asked.answer, asked.origin) == answer
+    assert evidence in asked.question.evidence
+
+
+def test_a_rent_for_each_mu_in_the_title_is_no_clear_unit():
+    draft = draft_of("单位：元/亩\n资产名称,承租方,年租金\n西鱼塘,禹记水产,800\n", "contracts")
+    assert [one.key for one in draft.open_questions] == ["unit:年租金"]
+
+
+def test_cells_with_their_own_unit_need_no_question():
+    draft = draft_of(assets("5万元以下资产", cells=("1.2万", "800元")))
+    assert (draft.asked, draft.sheet.told[-1]) == ({}, "“原值”这一列每一格都写了单位，照写的读。")
+
+
+@pytest.mark.parametrize(
+    ("fen", "said"),
+    [(12_000_00, "12,000 元"), (350_000_00, "350,000 元（35 万元）"), (120_000_000_00, "120,000,000 元（1.2 亿元）"),
+     (123_456_78, "123,456.78 元（≈12.35 万元）")],
+)  # fmt: skip
+def test_large_sums_are_also_shown_in_wan_or_yi(fen, said):
+    assert format_money_with_scale(fen) == said
+
+
+@pytest.mark.parametrize(
+    ("kind", "text", "difference"),
+    [
+        ("assets", "名称,类别,原值\n甲,房,10\n乙,房,20\n小计,,30\n丙,房,5\n小计,,5\n合计,,35", ""),
+        ("assets", "名称,类别,原值\n合计,,35\n小计,,30\n甲,房,10\n乙,房,20\n小计,,5\n丙,房,5", ""),
+        ("assets", "名称,类别,原值\n甲,房,10\n乙,房,20\n小计,,31\n丙,房,5\n合计,,35", "是 30 元，差 1 元"),
+        ("assets", "名称,类别,原值\n甲,房,10万元\n乙,房,20万元\n合计,,30", ""),
+        ("assets", "名称,类别,原值\n甲,房,10000\n乙,房,20000\n合计（万元）,,3", ""),
+        ("assets", "名称,类别,面积（亩）\n甲,地,1\n乙,地,1\n丙,地,1\n合计,,3", ""),
+        ("assets", "名称,类别,面积（亩）\n甲,地,1\n乙,地,1\n合计,,5", "平方米（3 亩）。"),
+        ("stakes", "姓名,股数\n甲,10\n乙,7.5\n合计,20", "差 2.5 股"),
+        ("books", "书名,册数\n甲,3\n乙,\n合计,4册", ""),
+        ("books", "书名,册数\n甲,3\n乙,2\n合计,6册", "差 1"),
+        ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,1户2人", ""),
+        ("people", "姓名,门牌,人口\n甲,3-201,3\n乙,3-202,4\n合计,,7人", ""),
+        ("people", "姓名,门牌\n甲,3-201\n乙,3-201\n合计,3人", "写着 3，名单里是 2 行"),
+    ],
+)
+def test_a_total_that_disagrees_is_an_open_question(kind, text, difference):
+    draft = draft_of(text, kind)
+    assert draft.sheet.totals
+    assert [difference in one.text for one in draft.open_questions] == ([True] if difference else [])
+
+
+def test_a_merged_quantity_counts_once_and_its_rows_go_back():
+    def merge(book):
+        book.active.merge_cells("B2:B3")
+        book.active.merge_cells("B4:B5")  # one row that is two lines high
+
+    draft = draft_of(xlsx(["姓名", "股数"], ["甲", 30], ["乙"], ["丙", 5], [], ["合计", 35], change=merge), "stakes")
+    assert draft.open_questions == []
+    assert {line: list(faults) for line, faults in draft.sheet.faults.items()} == {2: ["shares"], 3: ["shares"]}
+    assert "第 2 至 3 行合用一格“30”" in draft.sheet.faults[3]["shares"]

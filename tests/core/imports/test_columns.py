@@ -1,0 +1,78 @@
+"""Columns are found by what the desk's own empty lists and people call them, and cells that say "nothing" are empty."""
+
+from __future__ import annotations
+
+import pytest
+from django.utils import translation
+
+from mulin.apps.nearby.imports.columns import FACILITIES
+from mulin.apps.voice.imports.columns import VOICES
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.spreadsheet import SheetCell, read_spreadsheet
+from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping
+from mulin.core.spreadsheet.import_field import ImportField
+
+YEAR, COMMUNITY = (next(one for one in PEOPLE if one.code == code) for code in ("birth_year", "community"))
+WHEELS = next(one for one in FACILITIES if one.code == "step_free")
+
+
+@pytest.mark.parametrize("kind", IMPORT_TYPES.values(), ids=IMPORT_TYPES)
+@pytest.mark.parametrize("printed", ["zh-hans", "en"])
+@pytest.mark.parametrize("reader", ["zh-hans", "en"])
+def test_the_empty_list_of_the_desk_comes_in_as_it_is(kind: ImportType, printed: str, reader: str) -> None:
+    offered = [one for one in kind.fields if one.offered]
+    with translation.override(printed):
+        head = tuple(str(one.label) for one in offered)
+    with translation.override(reader):
+        assert guess_column_mapping(kind.fields, head) == {one.code: column for column, one in enumerate(offered)}
+
+
+@pytest.mark.parametrize(
+    ("field", "text", "kept"),
+    [
+        (YEAR, "不详", ""),
+        (YEAR, "-", ""),
+        (YEAR, "N/A", ""),
+        (YEAR, "1944", "1944"),
+        (PEOPLE[0], "无", "无"),
+        (COMMUNITY, "未知", "未知"),
+        (WHEELS, "无", "无"),
+    ],
+)
+def test_a_word_for_nothing_is_an_empty_cell_where_it_can_mean_nothing_else(
+    field: ImportField, text: str, kept: str
+) -> None:
+    assert field.normalize_cell(SheetCell(text)).text == kept
+
+
+def test_a_number_that_a_program_wrote_with_a_point_is_whole() -> None:
+    building = next(one for one in PEOPLE if one.code == "building")
+    assert [building.normalize_cell(SheetCell(text)).text for text in ("88.0", "3.10", "88")] == ["88", "3.10", "88"]
+    assert YEAR.normalize_cell(SheetCell("1944.0")).text == "1944.0"  # read by its own rule
+
+
+@pytest.mark.parametrize(
+    ("fields", "heads", "mapped"),
+    [
+        (PEOPLE, "姓名,电话（紧急联系人）,出生年份(配偶)", {"name": 0}),
+        (PEOPLE, "姓名,紧急联系人,与本人关系,联系电话", {"name": 0}),
+        (PEOPLE, "姓名,联系电话,网格员,联系电话", {"name": 0, "phone": 1}),
+        (PEOPLE, "姓名,配偶,本人电话", {"name": 0, "phone": 2}),
+        (PEOPLE, "姓名,地址（户籍）,现住址", {"name": 0, "door": 2}),
+        (PEOPLE, "姓名,门牌,紧急联系人,\n,,姓名,电话", {"name": 0, "door": 1}),
+        (PEOPLE, "姓名,居委会,组别,门牌号", {"name": 0, "community": 1, "building": 2, "door": 3}),
+        (VOICES, "内容（答复）,时间（办结）,承办人,联系电话", {}),
+        (VOICES, "诉求内容,承办人,来电号码", {"words": 0, "phone": 2}),
+        (VOICES, "时间,来电人,办理情况,\n,,单位,内容", {"time": 0, "user": 1}),
+    ],
+)
+def test_a_column_about_somebody_else_is_not_read(
+    fields: tuple[ImportField, ...], heads: str, mapped: dict[str, int]
+) -> None:
+    sheet = read_spreadsheet(f"{heads}\n1,1,1,1\n".encode())
+    assert guess_column_mapping(fields, sheet.head) == mapped
+
+
+def test_members_beside_the_head_of_a_household_are_asked_about() -> None:
+    assert find_ambiguous_fields(PEOPLE, ("户主", "家庭成员", "门牌")) == {"name": ("户主", "家庭成员")}

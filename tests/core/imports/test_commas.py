@@ -1,0 +1,59 @@
+"""Commas without quotation marks in a CSV file are asked about; nothing is cut off unasked."""
+
+import pytest
+
+from mulin.core.spreadsheet.fields import list_unmapped_headings
+from tests.core.imports.import_runner import ask
+
+CALLS = "时间,内容\n2025-11-03,灯坏了, 三天了,,请快修\n2025-11-04,停水了\n"
+
+
+def words(draft):
+    return [draft.get_raw_text(line, "words") for line in draft.sheet.lines]
+
+
+@pytest.mark.parametrize(
+    ("kind", "text", "whole"),
+    [
+        ("voices", CALLS, "灯坏了, 三天了,,请快修"),
+        ("voices", "内容\n灯坏了,三天了\n", "灯坏了,三天了"),
+        ("voices", "时间,内容,\n2025-11-03,灯坏了,三天了\n", "灯坏了,三天了"),
+        ("voices", "时间，内容\n2025-11-03，灯坏了，三天了\n", "灯坏了，三天了"),
+        ("voices", "时间,内容\n1,甲，乙,丙\n2,甲，乙,丙,丁\n3,甲，乙,丙,丁,戊\n", "甲，乙,丙"),
+        ("voices", "内容,备注\n灯坏了,三天了,急\n", "三天了,急"),
+        ("people", "姓名,门牌\n王秀兰,3组1,2号\n", "3组1,2号"),
+        ("books", "作者,书名\n余华,活着,为了讲述\n", "活着,为了讲述"),
+    ],
+)
+def test_more_cells_than_heads_are_asked_about(kind, text, whole):
+    [question] = ask(kind, text).open_questions
+    assert ("逗号" in question.text, dict(question.choices)["join"].endswith(f"：{whole}")) == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("kind", "text"),
+    [
+        ("voices", '时间,内容\n2025-11-03,"灯坏了,三天了",,\n'),
+        ("voices", "内容\n灯坏了，三天了\n"),
+        ("people", "姓名,门牌,\n王秀兰,3-201,低保\n"),
+        ("people", "姓名,门牌,爱好\n王秀兰,3-201,跳舞,唱歌\n"),
+    ],
+)
+@pytest.mark.django_db  # an unread column may be one of the community's own
+def test_a_file_that_loses_nothing_needs_no_answer(kind, text):
+    assert ask(kind, text).open_questions == []
+
+
+def test_each_answer():
+    joined, apart, back = (ask("voices", CALLS, {"commas": answer}) for answer in ("join", "apart", "back"))
+    assert (words(joined), list_unmapped_headings(joined.sheet, joined.mapped)) == (
+        ["灯坏了, 三天了,,请快修", "停水了"],
+        [],
+    )
+    assert (words(apart), list_unmapped_headings(apart.sheet, apart.mapped)) == (["灯坏了", "停水了"], ["C 列", "E 列"])
+    assert {line: list(faults) for line, faults in back.sheet.faults.items()} == {2: ["words"]}
+
+
+def test_a_cell_that_is_read_as_a_column_of_its_own_is_not_joined():
+    draft = ask("voices", "内容\n灯坏了,王女士\n", columns={"user": 1})
+    assert (words(draft), draft.asked) == (["灯坏了"], {})

@@ -1,0 +1,43 @@
+"""Two workers press the button for the same roll in the same moment."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connections
+from django.test import Client
+
+from mulin.core.imports.models import Import
+from mulin.core.people.models import Person
+from tests.browsers import signed_in
+from tests.world import build
+
+ROLL = "姓名,门牌,出生年份\n" + "".join(f"居民{n:02},3-{n + 201},{1930 + n}\n" for n in range(40))
+COLUMNS = {"name": "0", "door": "1", "birth_year": "2", "whose": "GH", "key": "1"}
+
+
+@pytest.mark.django_db(transaction=True)
+def test_nobody_is_registered_twice() -> None:
+    gh, before = build().gh, Person.objects.count()
+    start, answers = threading.Barrier(2), []
+
+    def press(browser: Client, staged: str) -> None:
+        start.wait()
+        answers.append(browser.post(staged, COLUMNS).status_code)
+        connections.close_all()
+
+    workers = []
+    for name, role in (("gh-worker", "worker"), ("gh-colleague", "secretary")):
+        browser = signed_in(name, role, gh)
+        sent = {"file": SimpleUploadedFile("花名册.csv", ROLL.encode())}
+        staged = browser.post("/desk/import/people/", sent)["Location"]
+        workers.append(threading.Thread(target=press, args=(browser, staged)))
+    for one in workers:
+        one.start()
+    for one in workers:
+        one.join()
+    assert answers == [302, 302]
+    assert Person.objects.count() == before + 40
+    assert sorted(Import.objects.values_list("new", "same")) == [(0, 40), (40, 0)]

@@ -1,0 +1,144 @@
+"""What each kind of list stores for a row that has ended, that it is stored once, and that it can be undone."""
+
+from datetime import date
+
+import pytest
+from django.urls import reverse
+
+from mulin.apps.care.models import Assessment, Helper, Pair
+from mulin.apps.voice.models import Voice
+from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import add_group_member
+from mulin.core.groups.models import Group
+from mulin.core.notifications.models import Notification
+from mulin.core.people.actions import record_departure
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility
+from mulin.core.records import checks
+from mulin.core.records.models import Sealed
+from tests.browsers import signed_in
+from tests.core.imports.import_runner import ask, bring, undo_last
+from tests.world import NOON, build
+
+pytestmark = pytest.mark.django_db
+HOTLINE = (
+    "工单编号,交办时间,诉求人,来电号码,是否保密,诉求内容,事发地址,办理状态,答复内容\n"
+    "DH2511030001,2025-11-03 08:05:00,甄女士,13900001234,是,楼上违章搭建,3幢,已办结,已拆除\n"
+    "DH2511030002,2025-11-03 09:05:00,禹先生,13900005678,否,路灯不亮,南门,已撤单,\n"
+    "DH2511030003,2025-11-03 10:05:00,郦先生,,否,井盖响,北门,办理中,\n"
+)
+CLOSED = {"secret:是否保密": "secret", "state:办理状态:已办结": "answered", "state:办理状态:已撤单": "withdrawn"}
+
+
+@pytest.fixture
+def world():
+    yield build()
+    assert list(checks.run_integrity_checks()) == []
+
+
+@pytest.mark.parametrize("known", [True, False])
+def test_the_day_of_an_import_is_not_shown_as_the_day_of_leaving(world, known):
+    if known:
+        bring("people", "姓名,门牌\n孙二,3-202\n", community=world.gh)
+    bring("people", "姓名,门牌\n孙二（迁出）,3-202\n", {"state:姓名:迁出": "ended"}, community=world.gh)
+    person = Person.objects.get(name="孙二")
+    client = signed_in(world.worker.name, "worker", world.gh)
+    record = reverse("people:person", args=[person.uuid])
+    page = client.get(record).content.decode()
+    assert ("日期不详" in page, "起不在这里住" in page) == (True, False)
+
+    record_departure(person=person, on=date(2025, 3, 1), by=SYSTEM, now=NOON)
+    page = client.get(record).content.decode()
+    assert ("日期不详" in page, "2025年3月1日起不在这里住" in page) == (False, True)
+
+
+def test_residents_who_died_or_left(world):
+    bring("people", "姓名,门牌\n孙一,3-201\n", community=world.gh)
+    text = "姓名,门牌,死亡日期\n孙一,3-201,2025-03-01\n孙二（迁出）,3-202,\n孙三,3-202,\n"
+    answers = {"state:死亡日期:是": "ended", "state:姓名:迁出": "ended"}
+    days = Person.objects.filter(name__startswith="孙").order_by("pk").values_list("name", "left_on")
+    assert bring("people", text, answers, community=world.gh, by=world.worker) == (2, 1, 0)
+    assert [(name, bool(day)) for name, day in days.all()] == [("孙一", True), ("孙二", True), ("孙三", False)]
+    assert days.first() == ("孙一", date(2025, 3, 1))
+    assert bring("people", text, answers, community=world.gh) == (0, 0, 3)
+    assert "2099" in bring("people", text.replace("2025", "2099"), answers, community=world.gh)[3]
+    undo_last()
+    assert list(days.all()) == [("孙一", None)]
+
+
+def test_helpers_and_those_who_needed_help(world):
+    helpers = "姓名,社区,培训管到哪天,状态\n李志强,GH,{}\n"
+    homes = "姓名,社区,需要帮什么,有多要紧,多久去一次,本人签了字,状态\n王桂芳,GH,{}\n"
+    bring("helpers", helpers.format("2099-12-31,正常"))
+    bring("homes", homes.format("有人说说话,1,每周一次,是,正常"))
+    lists = [
+        ("helpers", helpers.format(",退出\n没登记,GH,,退出"), {"state:状态:退出": "ended"}),
+        ("homes", homes.format(",,,,去世\n没登记,GH,,,,,去世"), {"state:状态:去世": "ended"}),
+    ]
+    pair = Pair.objects.create(helper=Helper.objects.get(), person=world.wang, made_at=NOON)
+    assert ["还结着对" in bring(*one)[3] for one in lists] == [True, True]
+    pair.delete()
+    current = (Helper.objects.filter(left_at=None), Assessment.objects.filter(ended_at=None))
+    for one, rows in zip(lists, current, strict=True):
+        assert (bring(*one), bring(*one), rows.count()) == ((0, 1, 1), (0, 0, 2), 0)
+        undo_last()
+        assert rows.count() == 1
+
+
+def test_facilities_that_closed(world):
+    text = "名称,哪一样,社区,纬度,经度,状态\n惠民菜场,买菜,GH,30.001,120.002,{}\n"
+    bring("facilities", text.format("营业"))
+    closed, answers = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业"), {"state:状态:停业": "ended"}
+    still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
+    assert (bring("facilities", closed, answers), list(still_open.all())) == ((1, 1, 0), [])
+    assert bring("facilities", closed, answers) == (0, 0, 2)
+    undo_last()
+    assert list(still_open.all()) == ["惠民菜场"]
+
+
+def test_a_second_list_of_facilities_adds_its_rows(world):
+    bring("facilities", "名称,哪一样,社区\n惠民菜场,买菜,GH\n")
+    assert bring("facilities", "名称,哪一样,社区\n便民药店,药店,GH\n") == (1, 0, 0)
+    assert set(Facility.objects.values_list("name", flat=True)) == {"惠民菜场", "便民药店"}
+
+
+def test_units_that_were_dissolved(world):
+    text = "名称,类别,社区,状态\n青松超市,企业,GH,{0}\n白云药房,企业,GH,{0}\n"
+    bring("units", text.format("存续"))
+    add_group_member(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
+    closed, answers = text.format("注销") + "红叶饭店,企业,GH,注销\n", {"state:状态:注销": "ended"}
+    ended = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
+    assert bring("units", closed, answers) == (1, 1, 0, "白云药房还有成员或者任职的人。请到“单位”里撤销。")
+    assert (list(ended.all()), bring("units", closed, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
+    undo_last()
+    assert list(ended.all()) == []
+
+
+def test_workers_who_left(world):
+    text = "姓名,职务,社区,状态\n孙一,社工,GH,{0}\n孙二,管理员,,{0}\n"
+    bring("logins", text.format("在职"))
+    left, answers = text.format("离职") + "孙三,社工,GH,离职\n", {"state:状态:离职": "ended"}
+    active = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
+    assert bring("logins", left, answers) == (0, 1, 1, "这个登录不能用名单停用，请到它的页面上办。")
+    assert (list(active.all()), bring("logins", left, answers)[:3]) == ([False, True], (0, 0, 2))
+    undo_last()
+    assert list(active.all()) == [True, True]
+
+
+def test_closed_and_confidential_tickets(world):
+    assert [one.key for one in ask("voices", HOTLINE).open_questions] == list(CLOSED)
+    assert bring("voices", HOTLINE, CLOSED, community=world.gh, by=world.worker) == (3, 0, 0)
+    voices = Voice.objects.order_by("pk")
+    assert list(voices.values_list("state", "speaker_name", "speaker_phone", "for_unit")) == [
+        ("answered", "", "", False),
+        ("withdrawn", "禹先生", "13900005678", True),
+        ("waiting", "郦先生", "", True),
+    ]
+    assert [voice.thread.due is not None for voice in voices] == [False, False, True]
+    assert voices[0].heard_at.isoformat() == "2025-11-03T00:05:00+00:00"
+    assert "已拆除" in [row.text for row in Sealed.objects.all()]
+    assert not Notification.objects.exists()
+    assert bring("voices", HOTLINE, dict.fromkeys(CLOSED, "keep"), community=world.gh) == (0, 0, 3)
+    undo_last()
+    assert set(voices.values_list("state", flat=True)) == {"mistake"}

@@ -1,0 +1,118 @@
+"""Facilities and the positions of buildings are taken over from an uploaded map in the browser."""
+
+from __future__ import annotations
+
+import lxml.html
+import pytest
+from django.core.cache import cache
+from django.test import Client
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.models import Import
+from mulin.core.imports.undo import undoing
+from mulin.core.places import walking_network
+from mulin.core.places.actions import add_place
+from mulin.core.places.models import Facility, Place
+from mulin.core.practices.state import get_feature_switches
+from mulin.project import cli
+from tests import street_map
+from tests.apps.nearby.test_map_files import address, upload
+from tests.browsers import signed_in
+from tests.world import World, build
+
+pytestmark = pytest.mark.django_db
+FACILITIES, BUILDINGS = "/desk/nearby/from-map/facilities/", "/desk/nearby/from-map/buildings/"
+
+
+def write_node(number: int, lon: float, lat: float = 30.0005, **tags: str) -> str:
+    said = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
+    return f'<node id="{number}" lat="{lat}" lon="{lon}">{said}</node>'
+
+
+def write_way(number: int, nodes: list[int], **tags: str) -> str:
+    said = "".join(f'<tag k="{key}" v="{value}"/>' for key, value in tags.items())
+    return f'<way id="{number}">' + "".join(f'<nd ref="{node}"/>' for node in nodes) + f"{said}</way>"
+
+
+MAP = "".join(
+    (
+        '<?xml version="1.0" encoding="UTF-8"?>\n<osm version="0.6">',
+        write_node(1, 120.0, 30.0) + write_node(2, 120.005, 30.0),
+        write_node(3, 120.002, 30.0) + write_node(4, 120.002, 30.001) + write_node(5, 120.0, 30.001),
+        write_node(10, 120.001, amenity="pharmacy", name="桂花药店", opening_hours="Mo-Su 08:00-20:00", phone="问店主"),
+        write_node(11, 120.003, highway="bus_stop", name="桂花路口"),
+        write_node(12, 120.0031, highway="bus_stop", name="桂花路口"),
+        write_node(13, 120.004, amenity="toilets", wheelchair="yes"),
+        write_node(14, 120.5, amenity="pharmacy", name="远处的药店"),
+        write_node(20, 120.0004, building="apartments", name="1幢"),
+        write_node(21, 120.0008, building="apartments", name="2"),
+        write_node(22, 120.004, building="apartments", name="桂花园三号楼"),
+        write_node(23, 120.0012, building="apartments", name="4幢"),
+        write_node(24, 120.0016, building="apartments", name="4幢"),
+        write_node(25, 120.0045, building="apartments", name="5幢"),
+        write_way(1, [1, 3, 2], highway="residential"),
+        write_way(2, [1, 3, 4, 5, 1], landuse="residential", name="桂花园小区"),
+        "</osm>",
+    )
+).encode()
+
+
+@pytest.fixture
+def world() -> World:
+    cache.clear()
+    made = build()
+    Place.objects.update(lat_e7=None, lon_e7=None)
+    walking_network.invalidate_walking_map()
+    office = signed_in("office-1", "office", made.street)
+    upload(office, MAP)
+    assert office.get(FACILITIES).status_code == 302, "the map is not in use yet"
+    office.post(address(), {"do": "adopt", "seen": "1"})
+    return made
+
+
+def list_ticks(client: Client, url: str) -> list[str]:
+    return lxml.html.fromstring(client.get(url).text).xpath("//input[@name='ticked']/@value")
+
+
+def test_ticked_facilities_are_registered_once_and_can_be_undone(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    typed = street_map.facility("pharmacy", "桂花药店", 0, hours="Mo-Fr 09:00-17:00")
+    Facility.objects.update(lat_e7=None, lon_e7=None)
+    keys = list_ticks(worker, FACILITIES)
+    assert sorted(keys) == ["node/10", "node/11", "node/12", "node/13"]
+    assert worker.post(FACILITIES, {"community": "YX", "ticked": keys, "key": "b"}).status_code == 422
+    for _press in range(2):
+        assert worker.post(FACILITIES, {"community": "GH", "ticked": keys, "key": "b"}).status_code == 302
+    assert sorted(Facility.objects.values_list("lon_e7", "name", "hours", "step_free", "source")) == [
+        (1200010000, "桂花药店", "Mo-Fr 09:00-17:00", "", "看过"),
+        (1200030000, "桂花路口", "", "", "OpenStreetMap"),
+        (1200031000, "桂花路口（2）", "", "", "OpenStreetMap"),
+        (1200040000, "公共厕所", "", "yes", "OpenStreetMap"),
+    ]
+    undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
+    assert list(Facility.objects.filter(ends_on=None).values_list("pk", "lon_e7")) == [(typed.pk, None)]
+    assert list_ticks(worker, FACILITIES) == keys
+
+
+def test_a_building_is_placed_only_where_estate_and_number_leave_no_doubt(world: World) -> None:
+    how = {"by": SYSTEM, "now": timezone.now()}
+    estate = add_place(parent=world.gh, kind="compound", code="GHY", name="桂花园", **how)
+    for number in "12345":
+        add_place(parent=estate, kind="building", code=number, name=f"{number}幢", **how)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    keys = list_ticks(worker, BUILDINGS)
+    signed_in("yx-worker", "worker", world.yx).post(BUILDINGS, {"ticked": keys, "key": "b"})
+    assert not Place.objects.exclude(lon_e7=None).exists()
+    worker.post(BUILDINGS, {"ticked": keys, "key": "b"})
+    assert sorted(Place.objects.exclude(lon_e7=None).values_list("path", "lon_e7")) == [
+        ("BG/GH/GHY/1/", 1200004000),
+        ("BG/GH/GHY/2/", 1200008000),
+        ("BG/GH/GHY/3/", 1200040000),
+    ]
+
+
+def test_a_street_made_by_the_map_command_starts_small(tmp_path) -> None:
+    (tmp_path / "map.osm").write_bytes(MAP)
+    assert cli.main(["import", "streets", str(tmp_path / "map.osm")]) == 0
+    assert [get_feature_switches().is_on(code, "JD/") for code in ("notices", "nearby", "care")] == [True, True, False]

@@ -1,0 +1,187 @@
+"""A residents' list creates the estates, buildings and doors that it names."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list, prepare_import_draft
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.rejected_rows import strip_error_column_and_example_rows
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.undo import undoing
+from mulin.core.people.models import Person
+from mulin.core.places.actions import add_place
+from mulin.core.places.models import Place
+from mulin.core.places.queries import find_place_by_address
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+
+HOMES = {
+    "桂花园3幢2单元201室": "BG/GH/GHY/3/2-201/",
+    "杭州市西湖区百果街道桂花社区桂花园小区三栋1单元101": "BG/GH/GHY/3/1-101/",
+    "3-2-202": "BG/GH/GHY/3/2-202/",
+    "人民路12号": "BG/GH/RML/12/",
+    "五号楼": "BG/GH/5/",
+    "三组5号": "BG/GH/3/5/",
+}
+MIXED = "姓名,住址\n" + "".join(f"赵{name}兰,{home}\n" for name, home in zip("春夏秋冬梅竹", HOMES, strict=True))
+
+
+@pytest.fixture(autouse=True)
+def _community(db):
+    how = {"by": SYSTEM, "now": timezone.now()}
+    street = add_place(parent=None, kind="street", code="BG", name="百果街道", **how)
+    add_place(parent=street, kind="community", code="GH", name="桂花社区", **how)
+
+
+def ask(text, **given):
+    sheet, community = read_spreadsheet(text.encode()), Place.objects.get(code="GH")
+    return prepare_import_draft(
+        IMPORT_TYPES["people"],
+        sheet,
+        guess_column_mapping(PEOPLE, sheet.head),
+        by=SYSTEM,
+        community=community,
+        given=given,
+    )
+
+
+def bring(text, **given):
+    draft, how = ask(text, **given), {"by": SYSTEM, "now": timezone.now()}
+    source = history.create_import_record(kind="people", name="名单", data=text.encode(), **how)
+    plan = import_list(
+        IMPORT_TYPES["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **how
+    )
+    history.mark_import_done(source)
+    return plan, source
+
+
+def list_homes():
+    return list(Person.objects.order_by("pk").values_list("place_path", flat=True))
+
+
+def test_one_address_column_makes_the_tree_once_and_is_undone():
+    plan, source = bring(MIXED)
+    assert (plan.problems, list_homes()) == ([], list(HOMES.values()))
+    assert [find_place_by_address("BG/GH/", text).name for text in ("人民路12号", "3组5号")] == ["人民路12号", "3组5号"]
+    again = bring(MIXED)[0]
+    assert (again.problems, again.same, Place.objects.count()) == ([], 6, 12)
+    undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+    assert Place.objects.count() == 2
+
+
+def test_separate_columns_are_shown_as_a_tree():
+    text = "姓名,小区,楼栋,单元,房号\n赵春兰,桂花园,3,2,201\n钱秋生,桂花园,3,2,201\n孙冬梅,桂花园,3,1,101\n"
+    assert ask(text).tree == [("桂花社区 · 桂花园", [("3幢", "1、2", 2, 3)])]
+
+
+@pytest.mark.parametrize(("answer", "second"), [("same", "BG/GH/GHY/3/202/"), ("other", "BG/GH/GHYA/3/202/")])
+def test_two_spellings_of_an_estate_are_asked_about(answer, second):
+    text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花院3幢202\n"
+    (question,) = ask(text).open_questions
+    bring(text, **{question.key: answer})
+    assert list_homes() == ["BG/GH/GHY/3/201/", second]
+
+
+def test_a_later_list_adds_a_building_only_when_told_to():
+    bring("姓名,住址\n赵春兰,3-201\n")
+    text = "姓名,住址\n钱秋生,33-201\n"
+    assert [one.line for one in bring(text)[0].problems] == [2]
+    bring(text, **{"buildings:GH": "create"})
+    assert list_homes() == ["BG/GH/3/201/", "BG/GH/33/201/"]
+
+
+@pytest.mark.parametrize(
+    ("written", "names"),
+    [
+        ("人民路12号201室", ["人民路", "12号", "12号201"]),
+        ("人民路12-1号", ["人民路", "人民路12-1号"]),
+        ("人民路100弄5号", ["人民路100弄", "人民路100弄5号"]),
+        ("人民路100弄5号201室", ["人民路100弄", "5号", "5号201"]),
+        ("人民路88号桂花园3幢201", ["桂花园", "3幢", "3幢201"]),
+        ("人民路88号院3号楼2单元201", ["人民路88号院", "3号楼", "3号楼2单元201"]),
+        ("桂花园二期A栋1502", ["桂花园二期", "A栋", "A栋1502"]),
+        ("桂花园 3# 2-201", ["桂花园", "3号楼", "3号楼2单元201"]),
+        ("王家庄第三村民小组12号", ["王家庄", "3组", "3组12号"]),
+        ("敬老楼202室", ["敬老楼", "敬老楼202"]),
+        ("都市花园3幢201", ["都市花园", "3幢", "3幢201"]),
+        ("阳光城市花园东区3幢201", ["阳光城市花园东区", "3幢", "3幢201"]),
+        ("西湖区人民路12号", ["人民路", "人民路12号"]),
+        ("桂花园3幢2单元", ["桂花园", "3幢"]),
+    ],
+)
+def test_an_address_makes_these_places_and_finds_them_again(written, names):
+    text = f"姓名,住址\n赵春兰,{written}\n"
+    assert bring(text)[0].problems == []
+    assert list(Place.objects.order_by("path").values_list("name", flat=True))[2:] == names
+    assert (bring(text)[0].same, Place.objects.count()) == (1, 2 + len(names))
+
+
+@pytest.mark.parametrize("written", ["201", "201室", "在外地", "3幢201、202", "12号", "1948"])
+def test_what_is_no_address_makes_no_place(written):
+    assert [one.line for one in bring(f"姓名,住址\n赵春兰,{written}\n")[0].problems] == [2]
+    assert Place.objects.count() == 2
+
+
+def test_an_estate_is_not_taken_for_its_second_phase():
+    bring("姓名,住址\n赵春兰,桂花园二期3幢201\n")
+    bring("姓名,住址\n钱秋生,桂花园3幢201\n", **{"buildings:GH": "create"})
+    assert list_homes() == ["BG/GH/GHYE/3/201/", "BG/GH/GHY/3/201/"]
+    assert find_place_by_address("BG/GH/", "桂花园3幢201").path == "BG/GH/GHY/3/201/"
+
+
+def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():
+    text = "姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,银河湾3幢201\n孙冬梅,3-202\n"
+    assert [one.line for one in bring(text)[0].problems] == [4]
+    bring(text, **{"estate:桂花园|银河湾:1:GH": "银河湾"})
+    assert list_homes()[-1] == "BG/GH/YHW/3/202/"
+
+
+def test_a_sheet_named_after_an_estate_is_asked_about():
+    sheet = replace(read_spreadsheet("姓名,住址\n钱秋生,3-202\n".encode()), name="银河苑")
+    community, given = Place.objects.get(code="GH"), {"sheet:银河苑": "yes"}
+    draft = prepare_import_draft(
+        IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given
+    )
+    assert draft.tree == [("桂花社区 · 银河苑", [("3幢", "", 1, 1)])]
+
+
+def test_the_address_may_name_the_community():
+    sheet = read_spreadsheet("姓名,住址\n赵春兰,百果街道桂花社区桂花园3幢201\n".encode())
+    import_list(IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, now=timezone.now())
+    assert list_homes() == ["BG/GH/GHY/3/201/"]
+
+
+def test_the_parts_of_a_long_list_share_their_buildings():
+    draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
+    for start in range(3):
+        part, how = draft.sheet.slice_rows(start, start + 1), {"by": SYSTEM, "now": timezone.now()}
+        assert import_list(
+            IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how
+        ).new
+    assert list_homes() == ["BG/GH/GHY/3/201/", "BG/GH/GHY/3/202/", "BG/GH/YHW/3/201/"]
+
+
+def test_a_ditto_is_the_address_of_the_row_above_but_not_across_a_gap():
+    rows = "姓名,住址\n赵春兰,3幢201\n赵夏兰,同上\n赵秋兰,〃\n赵冬兰,3幢202\n,\n赵梅兰,同上\n"
+    assert [one.line for one in bring(rows)[0].problems] == [7]
+    bring(rows.partition("\n,\n")[0])
+    assert list(Person.objects.order_by("pk").values_list("place_path", flat=True)) == [
+        *["BG/GH/3/201/"] * 3,
+        "BG/GH/3/202/",
+    ]
+
+
+def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
+    rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
+    sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
+    how = {"by": SYSTEM, "now": timezone.now(), "community": Place.objects.get(code="GH")}
+    assert [
+        one.line
+        for one in import_list(IMPORT_TYPES["people"], sheet, guess_column_mapping(PEOPLE, sheet.head), **how).problems
+    ] == [3]

@@ -1,0 +1,74 @@
+"""A hotline's export brings its deadline, its time of hand-over and the caller's wish for secrecy."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.voice.imports.columns import VOICES
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.records.days import ZONE
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from tests.core.imports import import_runner
+from tests.core.imports.test_deduplication import bring, counts
+from tests.world import NOON, World, build
+
+LIST = "工单编号,交办时间,办理期限,诉求内容\nDH2603020001,2026-03-02 09:05,{},井盖响\n"
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+@pytest.mark.parametrize(
+    ("written", "due", "waits_until"),
+    [
+        ("2026-03-02 17:30", "03-02 17:30", "03-02 17:30"),
+        ("2026/3/2", "03-03 00:00", "03-03 00:00"),
+        ("2026年3月6日前", "03-07 00:00", "03-03 12:00"),
+        ("2026-03-06 23:59:59", "03-07 00:00", "03-03 12:00"),
+        ("5个工作日", "03-10 00:00", "03-03 12:00"),
+        ("24小时内", "03-03 09:05", "03-03 09:05"),
+    ],
+)
+def test_the_deadline_is_read_and_rules_where_it_is_earlier(
+    world: World, written: str, due: str, waits_until: str
+) -> None:
+    assert counts(bring(LIST.format(written), world.gh)) == (1, 0, 0)
+    moments = Voice.objects.values_list("heard_at", "handed_at", "ticket_due_at", "due_at").get()
+    assert [f"{one.astimezone(ZONE):%m-%d %H:%M}" for one in moments] == [
+        "03-02 09:05",
+        "03-02 09:05",
+        due,
+        waits_until,
+    ]
+
+
+def read_notes(world: World, text: str) -> str:
+    sheet = read_spreadsheet(text.encode())
+    plan = import_list(
+        IMPORT_TYPES["voices"], sheet, guess_column_mapping(VOICES, sheet.head), by=SYSTEM, now=NOON, community=world.gh
+    )
+    return "".join(plan.notes)
+
+
+def test_a_deadline_that_is_not_understood_or_has_changed_is_named(world: World) -> None:
+    assert "看不懂" in read_notes(world, LIST.format("尽快"))
+    assert Voice.objects.get().ticket_due_at is None
+    assert "不一样" in read_notes(world, LIST.format("2026-03-06"))
+
+
+@pytest.mark.parametrize(("answer", "phone"), [("keep", "13900001234"), ("secret", "")])
+def test_secrecy_is_kept_with_or_without_the_telephone(world: World, answer: str, phone: str) -> None:
+    text = (
+        "工单编号,诉求人,来电号码,是否保密,诉求内容,住址\nDH2603020001,甄女士,13900001234,是,甄女士说楼上搭建,3-201\n"
+    )
+    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (1, 0, 0)
+    assert import_runner.bring("voices", text, {"secret:是否保密": answer}, community=world.gh) == (0, 0, 1)
+    voice = Voice.objects.get()
+    assert voice.words.text == "***说楼上搭建"
+    assert (voice.speaker_label, voice.telephone, voice.place, voice.address) == ("保密来电人", phone, world.gh, "")

@@ -1,0 +1,100 @@
+"""Logins from a list, their first passwords on slips, and undoing both."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from django.utils import timezone
+
+from mulin.core.access import actions
+from mulin.core.access.actions.initial_passwords import list_logins_without_password
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.refusals import WrongPassword
+from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.undo import undoing
+from mulin.core.records import checks
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from tests.core.imports.test_import_pages import client
+from tests.world import build
+
+pytestmark = pytest.mark.django_db
+HEAD = "姓名,职务,所属社区,用户名,单位\n"
+
+
+@pytest.fixture
+def world():
+    return build()
+
+
+def bring(rows, by=SYSTEM):
+    data, kind, now = (HEAD + rows).encode(), IMPORT_TYPES["logins"], timezone.now()
+    sheet, source = (
+        read_spreadsheet(data),
+        history.create_import_record(kind="logins", name="人.csv", data=data, by=by, now=now),
+    )
+    plan = import_list(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=now, leave_out=True, source=source
+    )
+    history.mark_import_done(source)
+    return plan, source
+
+
+def enters(username, password):
+    return actions.sign_in_by_password(username=username, password=password, address="", now=timezone.now())
+
+
+def test_roles_places_and_namesakes(world):
+    rows = (
+        "王芳,党委书记、主任兼回访员,GH,,\n王芳,社工,YX,,\n王芳,网格员,YX,ＷＦ2,\n王芳,社工,GH,wf2,\n李明,社工,,,\n"
+        f"周强,街道办,,,\n吴师傅,单位人员,,,{world.property.name}\n郑好,主任,GH,,\n冯一,社工,GH,gh-worker,\n"
+    )
+    plan, _source = bring(rows)
+    wrong = [(3, "登录名"), (6, "在哪里工作"), (9, "角色"), (10, "登录名")]
+    assert [(one.line, one.column) for one in plan.problems] == wrong
+    assert "看不懂“主任”" in str(plan.problems[2])
+    assert "街道办 1" in plan.notes[0]
+    assert set(RoleGrant.objects.values_list("login__username", "role", "place__path")) == {
+        ("王芳", "secretary", "BG/GH/"),
+        ("王芳", "callback", "BG/GH/"),
+        ("wf2", "worker", "BG/YX/"),
+        ("wf2", "worker", "BG/GH/"),
+        ("周强", "office", "BG/"),
+    }
+    assert Login.objects.get(username="吴师傅").group == world.property
+    again, _source = bring(rows)
+    assert (again.new, again.changed) == (0, 0)
+
+
+def test_a_steward_of_one_community_stays_in_it(world):
+    local = Viewer(ref=world.worker.ref, grants=(Grant("access.manage", world.gh.path),))
+    bring("周强,社工,GH,zq,\n周强,街道办,,zq,\n")
+    plan, _source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n郑好,管理员,,,\n", local)
+    assert [one.line for one in plan.problems] == [3, 4]
+    assert {"王芳", "zq"} & {one.username for one in list_logins_without_password(local)} == {"王芳"}
+
+
+def test_slips_open_the_door_until_the_list_is_undone(world):
+    Login.objects.update(password="their own")
+    steward = client("steward", world.street)
+    _plan, source = bring("王芳,社工,GH,,\n李明,社工,YX,,\n")
+    key = re.search(r'name="key" value="(.*?)"', steward.get("/desk/logins/slips/").text)[1]
+    sheet = steward.post("/desk/logins/slips/", {"key": key})
+    assert "no-store" in sheet["Cache-Control"]
+    slips = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', sheet.text))
+    assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
+    actions.set_password(enters("王芳", slips["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
+    assert "王芳" not in {
+        one.username for one in list_logins_without_password(Viewer(grants=(Grant("access.manage", "BG/"),)))
+    }
+    undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+    assert [one.who for one in undoing.list_unreverted_rows(source)] == ["王芳"]
+    assert not RoleGrant.objects.filter(role="worker", ended_at=None).exists()
+    with pytest.raises(WrongPassword):
+        enters("李明", slips["李明"])
+    assert bring("李明,社工,GH,,\n")[0].new == 1
+    assert not [one for one in checks.run_integrity_checks() if "worker" in str(one)]

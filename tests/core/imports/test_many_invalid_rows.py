@@ -1,0 +1,118 @@
+"""Thousands of rows broken on purpose: each is named with its line, the rest comes in, and again makes no doubles."""
+
+from __future__ import annotations
+
+import csv
+import random
+import re
+from collections import Counter
+from pathlib import Path
+
+import pytest
+
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.roll.people import PeopleImport
+from mulin.core.people.models import Person
+from mulin.core.records import checks
+from mulin.core.spreadsheet import ALL_ROWS, read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from mulin.project.import_commands import message_import
+from tests.world import NOON, World, build
+
+HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
+ROWS = 2400
+# How often each kind of row comes. Most are broken: a row that comes in costs many times as much.
+KINDS = {"good": 2, "rare signs": 1, "twice": 1, "too long": 1}
+KINDS |= dict.fromkeys(("no words", "no time", "long ago", "next century", "no day"), 10)
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
+    """Rows of a message file, and which of them are broken in what way, by row."""
+    chance = random.Random(seed)  # noqa: S311
+    rows, how = [], {}
+    for index in range(ROWS):
+        row = [str(index), f"U{index % 90}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}"]
+        [kind] = chance.choices([*KINDS], [*KINDS.values()])
+        if kind == "no words":
+            row[2] = row[4] = "  \u3000"
+        elif kind == "no time":
+            row[3] = chance.choice(["上个月", "32/13/2025", "2025-02-30", "2025031"])
+        elif kind == "long ago":
+            row[3] = "1899/1/1"
+        elif kind == "next century":
+            row[3] = "2999/12/31 0:00:00"
+        elif kind == "no day":
+            row[3] = "0000/00/00"
+        elif kind == "too long":
+            row[4] = "长" * 20001
+        elif kind == "rare signs":
+            row[4] += "𠮷𣑊🏮\u202e=cmd|' /C calc'!A0"
+        elif kind == "twice" and index:
+            row[0] = rows[-1][0]
+        rows.append(row)
+        how[index] = kind
+    return rows, how
+
+
+def file_of(path: Path, rows: list[list[str]], encoding: str) -> Path:
+    with path.open("w", encoding=encoding, newline="") as file:
+        csv.writer(file).writerows([HEAD, *rows])
+    return path
+
+
+def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> None:
+    rows, how = broken(1)
+    path = file_of(tmp_path / "m.csv", rows, "gb18030")
+    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False}
+    outcome = message_import.import_messages_file(path, **given)
+    bad = {index + 2 for index, kind in how.items() if kind not in {"good", "rare signs", "twice"}}
+    named = Counter(line for line, _why, _cells in outcome.rejected)
+    assert set(named) == bad
+    assert max(named.values()) == 1
+    assert all(re.search("[一-龥]{3}", why) for _line, why, _cells in outcome.rejected)
+    assert outcome.read == ROWS == outcome.new + outcome.known + len(outcome.rejected)
+    assert outcome.new == Voice.objects.count() == ROWS - len(bad)
+    again = message_import.import_messages_file(path, **given)
+    assert (again.new, Voice.objects.count()) == (0, outcome.new)
+    back = tmp_path / "back.csv"
+    message_import.write_rejects_file(back, outcome)
+    assert len(list(csv.reader(back.read_text("utf-8-sig").splitlines()))) >= len(outcome.rejected)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
+    """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
+    chance = random.Random(5)  # noqa: S311
+    lines, bad = ["姓名,社区,门牌,手机,出生年份"], set()
+    for index in range(ROWS):
+        row = [f"赵{chr(0x4E00 + index)}", "桂花新村社区", "3-201", "", "1950"]
+        if chance.random() < 0.9:
+            at, value = chance.choice(
+                [
+                    (0, ""),
+                    (0, "王" * 500),
+                    (1, "没有的社区"),
+                    (2, "999-9999"),
+                    (3, "没有电话"),
+                    (4, "1899"),
+                    (4, "2999"),
+                    (4, "x"),
+                ]
+            )
+            row[at] = value
+            bad.add(index + 2)
+        lines.append(",".join(row))
+    sheet = read_spreadsheet("\n".join(lines).encode(), most_rows=ALL_ROWS)
+    plan = PeopleImport(by=SYSTEM, now=NOON, community=None).check(sheet, guess_column_mapping(PEOPLE, sheet.head))
+    named = {problem.line for problem in plan.problems}
+    assert named == bad
+    assert all(re.search("[一-龥]{3}", problem.what) for problem in plan.problems)
+    assert plan.rows == ROWS
+    assert Person.objects.count() == 2

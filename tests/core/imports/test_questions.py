@@ -1,0 +1,176 @@
+"""The questions of an import, with a made-up step: on the page, in the background job and in the command."""
+
+import argparse
+import re
+from dataclasses import replace
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.desk import preview
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.models import Import
+from mulin.core.imports.questions import ImportQuestion
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.jobs.running import run_next_job
+from mulin.core.people.models import Person
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.project.import_commands.command import add_list_import_parsers
+from tests.core.street_setup import build, client
+
+pytestmark = pytest.mark.django_db
+CHOICES = (("all", "都要"), ("first", "只要第一位"), ("back", "退回第二位"), ("born", "第二位生于 1950 年"))
+FIELD = ImportQuestion("which", "", ()).field_name
+LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
+
+
+def ask_which(draft):
+    title, second = draft.sheet.title, draft.sheet.lines[1].number
+    clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
+    answer = draft.ask_question(
+        ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
+    )
+    if answer == "first":
+        draft.skip_rows([second])
+    elif answer == "back":
+        draft.reject_row(second, "name", "说了退回。")
+    elif answer == "born":
+        draft.set_text(second, "birth_year", "1950")
+
+
+@pytest.fixture(autouse=True)
+def town(monkeypatch):
+    monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], steps=(ask_which,)))
+    return build()
+
+
+@pytest.fixture
+def worker(town):
+    return client("worker", town.gh)
+
+
+def upload(browser, text=LIST):
+    return browser.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", text.encode())})["Location"]
+
+
+def press(browser, page, button, **answers):
+    """Post the page's form as a browser does, with the ticked answers."""
+    fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page.text))
+    fields |= dict(re.findall(r'<input type="radio" name="(\w+)" value="([^"]*)"[^>]* checked', page.text))
+    fields.pop("mapped")
+    assert f'name="do" value="{button}"' in page.text
+    return browser.post(page.request["PATH_INFO"], {**fields, "do": button, **answers}, follow=True)
+
+
+def store(browser, answer, text=LIST):
+    page = press(browser, browser.get(upload(browser, text)), "check", **{FIELD: answer})
+    return press(browser, page, "store")
+
+
+def ticked(page):
+    return re.findall(rf'name="{FIELD}" value="(\w+)"[^>]* checked', page.text)
+
+
+def names():
+    return list(Person.objects.order_by("pk").values_list("name", flat=True))
+
+
+def test_an_open_question_stops_the_import(town, worker):
+    staged = upload(worker)
+    page = worker.get(staged)
+    assert "要哪几位？" in page.text
+    assert 'value="store"' not in page.text
+    for answer in ({}, {FIELD: "no choice"}):
+        assert worker.post(staged, {"name": "0", "door": "1", "whose": "GH", **answer}).status_code == 422
+    plan = import_list(
+        IMPORT_TYPES["people"],
+        read_spreadsheet(LIST.encode()),
+        {"name": 0},
+        by=SYSTEM,
+        now=timezone.now(),
+        community=town.gh,
+    )
+    assert [one.key for one in plan.questions] == ["which"]
+    assert names() == []
+
+
+@pytest.mark.parametrize("quick", [500, 0])
+@pytest.mark.parametrize(
+    ("answer", "stored", "returned"),
+    [
+        ("first", [("王桂芳", None)], 0),
+        ("back", [("王桂芳", None)], 1),
+        ("born", [("王桂芳", None), ("李四", 1950)], 0),
+    ],
+)
+def test_answers_reach_the_rows_at_once_and_in_the_background(worker, monkeypatch, *, quick, answer, stored, returned):
+    page = press(worker, worker.get(upload(worker)), "check", **{FIELD: answer})
+    monkeypatch.setattr(preview, "MAX_INLINE_ROWS", quick)
+    press(worker, page, "store")
+    assert (run_next_job(timezone.now) is not None) == (quick == 0)
+    assert list(Person.objects.order_by("pk").values_list("name", "birth_year")) == stored
+    assert Import.objects.get().left_out == returned
+    assert ticked(worker.get(upload(worker))) == [answer]
+
+
+def test_a_changed_answer_is_shown_before_it_is_stored(worker):
+    page = worker.get(upload(worker, f"都要\n{LIST}"))
+    assert (ticked(page), "标题说都要。" in page.text) == (["all"], True)
+    page = press(worker, page, "store", **{FIELD: "first"})
+    assert ("回答改了" in page.text, ticked(page), names()) == (True, ["first"], [])
+    press(worker, page, "store")
+    assert names() == ["王桂芳"]
+
+
+def test_a_default_has_to_be_chosen_on_the_page(worker):
+    page = worker.get(upload(worker, f"旧表\n{LIST}"))
+    assert ticked(page) == []
+    page = press(worker, page, "store")
+    assert ("还有问题没有回答" in page.text, names()) == (True, [])
+    press(worker, page, "store", **{FIELD: "all"})
+    assert names() == ["王桂芳", "李四"]
+
+
+def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(town, worker):
+    store(worker, "first")
+    page = worker.get(upload(worker))
+    assert (ticked(page), "上次导入同样列名" in page.text) == (["first"], True)
+    assert ticked(worker.get(upload(worker, f"都要\n{LIST}"))) == ["all"]
+    assert ticked(worker.get(upload(worker, LIST.replace("门牌", "住址")))) == []
+    colleague = client("worker", town.gh, "colleague")
+    assert ticked(colleague.get(upload(colleague))) == []
+    worker.post(f"/desk/import/past/{Import.objects.get().uuid}/undo/")
+    assert ticked(worker.get(upload(worker))) == []
+
+
+def test_column_choices_are_remembered(worker):
+    text = f"都要\n{LIST}".replace("门牌", "住在哪")
+    press(worker, worker.get(upload(worker, text), {"mapped": "1", "name": "0", "door": "1", "whose": "GH"}), "store")
+    page = worker.get(upload(worker, text.replace("王桂芳", "赵五")))
+    assert "照您上次导入同样列名的表时选的" in page.text
+    press(worker, page, "store")
+    assert Person.objects.get(name="赵五").place_path == "BG/GH/3/201/"
+
+
+def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
+    parser, path = argparse.ArgumentParser(), tmp_path / "名单.csv"
+    add_list_import_parsers(parser.add_subparsers(required=True))
+    path.write_text(LIST)
+
+    def run(*options):
+        args = parser.parse_args(["people", str(path), "--community", "GH", *options])
+        return args.run(args), capsys.readouterr().out
+
+    for options, words in [
+        ((), "--answer which=first  只要第一位"),
+        (("--answer", "which=none"), "可以写：all、first、back、born"),
+        (("--answer", "which=all", "--answer", "what=all"), "没有“what”这个问题"),
+        (("--answer", "which"), "要写成 问题=回答"),
+    ]:
+        status, said = run(*options)
+        assert (status, words in said, names()) == (2, True, [])
+    assert (run("--answer", "which=只要第一位")[0], names()) == (0, ["王桂芳"])
+    assert "只要第一位。这是上次导入同样列名的表时选的。" in run()[1]
+    assert run("--afresh")[0] == 2

@@ -1,0 +1,130 @@
+"""Which words of a list are asked about, because they may say that a row has ended."""
+
+import pytest
+
+from mulin.core.imports.registry import IMPORT_TYPES
+from tests.core.imports.import_runner import ask
+
+FIRST = {"books": "书名", "voices": "内容", "contracts": "承租方"}
+PEOPLE = {"people", "helpers", "homes", "stakes", "logins"}
+
+pytestmark = pytest.mark.django_db  # a list of assets is compared with the stored ones
+
+
+def ask_column(kind, head, *cells, answers=None):
+    first = FIRST.get(kind, "姓名" if kind in PEOPLE else "名称")
+    rows = "".join(f'某{number},1,"{cell}"\n' for number, cell in enumerate(cells))
+    return ask(kind, f"{first},股数,{head}\n{rows}", answers)
+
+
+def test_every_kind_has_its_words():
+    assert len(IMPORT_TYPES) == 12
+    assert [kind.code for kind in IMPORT_TYPES.values() if not kind.statuses.endings] == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "head", "cell", "word", "offered"),
+    [
+        ("people", "人员状态", "已故", "已故", "ended skip keep back"),
+        ("people", "状态", "2024.3死亡", "死亡", "ended skip keep back"),
+        ("people", "状态", "走了", "走了", "ended skip keep"),
+        ("people", "户籍状态", "2", "2", "ended skip keep"),
+        ("people", "备注", "低保户，去年不幸病逝", "病逝", "ended skip keep back"),
+        ("people", "备注", "随儿子迁出", "迁出", "ended skip keep back"),
+        ("people", "备注", "已搬至女儿家", "搬至", "ended skip keep back"),
+        ("people", "备注信息", "已将户口迁出", "迁出", "ended skip keep back"),
+        ("people", "备注", "女，在儿子家去世", "去世", "ended skip keep back"),
+        ("people", "备注", "独自在家去世", "去世", "ended skip keep back"),
+        ("people", "人员类别", "死亡", "死亡", "ended skip keep back"),
+        ("facilities", "备注", "春节后已关闭", "关闭", "ended skip keep"),
+        ("people", "健康状况", "死亡", "死亡", "ended skip keep back"),
+        ("people", "是否在世", "否", "否", "ended skip keep back"),
+        ("people", "是否已注销", "√", "是", "ended skip keep back"),
+        ("people", "是否死亡", "待核实", "待核实", "ended skip keep"),
+        ("people", "迁出日期", "2025-03-01", "是", "ended skip keep back"),
+        ("helpers", "备注", "已退出", "退出", "ended skip keep"),
+        ("homes", "帮扶状态", "已结案", "已结案", "ended skip keep"),
+        ("logins", "是否在职", "否", "否", "ended skip keep"),
+        ("books", "馆藏状态", "丢失", "丢失", "lost skip keep"),
+        ("books", "备注", "读者不慎遗失，已赔", "遗失", "lost skip keep"),
+        ("books", "馆藏状态", "剔旧", "剔旧", "withdrawn skip keep"),
+        ("books", "状态", "X", "x", "lost withdrawn broken skip keep"),
+        ("facilities", "营业状态", "已停业", "已停业", "ended skip keep"),
+        ("facilities", "备注", "经营不善倒闭", "倒闭", "ended skip keep"),
+        ("units", "登记状态", "吊销，未注销", "吊销", "ended skip keep"),
+        ("places", "备注", "2024年已拆除", "已拆", "skip keep"),
+        ("voices", "办理状态", "已办结", "已办结", "answered skip keep"),
+        ("voices", "工单状态", "已撤单", "已撤单", "withdrawn skip keep"),
+        ("voices", "办理状态", "退回", "退回", "answered withdrawn skip keep"),
+        ("assets", "备注", "2023年已报废", "报废", "gone skip keep"),
+        ("stakes", "备注", "已退股", "退股", "skip keep"),
+    ],
+)
+def test_a_word_that_may_end_a_row_is_asked_about(kind, head, cell, word, offered):
+    question = ask_column(kind, head, "", cell).asked[f"state:{head}:{word}"].question
+    assert " ".join(dict(question.choices)) == offered
+    assert f"“{head}”写着“{cell}”（第 3 行）" in question.text
+
+
+@pytest.mark.parametrize(
+    ("kind", "head", "cells"),
+    [
+        ("people", "状态", "正常 在住 常住 外出务工 人户分离 未迁出 — 无 正常（独居）"),
+        (
+            "people",
+            "备注",
+            "老伴去世 丧偶（丈夫2019年病故） 老伴，2020年去世 注销了低保 手机号已注销 户口未迁出 准备搬走",
+        ),
+        ("people", "备注", "2019年从荷塘村迁至本社区 因公死亡职工家属 独居 党员"),
+        ("people", "配偶状况", "去世"),
+        ("people", "低保状态", "注销 在保"),
+        ("people", "婚姻状态", "丧偶 离异"),
+        ("people", "是否死亡", "否 无"),
+        ("people", "是否在职", "否"),
+        ("people", "是否常住", "否"),
+        ("books", "馆藏状态", "在馆 借出 在架"),
+        ("books", "备注", "光盘丢失 某某捐赠"),
+        ("facilities", "备注", "周一闭馆 晚上10点关门 春节停业"),
+        ("facilities", "状态", "营业中 正常营业"),
+        ("units", "登记状态", "存续 在业 存续（在营、开业、在册）"),
+        ("voices", "办理状态", "办理中 待受理 已派单 未办结"),
+        ("voices", "备注", "请于5日内办结"),
+        ("assets", "使用状态", "自用 闲置 已出租"),
+        ("assets", "备注", "拟报废 待处置"),
+        ("contracts", "合同状态", "履行中 正常"),
+        ("contracts", "备注", "到期续租 欠租三个月可解除 如遇征收，合同自动终止 原合同已解除"),
+    ],
+)
+def test_a_harmless_word_is_not_asked_about(kind, head, cells):
+    assert [key for key in ask_column(kind, head, *cells.split()).asked if key.startswith("state:")] == []
+
+
+def test_an_ended_lease_is_not_imported_unasked():
+    assert [one.key for one in ask_column("contracts", "合同状态", "已解除").open_questions] == [
+        "state:合同状态:已解除"
+    ]
+
+
+def test_thousands_of_remarks_make_one_question_for_each_word():
+    remarks = [f"第{number}次走访，{('情况良好', '已去世', '已迁出')[number % 3]}" for number in range(3000)]
+    assert list(ask_column("people", "备注", *remarks).asked) == ["state:备注:去世", "state:备注:迁出"]
+
+
+def test_the_rare_words_of_a_state_column_share_a_question_that_other_words_do_not_inherit():
+    words = [f"代码{number}" for number in range(2000)]
+    draft = ask_column("people", "状态", *words, "代码1999")
+    keys = list(draft.asked)
+    assert (len(keys), keys[0]) == (9, "state:状态:代码1999")
+    assert "等 1992 行" in draft.asked[keys[-1]].question.text
+    assert keys[-1] not in ask_column("people", "状态", *words[1:]).asked
+
+
+def test_a_row_is_asked_about_once():
+    draft = ask("people", "姓名,备注,死亡日期,状态\n孙一,去世,2025-03-01,死亡\n孙二,去世,,正常\n")
+    assert list(draft.asked) == ["state:状态:死亡", "state:备注:去世"]
+
+
+def test_rows_that_are_left_out_are_named():
+    answers = {"state:馆藏状态:丢失": "skip", "state:馆藏状态:剔旧": "keep"}
+    sheet = ask_column("books", "馆藏状态", "在馆", "丢失", "剔旧", "丢失", answers=answers).sheet
+    assert ([line.number for line in sheet.lines], sheet.told) == ([2, 4], ("照您的回答没有导入：第 3、5 行。",))

@@ -1,0 +1,94 @@
+"""A real map into an installation where nothing is registered yet, and into one that lives."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+
+import pytest
+from django.core.cache import cache
+from django.utils import timezone
+
+from mulin.apps.nearby.queries import walking_times
+from mulin.core.places import walking_network
+from mulin.core.places.models import Facility, Kind, Place, Survey
+from mulin.core.records import checks
+from mulin.core.records.models import Entry
+from mulin.project.import_commands.streets import run_import_streets_command
+from tests.world import build
+
+pytestmark = pytest.mark.django_db
+MAP = """<?xml version="1.0" encoding="UTF-8"?><osm version="0.6">
+<node id="1" version="1" lat="30.0000" lon="120.0000"/><node id="2" version="1" lat="30.0000" lon="120.0050"/>
+<node id="3" version="1" lat="30.0001" lon="120.0045"><tag k="amenity" v="pharmacy"/><tag k="name" v="长街药房"/>
+<tag k="opening_hours" v="Mo-Su 08:00-20:00"/><tag k="wheelchair" v="yes"/></node>
+<node id="4" version="1" lat="30.0001" lon="120.0002"/><node id="5" version="1" lat="30.0001" lon="120.0003"/>
+<node id="6" version="1" lat="30.0002" lon="120.0003"/><node id="7" version="1" lat="30.0001" lon="120.0041">
+<tag k="shop" v="boat"/></node>
+<way id="1" version="1"><nd ref="1"/><nd ref="2"/><tag k="highway" v="residential"/><tag k="name" v="长街"/></way>
+<way id="2" version="1"><nd ref="4"/><nd ref="5"/><nd ref="6"/><nd ref="4"/><tag k="building" v="yes"/>
+<tag k="addr:street" v="长街"/><tag k="addr:housenumber" v="7号"/></way>
+<way id="3" version="1"><nd ref="4"/><nd ref="5"/><nd ref="6"/><nd ref="4"/><tag k="building" v="garage"/></way>
+</osm>"""
+
+
+@pytest.fixture
+def file(tmp_path: Path) -> Path:
+    cache.clear()
+    (tmp_path / "valley.osm").write_text(MAP, encoding="utf-8")
+    return tmp_path / "valley.osm"
+
+
+def bring(file: Path, **more: object) -> int:
+    return run_import_streets_command(
+        argparse.Namespace(**{"file": file, "name": "山谷街道", "code": "SG", "dry_run": False, **more})
+    )
+
+
+def test_a_fresh_installation_walks_at_once(file: Path) -> None:
+    assert bring(file) == 0
+    home = Place.objects.get(kind=Kind.BUILDING)
+    assert (home.name, home.path) == ("长街 7号", "SG/SGA/1/")
+    shop = Facility.objects.get()
+    assert (shop.need, shop.name, shop.step_free, shop.hours != "") == ("pharmacy", "长街药房", "yes", True)
+    ground = walking_network.load_walking_map(timezone.now())
+    assert ground
+    assert ground.credit == "© OpenStreetMap contributors"
+    near = {
+        one.need.code: one
+        for one in walking_times.list_nearest_facilities(walking_times.compute_walking_times(ground, "adult"), 0)
+    }
+    assert near["pharmacy"].facility == shop
+    assert 4 <= near["pharmacy"].minutes <= 6, "four hundred metres"
+    assert not list(checks.run_integrity_checks())
+
+
+def test_again_nothing_comes_twice_and_own_buildings_stay(file: Path) -> None:
+    assert bring(file) == bring(file) == 0
+    assert Survey.objects.count() == 2, "the newest holds, the one before stays"
+    assert (Facility.objects.count(), Place.objects.filter(kind=Kind.BUILDING).count()) == (1, 1)
+    assert list(Entry.objects.filter(verb="ways_read_in").values_list("thread__place_path", flat=True)) == [
+        "SG/",
+        "SG/",
+    ]
+
+
+def test_a_neighbourhood_that_lives_keeps_its_own_houses(file: Path) -> None:
+    build()
+    before = Place.objects.count()
+    assert bring(file) == 0
+    assert Place.objects.count() == before
+    assert Facility.objects.get().place_path in {"BG/GH/", "BG/YX/"}
+
+
+def test_a_dry_run_and_a_broken_file_store_nothing(file: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert bring(file, dry_run=True) == 0
+    file.write_text(MAP[: len(MAP) // 2], encoding="utf-8")
+    assert bring(file) == 2
+    assert "读不了" in capsys.readouterr().out
+    file.write_text(MAP.replace("highway", "railway"), encoding="utf-8")
+    assert bring(file) == 2
+    assert "没有可以步行的路" in capsys.readouterr().out
+    assert bring(file.with_name("nowhere.osm.pbf")) == 2
+    assert not Survey.objects.exists()
+    assert not Place.objects.exists()

@@ -1,0 +1,227 @@
+"""Values as read, for every kind of list; and that a file of returned rows reads exactly as its original did."""
+
+import csv
+import io
+from datetime import datetime
+
+import pytest
+from django.utils import timezone
+from hypothesis import HealthCheck, Phase, given, settings
+from hypothesis import strategies as st
+from openpyxl.styles import Font
+
+from mulin.core.gate import SYSTEM
+from mulin.core.imports import rejected_rows
+from mulin.core.imports.lists import prepare_import_draft
+from mulin.core.imports.plan import RowProblem
+from mulin.core.imports.quantities import list_quantity_columns
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.imports.remembered_choices import RememberedChoices
+from mulin.core.imports.value_descriptions import build_parsed_preview
+from mulin.core.spreadsheet import read_spreadsheet
+from tests.apps.collective.village import Village
+from tests.core.spreadsheet.files import xlsx
+from tests.prebuilt import prebuilt
+from tests.world import build
+
+# Heads and three rows of each kind, then what is shown for the first row
+LISTS = {
+    "places": (
+        "类别,代号,名称,上级,电话|楼,7,七号楼,荷塘村,|楼栋,8,八号楼,荷塘村,88880001|楼栋,9,九号楼,荷塘村,",
+        ["楼 → 楼栋"],
+    ),
+    "people": (
+        "姓名,门牌,出生年月,电话|王桂芳,1组1号,1948.3,无|李四,1-2,1950,13800001234|赵五,1-9,,",
+        ["1组1号 → 1-1", "无 → 不存", "1948.3 → 1948"],
+    ),
+    "units": (
+        "名称,类别,社区,承接事项|甲物业,物业,HT,yes|乙公司,辖区单位,荷塘村,否|丙公司,辖区单位,,",
+        ["HT → 荷塘村", "yes → 是"],
+    ),
+    "logins": ("姓名,角色,社区|周一,社工,HT|吴二,书记,荷塘村|郑三,社工,", ["HT → 荷塘村"]),
+    "helpers": (
+        "姓名,门牌,几户,培训有效期|荷大,1-1,两户,2099年3月5日|荷二,1-1,1,2099-01-01|塘三,1-2,3,2099.1.2",
+        ["两户 → 2", "2099年3月5日 → 2099-03-05"],
+    ),
+    "homes": (
+        "姓名,门牌,需要,要紧程度,走访频率,签字|荷大,1-1,x,1,7,是|荷二,1-1,打扫,2,14,是|塘三,1-2,买菜买药,3,7,否",
+        ["x → ?", "1 → 多个人照应更好", "7 → 每周一次"],
+    ),
+    "facilities": (
+        "名称,类别,纬度,经度,营业时间|甲药店,pharmacy,30.25,120.15,8点到17点|乙药店,药店,30.26,120.16,|丙店,菜场,30.27,120.17,",
+        ["pharmacy → 药店", "8点到17点 → 每天 08:00–17:00"],
+    ),
+    "books": ("书名,出版年,册数|甲书,2003年5月,三本|乙书,1999,2|丙书,,1", ["2003年5月 → 2003", "三本 → 3"]),
+    "voices": (
+        "内容,来电时间,地址|路灯不亮了,2020年3月5日 下午3点,1组1号|水管漏水,2020-03-06,|垃圾没人清,2020-03-07,村口",
+        ["2020年3月5日 下午3点 → 2020-03-05 15:00", "1组1号 → 1-1"],
+    ),
+    "assets": (
+        "名称,类别,面积,原值|甲楼,办公用房,1.5亩,12000|乙楼,房屋,120,35|丙地,耕地,3,0.43",
+        ["办公用房 → 房屋、厂房", "1.5亩 → 1,000 平方米（1.5 亩）", "12000 → 12,000 元"],
+    ),
+    "contracts": (
+        (
+            "资产名称,承租方,租期,月租金,付款方式,递增|Z05,禹记,2020.3.5-2049.3.4,1500,半年付,每三年递增5%|"
+            "机动地,禹记,2020.3.5-2049.3.4,35,半年付,每三年递增5%|老小学,别家,2020.1.1-2040.1.1,90,,"
+        ),
+        [
+            "Z05 → 东鱼塘",
+            "2020.3.5-2049.3.4 → 2020年3月5日至2049年3月4日",
+            "1500 → 18,000 元",
+            "半年付 → 每半年交",
+            "每三年递增5% → 每 3 年涨 5%",
+        ],
+    ),
+    "stakes": ("姓名,门牌,股数|荷大,1组1号,十股|荷二,1-1,7.5|塘三,1-2,13", ["1组1号 → 1-1", "十股 → 10 股"]),
+}
+ODD_CELLS = (
+    "", "无", "007", "=A1", "-5", "#N/A", "3月12日", "1.38E+10", "35万元", 'a,b\n"c"', "已注销", 3, 0.05, 57188880001,
+    6222020200112233446, datetime(2020, 3, 12), datetime(2020, 3, 12, 15, 30),  # noqa: DTZ001 - a cell has no zone
+)  # fmt: skip
+FORMATS = ("General", "General", '0.00"万元"', '0!.0,"万"', '0.0"亩"', "0%", "000", 'm"月"d"日"', "struck")
+TITLES = ("", "单位：万元", "5万元以下，含5万元", "明细表（千元、亩）", "=标题")
+NOTES = ("", "注：金额单位为万元", "单位：平方米", "合计,9")
+
+
+@pytest.fixture
+@prebuilt
+def village(db):
+    build()
+    return Village()
+
+
+def rows_of(kind):
+    return [line.split(",") for line in LISTS[kind][0].split("|")]
+
+
+def as_csv(rows, encoding="utf-8"):
+    out = io.StringIO()
+    csv.writer(out).writerows(rows)
+    return out.getvalue().encode(encoding)
+
+
+def read_list(kind, data, place, choose=None, memory=None, *, given=()):
+    """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
+    sheet, answers = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data)), dict(given)
+    columns = (
+        (memory or RememberedChoices())
+        .with_returned_columns(sheet)
+        .choose_columns(IMPORT_TYPES[kind].fields, sheet.head)
+    )
+    while True:
+        draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
+        new = [one.question for key, one in draft.asked.items() if key not in answers] if choose else []
+        if not new:
+            break
+        answers[new[0].key] = choose(new[0])
+    job = IMPORT_TYPES[kind].make(by=SYSTEM, now=timezone.now(), community=place)
+    return sheet, draft, job.check(draft.sheet, draft.mapped)
+
+
+def test_every_kind_has_a_sample():
+    assert LISTS.keys() == IMPORT_TYPES.keys()
+
+
+def test_every_kind_shows_its_values_where_they_differ(village):
+    shown, figures = {}, {}
+    for kind in IMPORT_TYPES:
+        *_rest, draft, plan = read_list(kind, as_csv(rows_of(kind)), village.place)
+        readings = build_parsed_preview(kind, draft, plan)
+        shown[kind] = [f"{cell.text} → {cell.value}" for cell in readings.rows[0][1] if cell.value]
+        figures[kind] = [tuple(one) for one in readings.figures]
+    assert shown == {kind: expected for kind, (_text, expected) in LISTS.items()}
+    assert figures["stakes"] == [("股数", "30.5 股", "7.5 股", 3, "13 股", 4)]
+    assert figures["people"] == [("出生年份", "", "1948", 2, "1950", 3)]
+
+
+@st.composite
+def files(draw, kind):
+    """The sample of a kind as an office might have it: with a title, odd cells, formats, merged cells and a note."""
+    head, *rows = rows_of(kind)
+    rows = [[float(text) if text.replace(".", "", 1).isdecimal() else text for text in row] for row in rows]
+    first = 2 if kind == "places" else 1  # the cells before it tell the rows apart
+    cells = st.tuples(st.integers(0, 2), st.integers(first, len(head) - 1))
+    for (row, column), odd in draw(st.dictionaries(cells, st.sampled_from(ODD_CELLS), max_size=3)).items():
+        rows[row][column] = odd
+    head, rows = [*head, "备注"], [[*row, draw(st.sampled_from(("", "", "已注销", "已解除")))] for row in rows]
+    title, note = draw(st.sampled_from(TITLES)), draw(st.sampled_from(NOTES))
+    table = [[title], head, *rows, note.split(",")]
+    if draw(st.booleans()):
+        plain = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
+        return as_csv(plain, draw(st.sampled_from(("utf-8", "gb18030", "utf-16"))))
+    forms = draw(st.dictionaries(cells, st.sampled_from(FORMATS), max_size=3))
+    merged = draw(st.sets(st.integers(first + 1, len(head) - 1), max_size=2))
+
+    def change(book):
+        for (row, column), form in forms.items():
+            cell = book.active.cell(row + 3, column + 1)
+            setattr(cell, *(("font", Font(strike=True)) if form == "struck" else ("number_format", form)))
+        for column in merged:
+            book.active.merge_cells(start_row=3, end_row=4, start_column=column, end_column=column)
+
+    return xlsx(*table, change=change)
+
+
+def values_of(kind, draft, plan):
+    """By the text of its first cell, what each row was read as and which of its cells are mistakes."""
+    rows = zip(draft.sheet.lines, build_parsed_preview(kind, draft, plan).rows, plan.first_rows, strict=True)
+    return {
+        line.cells[0].text + line.cells[1].text * (kind == "places"): (
+            {cell.label: cell.value or cell.text for cell in cells if cell.text or cell.value},
+            sorted(row.faults),
+            row.text("ended"),
+        )
+        for line, (_number, cells), row in rows
+    }
+
+
+@pytest.mark.parametrize("kind", IMPORT_TYPES)
+@settings(
+    max_examples=12, deadline=None, derandomize=True, phases=[Phase.generate], suppress_health_check=list(HealthCheck)
+)
+@given(data=st.data())
+def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
+    def choose(question):
+        return data.draw(st.sampled_from([value for value, _label in question.choices]), label=question.key)
+
+    original = data.draw(files(kind))
+    optional = [one.code for one in IMPORT_TYPES[kind].fields if not one.required and one.code != "term"]
+    by_hand = RememberedChoices(columns=dict.fromkeys(data.draw(st.sets(st.sampled_from(optional), max_size=1))))
+    sheet, draft, plan = read_list(kind, original, village.place, choose, by_hand)
+    back = [line.number for line in draft.sheet.lines if data.draw(st.booleans()) or line is draft.sheet.lines[-1]]
+    if not back:
+        return
+    file = rejected_rows.build_rejected_rows_file(
+        original,
+        sheet,
+        [RowProblem(line, "", "要改，请核对。") for line in back],
+        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
+        quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
+    )
+    # Whether to create buildings is asked anew on purpose (see the next test); she answers as before.
+    repeated = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
+    *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand, given=repeated)
+    before, after = values_of(kind, draft, plan), values_of(kind, again, plan_again)
+    assert again.open_questions == []
+    assert len(after) >= len({line.cells[0].text for line in draft.sheet.lines if line.number in back})
+    assert after == {name: before[name] for name in after}
+
+
+def test_a_returned_file_asks_again_before_it_creates_a_building(village):
+    original, create = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]]), {"buildings:HT": "create"}
+    sheet, draft, plan = read_list("people", original, village.place, given=create)
+    file = rejected_rows.build_rejected_rows_file(
+        original,
+        sheet,
+        [RowProblem(2, "", "要改，请核对。")],
+        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
+    )
+
+    _sheet, unanswered, refused = read_list("people", file.data, village.place)
+    assert unanswered.asked["buildings:HT"][1:] == ("back", "preselected")
+    assert values_of("people", unanswered, refused)["赵五"][1] == ["door"]
+
+    _sheet, answered, accepted = read_list("people", file.data, village.place, given=create)
+    assert values_of("people", answered, accepted) == values_of("people", draft, plan)
+    assert values_of("people", answered, accepted)["赵五"][1] == []

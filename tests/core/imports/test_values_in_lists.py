@@ -1,0 +1,65 @@
+"""Doors, telephones, times and the names of places in a list: read as in a form, or sent back with the cause."""
+
+from __future__ import annotations
+
+import pytest
+
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.people.models import Person
+from mulin.core.places.actions import get_or_create_door
+from mulin.core.records.days import ZONE
+from tests import world
+from tests.core.imports.test_deduplication import bring
+from tests.core.imports.test_lists import run
+from tests.core.street_setup import NOW, build
+
+pytestmark = pytest.mark.django_db
+
+
+def test_a_row_that_would_be_misread_is_sent_back_with_the_cause() -> None:
+    build()
+    causes = {
+        "银杏村,6组1、2号,": "看不懂门牌“6组1、2号”",
+        "银杏村,6组1号附1号,": "看不懂门牌",
+        "GH,3栋东单元201,": "看不懂门牌",
+        "GH,某某区桂花路18号3幢201室,": "3 幢（组）是有的",
+        "GH,3-201,999999195103050113": "身份证号",
+        "GH,3-201,0571-880012": "没有“0571-880012”这样的电话号码",
+    }
+    plan = run(
+        "people",
+        "姓名,社区,门牌,联系方式\n" + "".join(f"甄{'甲乙丙丁戊己'[n]},{row}\n" for n, row in enumerate(causes)),
+    )
+    assert [cause in problem.what for cause, problem in zip(causes.values(), plan.problems, strict=True)] == [True] * 6
+    assert not Person.objects.exists()
+
+
+def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
+    town = build()
+    assert not run("people", "姓名,门牌\n甄大海,6组52-1号\n禹春兰,6-53-7\n", community=town.yx).problems
+    assert not run("people", "姓名,门牌\n郦水根,6组7号\n", community=town.yx).problems
+    assert dict(Person.objects.values_list("name", "place__name")) == {
+        "甄大海": "6组52-1号",
+        "禹春兰": "6组53-7号",
+        "郦水根": "6组7号",
+    }
+    assert get_or_create_door(community=town.yx, text="6组54-7号", by=SYSTEM, now=NOW).name == "6组54-7号"
+
+
+def test_a_committee_stands_for_its_place() -> None:
+    town, atlas = build(), PlaceIndex(doors=False)
+    for name in ("银杏村委会", "银杏村民委员会", "银杏村村委会", "银杏村委"):
+        assert atlas.get_community(name, "community") == town.yx
+    for name in ("桂花新村社区居委会", "桂花新村居民委员会", "桂花新村社区党群服务中心"):
+        assert atlas.find_place_by_name(name) == town.gh
+    assert [atlas.find_place_by_name(name) for name in ("村委会", "荷花村委会")] == [None, None]
+
+
+def test_a_small_hour_is_asked_about_unless_the_list_has_a_24_hour_clock() -> None:
+    gh, head = world.build().gh, "受理时间,内容,电话\n"
+    plan = bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 9:10,停电了,999999195103050113\n", gh)
+    assert ["03:05 还是 15:05" in plan.problems[0].what, "身份证号" in plan.problems[1].what] == [True, True]
+    assert not bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 15:10,停电了,\n", gh).problems
+    assert sorted(f"{one.heard_at.astimezone(ZONE):%H:%M}" for one in Voice.objects.all()) == ["03:05", "15:10"]

@@ -1,0 +1,91 @@
+"""Voices of the wrong file: one press and they count nowhere, each keeps its number, and what was built on stays."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.voice.actions import intake
+from mulin.apps.voice.models import Voice
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.models import Import
+from mulin.core.imports.undo import undoing
+from mulin.core.records import checks
+from mulin.project.import_commands import message_import
+from tests.browsers import signed_in
+from tests.core.imports.test_voice_import import HEAD, bring
+from tests.world import NOON, World, build, later
+
+ROWS = "".join(f"2025110{n:03},来电人{n},,桂花新村,小广场,2025/11/3 9:{n:02},第 {n} 盏灯不亮\n" for n in range(3))
+
+LISTS = (
+    "/open311/v2/requests.json",
+    "/desk/",
+    "/desk/voices/",
+    "/search/?q=盏灯不亮",
+    "/office/office.csv",
+)  # name voices
+OTHERS = (
+    "/",
+    "/matters/",
+    "/rates/",
+    "/news.atom",
+    "/sitemap.xml",
+    "/api/v1/matters",
+    "/api/v1/rates",
+    "/desk/matters/",
+)
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+def test_a_worker_undoes_the_wrong_file(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    bring(worker, HEAD + ROWS)
+    numbers = set(Voice.objects.values_list("thread__number", flat=True))
+    answered = Voice.objects.order_by("pk")[1]
+    intake.answer_voice_directly(
+        number=answered.thread.number, text="换好了", by=world.worker, now=answered.recorded_at
+    )
+    address = f"/desk/import/past/{Import.objects.get().uuid}/"
+    page = worker.post(f"{address}undo/", follow=True).content.decode()
+    assert f"{answered.thread.number} 已经处理过了（当场答复）" in page
+    assert list(Voice.objects.order_by("pk").values_list("state", flat=True)) == ["mistake", "answered", "mistake"]
+    assert set(Voice.objects.values_list("thread__number", flat=True)) == numbers
+    assert list(checks.run_integrity_checks()) == []
+    bring(worker, HEAD + ROWS)
+    assert Voice.objects.filter(state="waiting").count() == 2, "the right file after all"
+
+
+def test_no_page_counts_them(world: World) -> None:
+    worker, clerk = signed_in("gh-worker", "worker", world.gh), signed_in("office-1", "office", world.street)
+
+    def pages() -> dict[str, str]:
+        answers = {one: (clerk if one.startswith("/office") else worker).get(one) for one in (*LISTS, *OTHERS)}
+        assert {answer.status_code for answer in answers.values()} == {200}
+        return {one: re.sub(r"<[^>]*>|T[\d:.+]+", "", answer.content.decode()) for one, answer in answers.items()}
+
+    before = pages()
+    bring(worker, HEAD + ROWS)
+    alive = pages()
+    assert [one for one in LISTS if alive[one] == before[one]] == []
+    undoing.undo_whole_import(Import.objects.get(), by=SYSTEM, now=timezone.now())
+    assert pages() == before
+
+
+def test_what_the_command_brought_in_can_be_undone(world: World, tmp_path: Path) -> None:
+    path = tmp_path / "热线.csv"
+    path.write_text(HEAD + ROWS, encoding="utf-8")
+    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}}
+    assert message_import.import_messages_file(path, dry=True, **given).source is None
+    source = message_import.import_messages_file(path, dry=False, **given).source
+    assert source is not None
+    assert (str(source), source.new, source.state) == ("热线.csv", 3, Import.State.DONE)
+    assert undoing.undo_whole_import(source, by=SYSTEM, now=later(hours=1)).state == Import.State.UNDONE
+    assert set(Voice.objects.values_list("state", flat=True)) == {"mistake"}

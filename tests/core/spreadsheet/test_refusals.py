@@ -1,0 +1,80 @@
+"""What is no table is refused in words that help."""
+
+import io
+import zipfile
+from pathlib import Path
+
+import openpyxl
+import pytest
+
+from mulin.core.spreadsheet import MOST_BYTES, BadTable, read_spreadsheet
+
+
+def xlsx(*rows, title="Sheet"):
+    book = openpyxl.Workbook()
+    book.active.title = title
+    for row in rows:
+        book.active.append(row)
+    out = io.BytesIO()
+    book.save(out)
+    return out.getvalue()
+
+
+def zipped(**parts):
+    out = io.BytesIO()
+    with zipfile.ZipFile(out, "w", zipfile.ZIP_DEFLATED) as file:
+        for name, body in parts.items():
+            file.writestr(name.replace("__", "/").replace("_", "."), body)
+    return out.getvalue()
+
+
+OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+
+
+@pytest.mark.parametrize(
+    ("data", "words"),
+    [
+        (b"", "空的"),
+        (b"  \n ", "空的"),
+        (b"\n,,\n", "没有内容"),
+        (OLE + b"x" * 100, "另存一份"),
+        (OLE + b"\x00" * 600 + "EncryptedPackage".encode("utf-16-le"), "去掉密码"),
+        (OLE + b"\x00" * 600 + "WordDocument".encode("utf-16-le"), "Word"),
+        (b"PK\x03\x04garbage", "损坏"),
+        (b"PK" + b"\x00" * 50, "损坏"),
+        (bytes(range(256)) * 20, "CSV"),
+        (b"%PDF-1.7\n\x00\x00\x00", "PDF"),
+        (b"\xff\xd8\xff\xe0 photo", "图片"),
+        (b"a" * (MOST_BYTES + 1), "10 MB"),
+        (zipped(xl__worksheets__sheet1_xml=b"0" * (101 * 1024 * 1024)), "展开后太大"),
+        (zipped(xl__workbook_bin=b""), "xlsb"),
+        (zipped(mimetype=b"application/vnd.oasis.opendocument.spreadsheet"), "ods"),
+        (zipped(Index__Document_iwa=b""), "Numbers"),
+        (zipped(word__document_xml=b""), "Word"),
+        (zipped(list_csv=b""), "压缩包"),
+        ('姓名\n"王\n'.encode(), "第 2 行.*引号"),
+        ("王秀兰,3-201,13800001234\n李建国,3-202,13900005678\n".encode(), "第 1 行应该是列名"),
+        (("姓名\n" + "王\n" * 20001).encode(), "20000 行"),
+        (xlsx(["姓名"], *[["王"]] * 20001), "20000 行"),
+        (b"<html><body><p>404</p></body></html>", "没有表格"),
+    ],
+    ids=range(23),
+)
+def test_what_cannot_be_read_is_refused_in_words(data, words):
+    with pytest.raises(BadTable, match=words):
+        read_spreadsheet(data)
+
+
+def test_entities_of_a_file_are_never_unfolded():
+    """A name that stands for a billion others, and one that stands for a file of this machine."""
+    office, secret = "urn:schemas-microsoft-com:office:spreadsheet", Path(__file__).as_uri()
+    names = "".join(f'<!ENTITY n{n} "{f"&n{n - 1};" * 10}">' for n in range(1, 10))
+    cells = "".join(f'<Cell><Data ss:Type="String">{text}</Data></Cell>' for text in ("姓名", "&n9;", "&own;"))
+    data = (
+        f'<?xml version="1.0"?><!DOCTYPE x [<!ENTITY n0 "啊">{names}<!ENTITY own SYSTEM "{secret}">]>'
+        '<?mso-application progid="Excel.Sheet"?>'
+        f'<Workbook xmlns="{office}" xmlns:ss="{office}">'
+        f'<Worksheet ss:Name="一"><Table><Row>{cells}</Row><Row>{cells}</Row></Table></Worksheet></Workbook>'
+    )
+    sheet = read_spreadsheet(data.encode())
+    assert sum(len(text) for line in sheet.lines for text in (cell.text for cell in line.cells)) < 100

@@ -1,0 +1,123 @@
+"""Cells and sheets of workbooks: values as people see them, and what the program did to them."""
+
+import io
+import zipfile
+from datetime import date, datetime, time
+
+import pytest
+from openpyxl.styles import Font
+
+from mulin.core.spreadsheet import BadTable, SheetCell, WhichSheet, list_visible_sheets, read_spreadsheet
+from tests.core.spreadsheet.files import texts, xlsx
+
+
+def cell(value, form="General"):
+    """One value in that number format, read back."""
+
+    def change(book):
+        book.active["B2"].value = value
+        book.active["B2"].number_format = form
+
+    return read_spreadsheet(xlsx(["姓名", "电话"], ["王"], change=change)).lines[0].cells[1]
+
+
+@pytest.mark.parametrize(
+    ("value", "form", "expected"),
+    [
+        ("013800001234", "@", SheetCell("013800001234")),
+        (13800001234, "General", SheetCell("13800001234")),
+        (57188880001, "General", SheetCell("57188880001", number=True)),
+        (57188880001, "000000000000", SheetCell("057188880001")),
+        (7, "000", SheetCell("007")),
+        (30.2741, "General", SheetCell("30.2741")),
+        (0.1 + 0.2, "General", SheetCell("0.3")),
+        (True, "General", SheetCell("是")),
+        (date(1944, 5, 1), "yyyy-mm-dd", SheetCell("1944-05-01", date=True)),
+        (datetime.fromisoformat("2025-03-01 09:05"), "yyyy/m/d h:mm", SheetCell("2025-03-01 09:05:00", date=True)),
+        (45000, 'yyyy"年"m"月"d"日"', SheetCell("2023-03-15", date=True)),
+        (45000, "reserved-0x1F", SheetCell("2023-03-15", date=True)),
+        (date(2025, 3, 12), 'm"月"d"日"', SheetCell("2025-03-12", date=True, typed="3-12")),
+        (time(9, 5), "h:mm", SheetCell("09:05")),
+    ],
+)
+def test_values_as_people_see_them(value, form, expected):
+    assert cell(value, form) == expected
+
+
+@pytest.mark.parametrize(
+    ("value", "fault"), [(330106194403051234, "后面几位丢了"), ("=A2&B2", "还没有算出来"), ("#REF!", "算错了")]
+)
+def test_what_was_lost_is_named(value, fault):
+    assert fault in cell(value).fault
+
+
+def repacked(data, old, new):
+    """The workbook with something else in its XML."""
+    out = io.BytesIO()
+    with zipfile.ZipFile(io.BytesIO(data)) as before, zipfile.ZipFile(out, "w") as after:
+        for name in before.namelist():
+            after.writestr(name, before.read(name).replace(old, new))
+    return out.getvalue()
+
+
+def test_formulas_give_the_value_that_the_file_remembers():
+    data = repacked(xlsx(["姓名", "门牌"], ["=A1&B1", "3-201"]), b"<v></v>", "<v>王秀兰</v>".encode())
+    data = repacked(data, b'<c r="A2">', b'<c r="A2" t="str">')
+    assert texts(read_spreadsheet(data)) == [["王秀兰", "3-201"]]
+
+
+def test_formats_that_chinese_programs_know_by_number():
+    data = xlsx(["姓名", "日"], ["王", date(2023, 3, 15)])
+    assert read_spreadsheet(repacked(data, b'numFmtId="14"', b'numFmtId="57"')).lines[0].cells[1].text == "2023-03-15"
+
+
+def test_a_sheet_that_lies_about_its_size_is_not_walked():
+    data = repacked(xlsx(["姓名"], ["王"]), b'ref="A1:A2"', b'ref="A1:XFD1048576"')
+    assert texts(read_spreadsheet(data)) == [["王"]]
+
+
+def test_what_stands_far_to_the_right_is_told():
+    sheet = read_spreadsheet(xlsx(["姓名"], ["王"], change=lambda book: book.active.__setitem__("XFD2", "x")))
+    assert sheet.head == ("姓名",)
+    assert "第 2 行在 GR 列右边" in sheet.told[0]
+
+
+ROLL = [["姓名", "门牌"], ["王", "3-201"]]
+
+
+def hide(*names):
+    def change(book):
+        for name in names:
+            book[name].sheet_state = "hidden"
+
+    return change
+
+
+def test_the_visible_sheet_with_a_list_is_read():
+    data = xlsx(*ROLL, 名单=[["姓名", "门牌"], ["李", "3-202"]], 说明=[["请按格式填写"]], 空的=[], change=hide("Sheet"))
+    sheet = read_spreadsheet(data)
+    assert texts(sheet) == [["李", "3-202"]]
+    assert sheet.told == ("读了工作表“名单”，没有读“Sheet”、“说明”、“空的”。",)
+
+
+def test_of_several_lists_somebody_says_which():
+    data = xlsx(*ROLL, 月季=[["姓名", "门牌"], ["李", "3-202"]], 空的=[])
+    with pytest.raises(WhichSheet, match="2 个工作表") as asked:
+        read_spreadsheet(data)
+    assert asked.value.names == ("Sheet", "月季") == list_visible_sheets(data)
+    assert texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
+    with pytest.raises(BadTable, match="没有叫“桂花”的工作表"):
+        read_spreadsheet(data, sheet="桂花")
+
+
+def test_a_list_on_a_hidden_sheet_only_is_named():
+    with pytest.raises(BadTable, match="隐藏的工作表“旧的”"):
+        read_spreadsheet(xlsx(旧的=ROLL, change=hide("旧的")))
+
+
+def test_what_is_struck_through_is_asked_about():
+    def change(book):
+        book.active["A2"].font, book.active["A3"].font = Font(strike=True), Font(strike=False, bold=True)
+
+    sheet = read_spreadsheet(xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
+    assert [["划掉了" in one.fault for one in line.cells] for line in sheet.lines] == [[True, False], [False, False]]

@@ -1,0 +1,47 @@
+"""Workbooks of Excel 97-2003, written record by record."""
+
+import struct
+
+import pytest
+
+from mulin.core.spreadsheet import read_spreadsheet
+
+
+def record(code, data=b""):
+    return struct.pack("<HH", code, len(data)) + data
+
+
+def begin(kind):
+    return record(0x0809, struct.pack("<HHHHII", 0x0600, kind, 0, 1997, 0, 6))
+
+
+def xls(value, format_number):
+    """A list of one resident with a number in a format that the file names by its number alone."""
+    font = record(0x0031, struct.pack("<HHHHHBBBB", 200, 0, 0x7FFF, 400, 0, 0, 0, 0, 0) + b"\x01\x00A")
+    styles = b"".join(
+        record(0x00E0, struct.pack("<HHHBBBBIiH", 0, number, flags, 0x20, 0, 0, 0xFC, 0, 0, 0x20C0))
+        for number, flags in ((0, 0xFFF5), (0, 1), (format_number, 1))
+    )
+    labels = b"".join(
+        record(0x0204, struct.pack("<HHHHB", row, column, 1, len(text), 1) + text.encode("utf-16-le"))
+        for row, column, text in ((0, 0, "姓名"), (0, 1, "登记日期"), (1, 0, "王秀兰"))
+    )
+    book = begin(0x0005) + font + styles
+    listing = record(0x0085, struct.pack("<IBB", len(book) + 17, 0, 0) + b"\x01\x00S") + record(0x000A)
+    return (
+        book + listing + begin(0x0010) + labels + record(0x0203, struct.pack("<HHHd", 1, 1, 2, value)) + record(0x000A)
+    )
+
+
+@pytest.mark.parametrize(
+    ("value", "format_number", "text"),
+    [
+        *((45356, number, "2024-03-05") for number in (14, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58)),
+        *((0.375, number, "09:00") for number in (32, 33, 34, 35, 55, 56)),
+        (45356, 0, "45356"),
+        (45356, 5, "45356"),
+        (45356, 23, "45356"),
+    ],
+)
+def test_built_in_formats_are_read(value, format_number, text):
+    assert [cell.text for cell in read_spreadsheet(xls(value, format_number)).lines[0].cells] == ["王秀兰", text]
