@@ -14,6 +14,7 @@ import grimp
 import pytest
 from django.apps import apps
 from django.db.models import Model
+from django.urls import URLResolver, get_resolver
 from importlinter.cli import lint_imports
 
 from mulin.apps.care import entry_text as care_entry_text
@@ -50,6 +51,7 @@ CORE = (
     "notifications",
     "meetings",
     "takedowns",
+    "imports",
 )  # each uses what is before
 BANNED = frozenset(
     ["service", "services", "util", "utils", "helper", "helpers", "manager", "managers", "base", "misc", "common"]
@@ -265,6 +267,22 @@ def test_no_module_is_named_by_nothing() -> None:
     assert named
     assert not [str(path.relative_to(ROOT)) for path in named if path.stem in BANNED]
     assert not [str(path.relative_to(ROOT)) for path in named if set(path.parts) & BANNED]
+
+
+def list_app_views(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[str, str]]:
+    """List the address and the module of every view of an app."""
+    for pattern in resolver.url_patterns:
+        address = prefix + str(pattern.pattern).lstrip("^")
+        if isinstance(pattern, URLResolver):
+            yield from list_app_views(pattern, address)
+        elif pattern.callback.__module__.startswith("mulin.apps."):
+            yield address, pattern.callback.__module__
+
+
+def test_every_app_keeps_its_staff_pages_in_desk() -> None:
+    staff_views = [(address, module) for address, module in list_app_views(get_resolver()) if address[:5] == "desk/"]
+    assert len(staff_views) > 200
+    assert [(address, module) for address, module in staff_views if module.split(".")[3] != "desk"] == []
 
 
 def test_no_template_carries_a_style_attribute() -> None:

@@ -11,10 +11,11 @@ from django.urls import reverse
 from django.utils import translation
 
 from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, voters
+from mulin.apps.election.desk.printouts import STAFF_PRINTOUTS
 from mulin.apps.election.models import Sheet
 from mulin.apps.election.paper import notices, voting
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
-from mulin.apps.election.views.paper import PUBLIC_PRINTOUTS, STAFF_PRINTOUTS
+from mulin.apps.election.views.paper import PUBLIC_PRINTOUTS
 from mulin.core.access.models import Look
 from mulin.core.records import fragment_cache
 from mulin.engines import typeset

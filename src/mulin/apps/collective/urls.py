@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.collective.views import contracts, desk, lists, members, payouts, public
+from mulin.apps.collective.desk import lists, members, overview
+from mulin.apps.collective.desk.payouts import download_payout_receipts
+from mulin.apps.collective.views import contracts, payouts, public
 
 app_name = "collective"
 urlpatterns = [
@@ -14,12 +16,12 @@ urlpatterns = [
     path("statements/<str:number>/", public.show_statement, name="statement"),
     path("statements/<str:number>/wall.pdf", public.download_statement_pdf, name="wall"),
     path("payouts/<str:number>/", payouts.show_payout, name="payout"),
-    path("desk/collective/<str:number>/", desk.show_bookkeeping_desk, name="desk"),
+    path("desk/collective/<str:number>/", overview.show_bookkeeping_desk, name="desk"),
     path("desk/collective/<str:number>/members/", members.list_collective_members, name="members"),
     path("desk/collective/<str:number>/contracts/", lists.list_contracts, name="contracts"),
     path("desk/collective/<str:number>/assets/", lists.list_assets, name="assets"),
     path("desk/collective/<str:number>/money/", lists.list_transactions, name="money"),
     path("desk/collective/<str:number>/statements/", lists.list_statements, name="statements"),
     path("desk/collective/<str:number>/payouts/", lists.list_payouts, name="payouts"),
-    path("desk/payouts/<str:number>/sheet.pdf", payouts.download_payout_receipts, name="sheet"),
+    path("desk/payouts/<str:number>/sheet.pdf", download_payout_receipts, name="sheet"),
 ]

@@ -6,7 +6,7 @@ from django.urls import URLPattern, path
 
 from mulin.apps.culture import association_urls, lesson_urls
 from mulin.apps.culture.desk import activities as activities_desk
-from mulin.apps.culture.desk import cardless_review, occasions, pasted_sign_ups, sign_ups
+from mulin.apps.culture.desk import cardless_review, documents, occasions, pasted_sign_ups, sign_ups
 from mulin.apps.culture.views import activities, cardless, printing
 
 app_name = "culture"
@@ -29,7 +29,7 @@ urlpatterns: list[URLPattern] = [
     ),
     path("desk/activities/<str:number>/sign-ups/paste/", pasted_sign_ups.paste_sign_ups, name="paste_sign_ups"),
     path("desk/activities/<str:number>/<int:order>/paste/", pasted_sign_ups.paste_sign_ups, name="paste_helpers"),
-    path("desk/activities/<str:number>/<slug:name>.pdf", printing.download_activity_document, name="paper"),
+    path("desk/activities/<str:number>/<slug:name>.pdf", documents.download_activity_document, name="paper"),
     *association_urls.urlpatterns,
     *lesson_urls.urlpatterns,
 ]

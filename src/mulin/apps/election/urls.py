@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.urls import path
 
-from mulin.apps.election.desk import candidates, election_day, overview, voters
+from mulin.apps.election.desk import candidates, election_day, overview, printouts, voters
 from mulin.apps.election.views import counting, paper, public
 
 app_name = "election"
@@ -32,6 +32,6 @@ urlpatterns = [
     path("desk/elections/<str:number>/candidates/<int:order>/", candidates.manage_candidate, name="candidate"),
     path("desk/elections/<str:number>/day/", election_day.manage_ballot_boxes, name="day"),
     path("desk/elections/<str:number>/tables/", election_day.manage_counting_tables, name="tables"),
-    path("desk/elections/<str:number>/ballots/<int:order>.pdf", paper.download_election_ballots, name="ballots"),
-    path("desk/elections/<str:number>/<slug:name>.pdf", paper.download_election_printout, name="paper"),
+    path("desk/elections/<str:number>/ballots/<int:order>.pdf", printouts.download_election_ballots, name="ballots"),
+    path("desk/elections/<str:number>/<slug:name>.pdf", printouts.download_election_printout, name="paper"),
 ]

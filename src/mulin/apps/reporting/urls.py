@@ -2,7 +2,8 @@
 
 from django.urls import path
 
-from mulin.apps.reporting import listing, views
+from mulin.apps.reporting import views
+from mulin.apps.reporting.desk import listing
 
 app_name = "reporting"
 urlpatterns = [

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import Any
 from uuid import UUID
 
 from django.http import HttpResponse
@@ -13,24 +12,20 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.reporting import actions
-from mulin.apps.reporting.forms import DismissReportForm, MandatoryReportForm, ReportMadeForm
-from mulin.apps.reporting.listing import TITLE, build_report_status_cell, list_visible_reports
+from mulin.apps.reporting.desk.listing import TITLE, list_visible_reports
+from mulin.apps.reporting.desk.record import serve_staff_mandatory_report_page
+from mulin.apps.reporting.forms import MandatoryReportForm, ReportMadeForm
 from mulin.apps.reporting.models import Report
 from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
 from mulin.core.access.actor_names import get_actor_names_for_data_subject
-from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
-from mulin.core.workbench import Action, ActionSubject, Link, Record, TimelineItem, serve_action, serve_record
+from mulin.core.workbench import Action, ActionSubject, serve_action
 
 ROWS = 25
-
-
-def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
-    return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -64,62 +59,6 @@ def submit_mandatory_report(request: Request) -> HttpResponse:
     return render(request, "reporting/new.html", {**context, "form": form}, status=get_form_status_code(request))
 
 
-def _list_report_history(row: Report) -> list[TimelineItem]:
-    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
-    items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
-    if row.closed_at and row.outcome:
-        title = (
-            _("已向%(authority)s报告") % {"authority": row.get_authority_display()}
-            if row.authority
-            else _("核实后撤销")
-        )
-        icon = "check" if row.authority else "undo-2"
-        items.insert(0, TimelineItem(row.closed_at, title, who.get(row.closed_by, ""), row.outcome.text, icon=icon))
-    return items
-
-
-def _serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResponse:
-    viewer = request.viewer
-    how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
-    found = {
-        "report": Action(
-            _("登记报告结果"),
-            lambda form: actions.record_report_to_authority(**how, **form.cleaned_data),
-            partial(ReportMadeForm, kind=row.kind),
-            offered=not row.closed_at,
-            note=_("请先报告，再登记。保存后不能修改，也不会公开。"),
-            button=_("已报告，保存"),
-            icon="check",
-            intro="reporting/calls.html",
-        )
-    }
-    if gate.has_permission(viewer, CARE_WORK_PERMISSION, row):
-        found["dismiss"] = Action(
-            _("核实后撤销"),
-            lambda form: actions.dismiss_mandatory_report(**how, **form.cleaned_data),
-            DismissReportForm,
-            offered=not row.closed_at and row.noted_by != viewer.ref,
-            note=_("只用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
-            icon="undo-2",
-        )
-    record = Record(
-        title=row.get_kind_display(),
-        url=request.path,
-        parent=_build_breadcrumb_parent_link(viewer),
-        template="reporting/record.html",
-        facts="reporting/facts.html",
-        dated=row,
-        context=lambda: {
-            "row": row,
-            "status": build_report_status_cell(row),
-            "history": _list_report_history(row),
-            "provisions": PROVISIONS,
-        },
-        default_post="dismiss" if "dismiss" in request.POST else "report",
-    )
-    return serve_record(request, record, found, next_step="report")
-
-
 def _serve_non_staff_author_page(request: Request, row: Report) -> HttpResponse:
     """Serve the page on which an author without a staff role reads a report and records who was told."""
     form = ReportMadeForm(request.POST if request.method == "POST" else None, kind=row.kind)
@@ -144,7 +83,7 @@ def show_mandatory_report(request: Request, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(Report.objects.select_related("place", "words", "outcome"), viewer, "read", uuid=uuid)
     with log_access(subjects=[row.uuid], field="care", purpose="强制报告", by=viewer, now=timezone.now()):
         return (
-            _serve_staff_mandatory_report_page(request, row)
+            serve_staff_mandatory_report_page(request, row)
             if viewer.grants
             else _serve_non_staff_author_page(request, row)
         )

@@ -1,1 +1,1 @@
-"""Views for collective assets."""
+"""The residents' pages of collective assets."""

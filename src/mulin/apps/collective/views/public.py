@@ -20,11 +20,11 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.collective import board, board_text, forms, paper, queries
 from mulin.apps.collective.actions import statements
+from mulin.apps.collective.desk import components
+from mulin.apps.collective.desk.books_list import build_books_listing
 from mulin.apps.collective.models import KINDS, Books, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
-from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.books_list import build_books_listing
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
@@ -139,7 +139,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         if request.method == "POST":
             raise Http404
         return render(request, "collective/statement.html", context)
-    post = desk_components.build_form_action(
+    post = components.build_form_action(
         request,
         _("登记张贴"),
         forms.StatementPostingForm,
@@ -152,11 +152,11 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         title=row.get_kind_display(),
         number=number,
         url=request.path,
-        parent=desk_components.build_account_books_tab_link(row.books, "statements"),
+        parent=components.build_account_books_tab_link(row.books, "statements"),
         template="collective/statement_record.html",
         facts="collective/statement_facts.html",
         dated=row,
-        context=lambda: context | {"history": desk_components.build_books_timeline(row.thread)},
+        context=lambda: context | {"history": components.build_books_timeline(row.thread)},
     )
     return serve_record(request, record, {"post": post}, next_step="post")
 

@@ -16,11 +16,11 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import board_text, queries
+from mulin.apps.collective.desk import components
+from mulin.apps.collective.desk.overview import build_bookkeeping_actions
 from mulin.apps.collective.models import KINDS, Asset, Books, Contract, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.desk import build_bookkeeping_actions
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.models import Money
@@ -50,14 +50,14 @@ def serve_account_books_tab(
     """Serve one list tab of a group's books with the named actions; the last is the primary button."""
     offered = {name: action for name, action in build_bookkeeping_actions(request, books).items() if name in names}
     defaults: dict[str, Any] = {
-        "title": desk_components.SECTIONS[section],
+        "title": components.SECTIONS[section],
         "subtitle": books.group.title,
-        "parent": Link(books.group.title, desk_components.get_staff_url(books)),
+        "parent": Link(books.group.title, components.get_staff_url(books)),
         "export": Export(NOBODY),
         "actions": offered,
         "primary": names[-1] if names else "",
     }
-    context = {"books": books, "sections": desk_components.list_account_books_tabs(books, section)}
+    context = {"books": books, "sections": components.list_account_books_tabs(books, section)}
     return serve_list(request, Listing(**defaults | parts), "collective/section_list.html", context)
 
 
@@ -73,7 +73,7 @@ def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_contracts(request: Request, number: str) -> HttpResponse:
     """List a group's contracts with the rent owed on each."""
-    books, today = desk_components.get_managed_books_or_404(request, number), timezone.localdate()
+    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
     rows = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
     paid = queries.get_rent_paid_by_thread(books)
     states = {
@@ -99,23 +99,23 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         columns=[
             Column(
                 _("租赁资产"),
-                lambda row: Cell(row.what, desk_components.get_staff_url(row), row.thread.number),
+                lambda row: Cell(row.what, components.get_staff_url(row), row.thread.number),
                 sort="what",
             ),
             Column(_("编号"), "thread__number", shown=False),
-            Column(_("状态"), desk_components.build_contract_state_cell),
+            Column(_("状态"), components.build_contract_state_cell),
             Column(_("承租方"), "tenant", sort="tenant"),
             Column(_("起始日期"), "starts_on", shown=False),
             Column(_("到期日期"), "ends_on", sort="ends_on"),
             Column(
                 _("年租金"),
-                lambda row: desk_components.build_money_cell(rent.compute_yearly_rent(row.terms, today)),
+                lambda row: components.build_money_cell(rent.compute_yearly_rent(row.terms, today)),
                 numeric=True,
             ),
             Column(_("应收日期"), "next_due", sort="next_due"),
             Column(
                 _("欠租"),
-                lambda row: desk_components.build_money_cell(
+                lambda row: components.build_money_cell(
                     queries.compute_rent_owed(row, paid[row.thread_id], today), "late"
                 ),
                 numeric=True,
@@ -130,7 +130,7 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
         filters=[
             SearchFilter(_("资产、承租方或编号"), ["what", "tenant", "thread__number"]),
             _build_multi_choice_filter(
-                "state", _("状态"), {name: (desk_components.CONTRACT_STATES[name][0], q) for name, q in states.items()}
+                "state", _("状态"), {name: (components.CONTRACT_STATES[name][0], q) for name, q in states.items()}
             ),
             _build_multi_choice_filter("due", _("只看"), due),
             DateFilter(_("到期日期"), "ends_on"),
@@ -142,16 +142,16 @@ def list_contracts(request: Request, number: str) -> HttpResponse:
 
 def _build_asset_usage_state_cell(row: Any) -> Cell:
     if row.missing_on:
-        return Cell(_("去向待核实"), style=desk_components.WAITING)
+        return Cell(_("去向待核实"), style=components.WAITING)
     if row.let:
-        return Cell(_("有合同"), style=desk_components.DOING)
+        return Cell(_("有合同"), style=components.DOING)
     return Cell(row.get_state_display(), note=row.note)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
-    books, today = desk_components.get_managed_books_or_404(request, number), timezone.localdate()
+    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
     actions = build_bookkeeping_actions(request, books)
 
@@ -174,7 +174,7 @@ def list_assets(request: Request, number: str) -> HttpResponse:
             Column(_("类别"), lambda row: row.get_kind_display(), sort="kind"),
             Column(_("使用情况"), _build_asset_usage_state_cell, sort="state"),
             Column(_("面积（平方米）"), lambda row: Decimal(row.area) / 100 or None, sort="area", numeric=True),
-            Column(_("账面价值"), lambda row: desk_components.build_money_cell(row.fen), sort="fen", numeric=True),
+            Column(_("账面价值"), lambda row: components.build_money_cell(row.fen), sort="fen", numeric=True),
             Column(_("坐落"), "where"),
             Column(_("保管人"), "keeper"),
         ],
@@ -215,7 +215,7 @@ def _build_receipt_cell(row: Money) -> Cell:
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_transactions(request: Request, number: str) -> HttpResponse:
     """List every money line of a group's account, newest first."""
-    books = desk_components.get_managed_books_or_404(request, number)
+    books = components.get_managed_books_or_404(request, number)
     rows = queries.list_money_lines(books).annotate(cancelled=Exists(Money.objects.filter(counters=OuterRef("pk"))))
     ways: dict[str, tuple[Text, Q]] = {"in": (_("收入"), Q(incoming=True)), "out": (_("支出"), Q(incoming=False))}
     return serve_account_books_tab(
@@ -228,12 +228,8 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
             Column(_("摘要"), _build_money_line_cell),
             Column(_("日期"), "day", sort="day"),
             Column(_("类别"), lambda row: KINDS[row.kind].title, sort="kind"),
-            Column(
-                _("收入"), lambda row: desk_components.build_money_cell(row.fen if row.incoming else 0), numeric=True
-            ),
-            Column(
-                _("支出"), lambda row: desk_components.build_money_cell(0 if row.incoming else row.fen), numeric=True
-            ),
+            Column(_("收入"), lambda row: components.build_money_cell(row.fen if row.incoming else 0), numeric=True),
+            Column(_("支出"), lambda row: components.build_money_cell(0 if row.incoming else row.fen), numeric=True),
             Column(_("票据"), _build_receipt_cell, exported=False),
         ],
         views=[ALL, *(ListTab(word, f"?way={name}") for name, (word, _condition) in ways.items())],
@@ -247,17 +243,13 @@ def list_transactions(request: Request, number: str) -> HttpResponse:
 
 
 def _build_posting_state_cell(row: Statement) -> Cell:
-    return (
-        Cell(_("已张贴"), style=desk_components.DONE)
-        if row.posted_on
-        else Cell(_("待张贴"), style=desk_components.WAITING)
-    )
+    return Cell(_("已张贴"), style=components.DONE) if row.posted_on else Cell(_("待张贴"), style=components.WAITING)
 
 
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_statements(request: Request, number: str) -> HttpResponse:
     """List the account statements and member lists that were created for public posting."""
-    books = desk_components.get_managed_books_or_404(request, number)
+    books = components.get_managed_books_or_404(request, number)
     rows = gate.filter_visible(books.statements.select_related("thread").defer("content"), request.viewer, "list")
     states: dict[str, tuple[Text, Q]] = {
         "made": (_("待张贴"), Q(posted_on=None)),
@@ -272,7 +264,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
         columns=[
             Column(
                 _("公示"),
-                lambda row: Cell(row.get_kind_display(), desk_components.get_staff_url(row), row.thread.number),
+                lambda row: Cell(row.get_kind_display(), components.get_staff_url(row), row.thread.number),
             ),
             Column(_("状态"), _build_posting_state_cell),
             Column(_("公布期间"), lambda row: board_text.format_date_range(row.first, row.last), sort="last"),
@@ -291,7 +283,7 @@ def list_statements(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_payouts(request: Request, number: str) -> HttpResponse:
     """List a collective's payout plans."""
-    books = desk_components.get_managed_books_or_404(request, number)
+    books = components.get_managed_books_or_404(request, number)
     return serve_account_books_tab(
         request,
         books,
@@ -299,16 +291,16 @@ def list_payouts(request: Request, number: str) -> HttpResponse:
         ("plan",),
         rows=gate.filter_visible(books.payouts.select_related("thread"), request.viewer, "list").order_by("-pk"),
         columns=[
-            Column(_("分配方案"), lambda row: Cell(row.title, desk_components.get_staff_url(row), row.thread.number)),
-            Column(_("状态"), desk_components.build_payout_state_cell, sort="state"),
-            Column(_("可分配的收益"), lambda row: desk_components.build_money_cell(row.fen), sort="fen", numeric=True),
-            Column(_("分给成员"), lambda row: desk_components.build_money_cell(row.payable), numeric=True),
+            Column(_("分配方案"), lambda row: Cell(row.title, components.get_staff_url(row), row.thread.number)),
+            Column(_("状态"), components.build_payout_state_cell, sort="state"),
+            Column(_("可分配的收益"), lambda row: components.build_money_cell(row.fen), sort="fen", numeric=True),
+            Column(_("分给成员"), lambda row: components.build_money_cell(row.payable), numeric=True),
             Column(_("成员人数"), lambda row: row.members or None, numeric=True),
             Column(_("发放日期"), "pay_on", sort="pay_on"),
         ],
         filters=[
             ChoiceFilter(
-                "state", _("状态"), [(name, word) for name, (word, _style) in desk_components.PAYOUT_STATES.items()]
+                "state", _("状态"), [(name, word) for name, (word, _style) in components.PAYOUT_STATES.items()]
             ),
             DateFilter(_("发放日期"), "pay_on"),
         ],

@@ -12,9 +12,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import forms
 from mulin.apps.collective.actions import books as bookkeeping
+from mulin.apps.collective.desk import components
 from mulin.apps.collective.models import Books, Contract, LocalRule
 from mulin.apps.collective.policies import KEEPER_PERMISSION
-from mulin.apps.collective.views import desk_components
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.models import Place
@@ -29,7 +29,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
     by, actions = request.viewer, {}
     if by.can_somewhere("rules.set"):
         initial = {name: getattr(rule, name) for name in FIGURES} | {"small_fen": rule.small_fen or None}
-        actions["rule"] = desk_components.build_form_action(
+        actions["rule"] = components.build_form_action(
             request,
             _("修改本地规定"),
             partial(forms.LocalRuleForm, initial=initial),
@@ -42,7 +42,7 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
         places = Place.objects.filter(
             by.build_scope_filter(KEEPER_PERMISSION, "path"), kind__in=bookkeeping.PLACES
         ).order_by("path")
-        actions["open"] = desk_components.build_form_action(
+        actions["open"] = components.build_form_action(
             request,
             _("建账"),
             partial(forms.OpenBooksForm, places=places),
@@ -72,7 +72,7 @@ def build_books_listing(request: Request, rule: LocalRule) -> Listing:
         return Cell(row.group.title, reverse(f"collective:{name}", args=[row.thread.number]), row.thread.number)
 
     def build_overdue_rent_cell(row: Any) -> Cell:
-        href = f"{desk_components.build_account_books_tab_link(row, 'contracts').href}?due=late"
+        href = f"{components.build_account_books_tab_link(row, 'contracts').href}?due=late"
         return (
             Cell(row.late, href, style="late")
             if row.late

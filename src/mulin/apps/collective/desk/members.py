@@ -18,11 +18,11 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.collective import board_text, forms, households, member_forms, queries
 from mulin.apps.collective.actions import members, statements
+from mulin.apps.collective.desk import components
+from mulin.apps.collective.desk.lists import ALL, serve_account_books_tab
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
-from mulin.apps.collective.views import desk_components
-from mulin.apps.collective.views.lists import ALL, serve_account_books_tab
 from mulin.core import gate
 from mulin.core.access import person_lookup
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
@@ -89,8 +89,8 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
 
 
 def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
-    build, holds = partial(desk_components.build_form_action, request), stake.ends_on is None
-    parent = desk_components.build_account_books_tab_link(books, "members")
+    build, holds = partial(components.build_form_action, request), stake.ends_on is None
+    parent = components.build_account_books_tab_link(books, "members")
 
     def remove_member(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
@@ -175,7 +175,7 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_collective_members(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
-    books, today = desk_components.get_managed_books_or_404(request, number), timezone.localdate()
+    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
     rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
     stake = None
     with suppress(ValueError):
@@ -200,7 +200,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
         "ended": (_("已终止或已变更"), Q(ends_on__lt=today)),
     }
     actions = {
-        "list": desk_components.build_form_action(
+        "list": components.build_form_action(
             request,
             _("公示成员名单"),
             forms.EmptyForm,
@@ -208,7 +208,7 @@ def list_collective_members(request: Request, number: str) -> HttpResponse:
             note=_("按今天的成员生成名单。姓名只印在纸上张贴，不上网。"),
             icon="megaphone",
         ),
-        "admit": desk_components.build_form_action(
+        "admit": components.build_form_action(
             request,
             _("登记成员"),
             member_forms.MemberForm,

@@ -13,10 +13,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import board, contract_forms, forms, queries
 from mulin.apps.collective.actions import assets, contracts, payouts, statements
 from mulin.apps.collective.actions import books as bookkeeping
+from mulin.apps.collective.desk import components
 from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
-from mulin.apps.collective.views import desk_components
 from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.days import to_local_date
@@ -80,7 +80,7 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all page actions on a group's account books by name; each list page offers a subset."""
-    asked, build = request.GET, partial(desk_components.build_form_action, request)
+    asked, build = request.GET, partial(components.build_form_action, request)
     of_money, of_assets = _("收支和公示"), _("资产和合同")
     lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
     actions = {
@@ -170,10 +170,10 @@ def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Actio
 
 
 def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> tuple[str, str | Link]:
-    here = desk_components.get_staff_url(books)
+    here = components.get_staff_url(books)
     if unposted:
         return _("公示已生成，请打印、张贴并上传照片。"), Link(
-            _("登记张贴"), f"{desk_components.get_staff_url(unposted)}?do=post"
+            _("登记张贴"), f"{components.get_staff_url(unposted)}?do=post"
         )
     if books.next_on < timezone.localdate():
         return _("上一期的账目还没有公布。"), "account"
@@ -200,7 +200,7 @@ def _build_books_context(books: Books) -> dict[str, Any]:
         "asset_count": books.assets.count(),
         "running_count": rows.filter(state=Contract.State.SIGNED, ends_on__gte=today).count(),
         "account_owed": books.next_on < today,
-        "history": desk_components.build_books_timeline(books.thread, HISTORY),
+        "history": components.build_books_timeline(books.thread, HISTORY),
         "history_limit": HISTORY,
         "today": today,
     }
@@ -209,14 +209,14 @@ def _build_books_context(books: Books) -> dict[str, Any]:
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def show_bookkeeping_desk(request: Request, number: str) -> HttpResponse:
     """Show the pending tasks in a group's account books, or the action named by `?do=`."""
-    books = desk_components.get_managed_books_or_404(request, number)
+    books = components.get_managed_books_or_404(request, number)
     # A statement that was made again before it hung is superseded by the later one.
     latest = books.statements.select_related("thread").defer("content").order_by("-pk")
     newest = (latest.filter(kind=kind).first() for kind in Statement.Kind.values)
     turn, next_step = _suggest_next_bookkeeping_step(
         books, next((one for one in newest if one and not one.posted_on), None)
     )
-    shown = {"books": books, "turn": turn, "sections": desk_components.list_account_books_tabs(books, "desk")}
+    shown = {"books": books, "turn": turn, "sections": components.list_account_books_tabs(books, "desk")}
     record = Record(
         title=books.group.title,
         number=number,

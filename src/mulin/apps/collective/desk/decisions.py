@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import entry_text, motions
-from mulin.apps.collective.views import desk_components
+from mulin.apps.collective.desk import components
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.records.models import Entry, Thread
@@ -61,7 +61,7 @@ def get_next_approval_step(row: motions.Draft, items: Sequence[AgendaItem], by: 
     if coming:
         meeting = coming[-1].meeting
         href = (
-            desk_components.get_staff_url(meeting)
+            components.get_staff_url(meeting)
             if calls
             else reverse("deliberation:meeting", args=[meeting.thread.number])
         )

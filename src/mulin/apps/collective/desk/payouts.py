@@ -1,0 +1,107 @@
+"""The bookkeeper's actions on a payout, and the receipts on which members sign."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from django.http import Http404, HttpResponse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+
+from mulin.apps.collective import board_text, forms, households, member_forms, paper
+from mulin.apps.collective.actions import payouts
+from mulin.apps.collective.desk import components
+from mulin.apps.collective.models import Payout, Portion
+from mulin.apps.collective.policies import KEEPER_PERMISSION
+from mulin.core import gate
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action
+
+
+def get_payout_or_404(request: Request, number: str) -> Payout:
+    rows = Payout.objects.select_related("thread", "books__thread", "books__group__place")
+    return gate.get_visible_or_404(rows, request.viewer, "read", thread__number=number)
+
+
+def load_portions_for_export(request: Request, row: Payout) -> tuple[list[Portion], Disclosure]:
+    """Return all members' portions of a payout and the access-log record for exporting them; bookkeeper only."""
+    gate.require_permission(request.viewer, "keep", row)
+    found = gate.filter_visible(row.portions.select_related("stake__person__place"), request.viewer, "export")
+    if not (portions := list(found.order_by("stake"))):
+        raise Http404
+    people = [one.stake.person.uuid for one in portions if one.stake.person]
+    return portions, Disclosure(people, "portion", gettext_noop("发放集体收益"))
+
+
+def build_payout_actions(
+    request: Request, row: Payout, payments: list[households.HouseholdPayment]
+) -> dict[str, Action]:
+    paid, waiting = (
+        row.state == Payout.State.PAID or row.unpaid > 0,
+        households.filter_outstanding_payments(row, payments),
+    )
+    had = [one for one in payments if row.paid and not one.portions[0].unpaid]
+    return {
+        **components.build_propose_to_meeting_action(request, row, "collective/left_out.html"),
+        "pay": components.build_form_action(
+            request,
+            _("登记补发") if row.unpaid else _("登记发放"),
+            forms.PayoutPaymentForm,
+            partial(payouts.record_payout_payment, payout=row),
+            offered=row.state == Payout.State.DECIDED,
+            note=_("账上记一笔 %(sum)s 并公开，各人的金额不公开。有的户没有发到，请用“登记部分发放”。")
+            % {"sum": board_text.format_yuan(row.payable - row.paid)},
+            icon="check",
+        ),
+        "pay_part": components.build_form_action(
+            request,
+            _("登记部分发放"),
+            partial(member_forms.PartlyPaidForm, payments=waiting),
+            partial(payouts.record_payout_payment, payout=row),
+            offered=len(waiting) > 1,
+            note=_("账上只记发出去的总额。没有发到的户留在待办里，名字不公开。"),
+            icon="check",
+        ),
+        "returned": components.build_form_action(
+            request,
+            _("登记退回"),
+            partial(member_forms.ReturnedPaymentsForm, payments=had),
+            partial(payouts.record_returned_payments, payout=row),
+            offered=bool(had),
+            note=_("记为一笔收入并公开，不显示是哪一户。这些户回到待发放。"),
+            icon="undo-2",
+        ),
+        "withdraw": components.build_form_action(
+            request,
+            _("冲销发放") if paid else _("作废"),
+            forms.PublicReasonForm,
+            partial(payouts.withdraw_payout, payout=row),
+            offered=paid or row.state == Payout.State.DRAFT,
+            note=_("原因公开，方案回到待发放。") if paid else _("原因公开，作废后不能恢复。"),
+            icon="undo-2",
+        ),
+    }
+
+
+def build_payout_exclusions_context(request: Request, row: Payout) -> dict[str, Any]:
+    residents = gate.filter_visible(
+        households.list_non_member_residents(row.books), request.viewer, "list"
+    ).select_related("place")
+    members = households.list_members_excluded_from_payout(row.books, timezone.localdate())
+    return {
+        "left_out": [(stake, households.describe_member_home(stake), why) for stake, why in members],
+        "unlisted": list(residents.order_by("place_path", "pk")),
+    }
+
+
+@declare_page_access(verb=KEEPER_PERMISSION)
+def download_payout_receipts(request: Request, number: str) -> HttpResponse:
+    """Return the PDF of receipt strips on which members sign for their payout."""
+    row = get_payout_or_404(request, number)
+    portions, discloses = load_portions_for_export(request, row)
+    made = paper.build_payout_receipts(row, portions, timezone.localdate())
+    return render_pdf_response("record", made, file=number, place_path=row.books.place_path, discloses=discloses)

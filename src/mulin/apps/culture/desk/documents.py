@@ -1,0 +1,81 @@
+"""PDF downloads of an activity's documents that name people."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from functools import partial
+
+from django.http import Http404, HttpResponse
+from django.urls import reverse
+from django.utils.translation import gettext_noop
+
+from mulin.apps.culture import policies
+from mulin.apps.culture.models import Activity
+from mulin.apps.culture.paper import personal_documents
+from mulin.apps.culture.queries import attendance, sign_up_lists
+from mulin.apps.culture.rules.codes import parse_sign_up_code
+from mulin.apps.culture.views.printing import build_print_context
+from mulin.core import gate
+from mulin.core.exports.disclosure import Disclosure
+from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.people.models import Person, Proof
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.engines.typeset import Piece
+from mulin.engines.typeset.rendering import DocumentKind
+
+PURPOSES = {
+    "slip": gettext_noop("打印报名条"),
+    "certificate": gettext_noop("打印证明"),
+    "roll": gettext_noop("打印点名册"),
+    "tasks": gettext_noop("打印活动的分工表"),
+}
+
+
+def _serve_pdf_with_personal_names(
+    name: str, row: Activity, kind: DocumentKind, made: Piece | Sequence[Piece], people: Iterable[Person | None]
+) -> HttpResponse:
+    discloses = Disclosure([person.uuid for person in people if person], "name", PURPOSES[name])
+    return render_pdf_response(kind, made, file=name, place_path=row.place_path, discloses=discloses)
+
+
+@declare_page_access(signed_in=True)
+def download_activity_document(request: Request, number: str, name: str) -> HttpResponse:
+    """Download a PDF that names people: a receipt (`code`), attendance sheet (`order`), roster or certificates."""
+    frame, viewer = build_print_context(request, number), request.viewer
+    row = frame.file.row
+    runs, to_pdf = (
+        policies.may_run_activity(viewer, row, to_local_date(frame.file.now)),
+        partial(_serve_pdf_with_personal_names, name, row),
+    )
+    if name == "slip":
+        code = parse_sign_up_code(request.GET.get("code", ""))
+        for party in sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code):
+            if party.head.code == code and party.head.activity_id == row.pk and party.shown:
+                return to_pdf(
+                    "poster",
+                    personal_documents.build_sign_up_receipt(frame, party),
+                    [one.person for one in party.shown],
+                )
+    elif name == "certificate":
+        rows = Proof.objects.filter(thread=row.thread, person__merged_into=None).select_related("person").order_by("pk")
+        latest = {one.person_id: one for one in (rows if runs else gate.filter_visible(rows, viewer, "print"))}
+        if latest:
+            check = request.build_absolute_uri(reverse("timebank:proof"))
+            made = [personal_documents.build_course_certificate(frame, one, check) for one in latest.values()]
+            return to_pdf("record", made, [one.person for one in latest.values()])
+    elif name == "roll" and runs:
+        for slot in frame.file.slots:
+            if slot.activity == row and str(slot.row.order) == request.GET.get("order"):
+                return to_pdf(
+                    "list",
+                    personal_documents.build_attendance_sheet(frame, slot.row),
+                    [one.person for one in attendance.list_attendance_rows(row, slot.row)],
+                )
+    elif name == "tasks" and runs:
+        return to_pdf(
+            "list",
+            personal_documents.build_duty_roster(frame),
+            [one.person for one in personal_documents.list_rostered_helpers(frame)],
+        )
+    raise Http404

@@ -1,0 +1,89 @@
+"""The staff page of one mandatory report."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.reporting import actions
+from mulin.apps.reporting.desk.listing import TITLE, build_report_status_cell
+from mulin.apps.reporting.forms import DismissReportForm, ReportMadeForm
+from mulin.apps.reporting.models import Report
+from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
+from mulin.apps.reporting.rules import PROVISIONS
+from mulin.core import gate
+from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.gate import Viewer
+from mulin.core.web.pages import Request
+from mulin.core.workbench import (
+    Action,
+    Link,
+    Record,
+    TimelineItem,
+    serve_record,
+)
+
+
+def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
+    return Link(TITLE, reverse("reporting:desk" if viewer.can_somewhere(CARE_WORK_PERMISSION) else "reporting:new"))
+
+
+def _list_report_history(row: Report) -> list[TimelineItem]:
+    who = get_actor_names_for_data_subject([row.noted_by, row.closed_by])
+    items = [TimelineItem(row.noted_at, _("登记情况"), who.get(row.noted_by, ""), quote=row.words.text, icon="inbox")]
+    if row.closed_at and row.outcome:
+        title = (
+            _("已向%(authority)s报告") % {"authority": row.get_authority_display()}
+            if row.authority
+            else _("核实后撤销")
+        )
+        icon = "check" if row.authority else "undo-2"
+        items.insert(0, TimelineItem(row.closed_at, title, who.get(row.closed_by, ""), row.outcome.text, icon=icon))
+    return items
+
+
+def serve_staff_mandatory_report_page(request: Request, row: Report) -> HttpResponse:
+    viewer = request.viewer
+    how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
+    found = {
+        "report": Action(
+            _("登记报告结果"),
+            lambda form: actions.record_report_to_authority(**how, **form.cleaned_data),
+            partial(ReportMadeForm, kind=row.kind),
+            offered=not row.closed_at,
+            note=_("请先报告，再登记。保存后不能修改，也不会公开。"),
+            button=_("已报告，保存"),
+            icon="check",
+            intro="reporting/calls.html",
+        )
+    }
+    if gate.has_permission(viewer, CARE_WORK_PERMISSION, row):
+        found["dismiss"] = Action(
+            _("核实后撤销"),
+            lambda form: actions.dismiss_mandatory_report(**how, **form.cleaned_data),
+            DismissReportForm,
+            offered=not row.closed_at and row.noted_by != viewer.ref,
+            note=_("只用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
+            icon="undo-2",
+        )
+    record = Record(
+        title=row.get_kind_display(),
+        url=request.path,
+        parent=_build_breadcrumb_parent_link(viewer),
+        template="reporting/record.html",
+        facts="reporting/facts.html",
+        dated=row,
+        context=lambda: {
+            "row": row,
+            "status": build_report_status_cell(row),
+            "history": _list_report_history(row),
+            "provisions": PROVISIONS,
+        },
+        default_post="dismiss" if "dismiss" in request.POST else "report",
+    )
+    return serve_record(request, record, found, next_step="report")
