@@ -21,7 +21,7 @@ from mulin.project.moving.target import replace_url_schema
 from tests.cluster import binaries, empty_database
 
 ROOT = Path(__file__).resolve().parent.parent
-DUMP = ROOT / "src/mulin/project/demo/tables.sql"
+DUMP = ROOT / "src/mulin/project/installing/tables.sql"
 SHELF = ROOT / ".pytest_cache" / "migrated"
 
 

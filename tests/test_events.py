@@ -27,6 +27,7 @@ APPS = {
     "press",
     "meetings",
     "notifications",
+    "checklist",
 }
 EVENTS = {name: kind for name, kind in vars(events).items() if isinstance(kind, type) and is_dataclass(kind)}
 

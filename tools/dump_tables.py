@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 
-TARGET = Path(__file__).resolve().parent.parent / "src/mulin/project/demo/tables.sql"
+TARGET = Path(__file__).resolve().parent.parent / "src/mulin/project/installing/tables.sql"
 MADE_AFTER_MIGRATING = {"auth_permission", "django_content_type"}
 
 

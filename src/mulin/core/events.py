@@ -420,3 +420,10 @@ class FileRemoved:
 
     file: str
     at: datetime
+
+
+@dataclass(frozen=True)
+class FirstAdminCreated:
+    """Event: a new installation gets its first account."""
+
+    at: datetime

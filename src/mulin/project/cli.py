@@ -9,21 +9,25 @@ import os
 import signal
 import sys
 from collections.abc import Sequence
-from pathlib import Path
 from typing import NoReturn
 
 from django.db import Error as DatabaseError
 
 from mulin import __version__
-from mulin.project import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
+from mulin.project import (
+    command_errors,
+    create_admin,
+    gateway_check,
+    migrating,
+    optional_commands,
+    reindexing,
+    settings_file,
+)
 from mulin.project.backup import command as backup
-from mulin.project.bench import command as bench
 from mulin.project.checking import command as checking
-from mulin.project.demo import command as demo
 from mulin.project.district import command as district
 from mulin.project.django_setup import NotReady, prepare
-from mulin.project.import_commands import command as list_imports
-from mulin.project.import_commands import holidays, sheet_options, streets
+from mulin.project.import_commands import parsers as import_parsers
 from mulin.project.installing import command as installing
 from mulin.project.moving import command as moving
 from mulin.project.serving import command as serving
@@ -54,60 +58,13 @@ def _run_verify_command(args: argparse.Namespace) -> int:
     return run_register_verification(args.head)
 
 
-def _run_import_messages_command(args: argparse.Namespace) -> int:
-    prepare()
-    from django.utils import timezone  # noqa: PLC0415
-
-    from mulin.core import spreadsheet  # noqa: PLC0415
-    from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
-    from mulin.project.import_commands import message_import  # noqa: PLC0415
-
-    place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
-    if place is None:
-        print("还没有这个社区；先建好街道和社区（mulin demo，或导入地方）。")
-        return 2
-    try:
-        chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
-        outcome = message_import.import_messages_file(
-            args.file,
-            place=place,
-            by=SYSTEM,
-            now=timezone.now(),
-            chosen=chosen,
-            dry=args.dry_run,
-            limit=args.limit,
-            sheet=args.sheet,
-            answers=args.answer,
-            afresh=args.afresh,
-            other_sheets=args.all_sheets,
-        )
-    except (spreadsheet.BadTable, ValueError) as bad:
-        print(sheet_options.explain_unreadable_file(bad))
-        return 2
-    kind = "试读，什么也没有存" if args.dry_run else f"存进了{place.name}"
-    print(f"\n{kind}：读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}")
-    for said in outcome.told:
-        print(said)
-    if outcome.unread:
-        print(f"没有读的列：{'、'.join(outcome.unread)}")
-    for line, why, _cells in outcome.rejected[:20]:
-        print(f"  第 {line} 行：{why}")
-    if outcome.rejected and args.rejects:
-        message_import.write_rejects_file(args.rejects, outcome)
-        print(f"退回的都在 {args.rejects}，改好以后可以再导入。")
-    if outcome.source and outcome.new:
-        print(f"选错了文件：mulin import undo {outcome.source.uuid}")
-    return 0 if outcome.new or outcome.known else 1
-
-
 def parser() -> argparse.ArgumentParser:
     """Build the argument parser with every subcommand of `mulin`."""
     top = RedactingParser(prog="mulin", description="睦邻 · Mulin")
     top.add_argument("--version", action="version", version=f"mulin {__version__}")
     commands = top.add_subparsers(dest="command", required=True)
     installing.add_init_parser(commands)
-    bench.add_parser(commands)
+    optional_commands.add_bench_parser(commands)
     migrating.add_migrate_parser(commands)
     create_admin.add_create_admin_parser(commands)
     checking.add_check_parser(commands)
@@ -119,27 +76,9 @@ def parser() -> argparse.ArgumentParser:
     backup.add_backup_parsers(commands)
     moving.add_move_parser(commands)
     district.add_district_parser(commands)
-    demo.add_parser(commands)
+    optional_commands.add_demo_parser(commands)
     serving.add_serving_parsers(commands)
-    imports = commands.add_parser("import", help="bring in real data").add_subparsers(dest="what", required=True)
-    list_imports.add_list_import_parsers(imports)
-    streets.add_streets_parser(imports)
-    holidays.add_holidays_parser(imports)
-    one = imports.add_parser("messages", help="messages people wrote, XLSX, XLS or CSV, into voices")
-    one.add_argument("file", type=Path)
-    one.add_argument("--community", default="", metavar="CODE", help="whose they are; without it the street's")
-    one.add_argument(
-        "--map",
-        action="append",
-        default=[],
-        metavar="WHAT=COLUMN",
-        help="words, title, day, time, user, phone, where, id ...",
-    )
-    sheet_options.add_sheet_options(one, _run_import_messages_command)
-    one.add_argument("--dry-run", action="store_true")
-    one.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
-    one.add_argument("--limit", type=int, default=0)
-    list_imports.add_answer_options(one)
+    import_parsers.add_import_parser(commands)
     return top
 
 

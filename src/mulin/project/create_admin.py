@@ -65,17 +65,17 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
     from django.db import transaction  # noqa: PLC0415
     from django.utils.translation import gettext as _  # noqa: PLC0415
 
+    from mulin.core import events  # noqa: PLC0415
     from mulin.core.access import actions  # noqa: PLC0415
     from mulin.core.access.models import Login  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
-    from mulin.project.checklist.progress import begin_installation_setup  # noqa: PLC0415
 
     with transaction.atomic():
         street = get_or_create_street(street_name, code, now)
         if not Login.objects.exists():
-            begin_installation_setup(now=now)
+            events.publish_event(events.FirstAdminCreated(now))
         known = Login.objects.filter(username=username).first()
         if known is None:
             known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)

@@ -1,13 +1,9 @@
-"""The entries of `project` in the staff menu."""
+"""The entry of the operator's page in the staff menu."""
 
 from django.utils.translation import pgettext_lazy
 
 from mulin.core.web.menu import MenuEntry, MenuGroup, register
-from mulin.project.checklist.progress import may_manage_street
 
-register(
-    MenuEntry("checklist:steps", pgettext_lazy("menu", "开通清单"), MenuGroup.SETTINGS, 50, when=may_manage_street)
-)
 register(
     MenuEntry(
         "upkeep", pgettext_lazy("menu", "运行状态"), MenuGroup.SETTINGS, 40, verbs=("system.run",), tasks=("upkeep.",)

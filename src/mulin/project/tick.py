@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from collections.abc import Callable
 from datetime import datetime
 
 from mulin.apps.care.actions import absence, pair_ending, pairing, visits
@@ -25,11 +26,17 @@ from mulin.core.notifications import arrangement_checks, delivery
 from mulin.core.people import departures
 from mulin.core.people.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums, to_local_date
+from mulin.core.registry import Registry
 from mulin.core.storage import StorageUnavailable
 from mulin.project import nightly
-from mulin.project.district import polling
 
 log = logging.getLogger(__name__)
+_added_tasks: Registry[str, Callable[[datetime], object]] = Registry()
+
+
+def register_minute_task(name: str, run: Callable[[datetime], object]) -> None:
+    """Register a function that every tick calls last, with the time; it must be safe to repeat."""
+    _added_tasks.add(name, run)
 
 
 def run_minute_tick(now: datetime) -> None:
@@ -78,4 +85,5 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     lottery.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
     arrangement_checks.check_arrangements(now=now)
     nightly.queue_due_nightly_jobs(now)
-    polling.queue_hourly_poll(now)
+    for run_task in _added_tasks.values():
+        run_task(now)

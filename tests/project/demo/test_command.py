@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import argparse
 import os
 import re
 import shutil
@@ -17,7 +16,8 @@ from pathlib import Path
 import pytest
 
 from mulin.core.places.models import Place
-from mulin.project.demo import command, serving
+from mulin.project.cli import parser
+from mulin.project.demo import build, command, serving
 from tests.project.demo.conftest import Home
 
 
@@ -31,11 +31,13 @@ def environment(home: Path, mode: str = "demo") -> dict[str, str]:
 
 
 def test_its_options_are_known() -> None:
-    top = argparse.ArgumentParser()
-    command.add_parser(top.add_subparsers())
-    args = top.parse_args(["demo", "--port", "81", "--seed", "4", "--residents", "500", "--fresh", "--no-serve"])
+    args = parser().parse_args(["demo", "--port", "81", "--seed", "4", "--residents", "500", "--fresh", "--no-serve"])
     assert (args.port, args.seed, args.residents, args.fresh, args.no_serve) == (81, 4, 500, True, True)
-    assert args.run is command.run_demo_command
+
+
+def test_its_defaults_are_those_of_the_builder() -> None:
+    args = parser().parse_args(["demo"])
+    assert (args.seed, args.residents) == (build.SEED, build.RESIDENTS) == (1, 5000)
 
 
 def test_a_taken_port_is_passed_over() -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 from django.core.management import call_command
 
-from mulin.project.demo import build
+from mulin.project.installing.schema_dump import migrate_database
 from tests.project.demo.conftest import Home, lives_in
 
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
@@ -33,7 +33,7 @@ def contents(file: Path) -> dict[str, object]:
 def test_the_dump_and_later_migrations_give_the_same_tables_and_rows(tmp_path: Path) -> None:
     dumped, migrated = (Home(tmp_path / name, tmp_path / "files") for name in ("dumped", "migrated"))
     with lives_in(dumped):
-        build.migrate_database()
+        migrate_database()
     with lives_in(migrated):
         call_command("migrate", verbosity=0)
     assert contents(dumped.database) == contents(migrated.database)

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from mulin.core.records import retention
 from mulin.core.records.models import Once
-from mulin.project import command_errors
+from mulin.project import command_errors, demo_marker
 from mulin.project.cli import main
 from mulin.project.demo import build
 from mulin.project.demo.context import build_story_form_token
@@ -69,7 +69,7 @@ def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> No
     def silent() -> None:
         raise OperationalError
 
-    monkeypatch.setattr(build, "find_installed_demo", silent)
+    monkeypatch.setattr(demo_marker, "find_demo_marker", silent)
     assert preflight.find_startup_obstacle() == command_errors.UNREACHABLE
 
 
@@ -105,7 +105,7 @@ def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
 
 def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatch, capsys) -> None:
     late = [OperationalError("Connection refused"), OperationalError("the database system is starting up")]
-    monkeypatch.setattr(build, "find_installed_demo", Mock(side_effect=[*late, None, None]))
+    monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=[*late, "", ""]))
     collect = Mock(side_effect=[OSError(errno.ENOSPC, "full"), None])
     monkeypatch.setattr("django.core.management.call_command", collect)
     startup.wait_until_ready(static=True)
@@ -120,7 +120,7 @@ def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatc
 
 def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        build, "find_installed_demo", Mock(side_effect=OperationalError("password authentication failed"))
+        demo_marker, "find_demo_marker", Mock(side_effect=OperationalError("password authentication failed"))
     )
     with pytest.raises(NotReady, match="rejects the role"):
         startup.wait_until_ready(static=False)

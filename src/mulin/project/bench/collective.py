@@ -16,6 +16,7 @@ from mulin.apps.collective.rules.apportionment import apportion_by_stakes
 from mulin.project.bench import Figure, Options, time_callables_in_alternation
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
+from mulin.project.installing.schema_dump import migrate_database
 
 TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
 MEMBERS, ROWS, SUMS = 5000, 2000, 200
@@ -31,10 +32,8 @@ def run(options: Options) -> Iterator[Figure]:
         # Django is only set up by the call above, so these imports cannot be at the top.
         from django.db import connection  # noqa: PLC0415
 
-        from mulin.project.demo import build  # noqa: PLC0415
-
         stack.callback(connection.close)
-        build.migrate_database()
+        migrate_database()
         yield from bench_asset_import_and_public_page(ROWS)
 
 

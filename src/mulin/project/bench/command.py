@@ -23,22 +23,6 @@ from mulin.project.django_setup import preload_slow_libraries
 FILES = ("train", "test", "topics", "pbf", "pmed")
 
 
-def add_parser(commands: Any) -> None:
-    """Add the `bench` subcommand to the argument parser."""
-    one = commands.add_parser("bench", help="measure, beside peers")
-    one.add_argument("name", nargs="?", default="")
-    one.add_argument("--list", action="store_true")
-    one.add_argument("--all", action="store_true")
-    one.add_argument("--quick", action="store_true", help="within 50 s, for a look")
-    one.add_argument("--million", action="store_true", help="voice: twenty years of a city district too")
-    one.add_argument("--database", choices=["sqlite", "postgresql"], default="sqlite")
-    one.add_argument("--json", type=Path, metavar="FILE", help="the figures; with --all a list of them")
-    one.add_argument("--markdown", type=Path, metavar="FILE", help="write them into the page docs/benchmarks.md")
-    for name in ("data", *FILES):
-        one.add_argument(f"--{name}", type=Path)
-    one.set_defaults(run=run_bench_command)
-
-
 def run_bench_command(args: argparse.Namespace) -> int:
     """List the benchmarks, or run them and write their results; return the exit status."""
     if args.list:

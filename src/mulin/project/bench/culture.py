@@ -18,6 +18,7 @@ from mulin.engines.sample.lottery import SCRIPT
 from mulin.project.bench import Figure, Options
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
+from mulin.project.installing.schema_dump import migrate_database
 
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
 CODES, PLACES, WORDS, DAY = 10_000, 4000, "活到老学到老", "MGSW-HEM3-20E7"
@@ -36,9 +37,8 @@ def run(options: Options) -> Iterator[Figure]:
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
         from mulin.project.bench.pages import activities, streaming_load  # noqa: PLC0415
-        from mulin.project.demo import build  # noqa: PLC0415
 
-        build.migrate_database()
+        migrate_database()
         yield from activities.bench_saving_attendance_list(3 * rounds)
         yield from streaming_load.bench_film_streaming(rounds // 3)
 

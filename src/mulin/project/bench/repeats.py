@@ -14,6 +14,7 @@ from mulin.project.bench import Figure, Options, repeat_data, text_data
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
 from mulin.project.bench.repeat_data import RepeatSet
+from mulin.project.installing.schema_dump import migrate_database
 
 TITLE = "repeats: how often a worker is offered the open matter for a later report of it, and any matter for others"
 MANY_OTHER_MATTERS = 200
@@ -61,8 +62,7 @@ def run(options: Options) -> Iterator[Figure]:
         stack.callback(town.close_database_connections)
         # These modules import models, so they can only be loaded once Django is set up.
         from mulin.project.bench.voice.repeat_offers import bench_repeat_offers  # noqa: PLC0415
-        from mulin.project.demo import build  # noqa: PLC0415
 
-        build.migrate_database()
+        migrate_database()
         for name, trial in trials.items():
             yield from bench_repeat_offers(name, trial)

@@ -11,6 +11,7 @@ from pathlib import Path
 from mulin.project.bench import Figure, Options
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
+from mulin.project.installing.schema_dump import migrate_database
 
 TITLE = "Sharing: importing 20,000 books; finding, lending and taking back with 50,000 residents"
 
@@ -25,7 +26,6 @@ def run(options: Options) -> Iterator[Figure]:
         town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
         stack.callback(town.close_database_connections)
         from mulin.project.bench.pages import library  # noqa: PLC0415
-        from mulin.project.demo import build  # noqa: PLC0415
 
-        build.migrate_database()
+        migrate_database()
         yield from library.bench_library(*((1000, 2000) if options.quick else (20_000, 50_000)))

@@ -15,7 +15,7 @@ from mulin.core.records import appendonly
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.records.queries import find_latest_day_with_checksum
-from mulin.project import command_errors, migrating
+from mulin.project import command_errors, demo_marker, migrating
 from mulin.project.backup import restore_marker
 from mulin.project.checking import capacity
 from mulin.project.checking.finding import UNSAFE, WARNING, Finding
@@ -88,9 +88,7 @@ def _check_identity_number_keys() -> Iterator[Finding]:
 
 
 def _check_no_demo_data() -> Iterator[Finding]:
-    from mulin.project.demo import build  # noqa: PLC0415 - pictures and stories, wanted only here
-
-    if settings.PRODUCTION and build.find_installed_demo() is not None:
+    if settings.PRODUCTION and demo_marker.find_demo_marker():
         yield Finding(
             UNSAFE, "demo", "正式运行的数据库里是演示数据。", "The database holds the demo.",
             "请另建一个空的数据库。", "Begin with an empty one.",

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.events import FirstAdminCreated
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
@@ -27,6 +28,11 @@ def begin_installation_setup(*, now: datetime) -> None:
     """Mark a new installation as being set up; do nothing on a second call or on a district server."""
     if not (getattr(settings, "MULIN_DISTRICT", False) or Setup.objects.exists()):
         Setup.objects.create(begun_at=now)
+
+
+def on_first_admin_created(event: FirstAdminCreated) -> None:
+    """Begin the setup period."""
+    begin_installation_setup(now=event.at)
 
 
 def end_installation_setup(now: datetime) -> None:

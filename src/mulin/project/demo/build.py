@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 from django.conf import settings
-from django.core.management import call_command
 from django.db import connection, connections
 
 from mulin.core import gc_tuning
@@ -39,11 +38,11 @@ from mulin.project.demo import (
 from mulin.project.demo.attention import settle_old_attention_marks
 from mulin.project.demo.context import DemoContext
 from mulin.project.demo.seeded_random import use_seeded_urandom
+from mulin.project.demo_marker import BUILT_KEY, has_tables
 from mulin.project.django_setup import preload_slow_libraries
+from mulin.project.installing.schema_dump import migrate_database
 
-BUILT_KEY = "demo:built"
 SEED, RESIDENTS = 1, 5000
-TABLES = Path(__file__).with_name("tables.sql")
 
 Progress = Callable[[str, int], None]  # what is being done, and how much of the whole in hundredths
 
@@ -80,7 +79,7 @@ class DemoInfo:
 
 def find_installed_demo() -> DemoInfo | None:
     """Return the details of the demo in the database, or None if there is none or it has no tables."""
-    return find_demo_info() if _has_tables() else None
+    return find_demo_info() if has_tables() else None
 
 
 def find_demo_info() -> DemoInfo | None:
@@ -94,12 +93,7 @@ def find_demo_info() -> DemoInfo | None:
 
 def is_database_empty() -> bool:
     """Return whether the database has no tables or no places, so that a demo can be built in it."""
-    return not _has_tables() or not Place.objects.exists()
-
-
-def _has_tables() -> bool:
-    """Return whether the database was ever migrated."""
-    return "places_place" in connection.introspection.table_names()
+    return not has_tables() or not Place.objects.exists()
 
 
 def _ignore_progress(_what: str, _hundredths: int) -> None:
@@ -230,13 +224,6 @@ def reduce_garbage_collection() -> Iterator[None]:
             yield
     finally:
         gc.unfreeze()
-
-
-def migrate_database() -> None:
-    """Migrate the database, starting a new SQLite file from a schema dump, which saves over a minute."""
-    if connection.vendor == "sqlite" and not connection.introspection.table_names():
-        connection.connection.executescript(TABLES.read_text(encoding="utf-8"))
-    call_command("migrate", verbosity=0, interactive=False)
 
 
 @reduce_garbage_collection()

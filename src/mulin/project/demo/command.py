@@ -6,7 +6,7 @@ import argparse
 import os
 import sys
 import time
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from mulin.project.django_setup import prepare
 
@@ -14,21 +14,6 @@ if TYPE_CHECKING:
     from mulin.project.demo.build import DemoInfo
 
 WIDTH = 30
-SEED, RESIDENTS, PORT = 1, 5000, 8000
-
-
-def add_parser(commands: Any) -> None:
-    """Add the `demo` subcommand to the argument parser."""
-    one = commands.add_parser("demo", help="an invented sub-district to walk about in")
-    one.add_argument("--port", type=int, default=PORT, help="the next free one is taken when it is in use")
-    one.add_argument("--seed", type=int, default=SEED)
-    one.add_argument("--residents", type=int, default=RESIDENTS, metavar="N")
-    one.add_argument("--fresh", action="store_true", help="build it anew, up to today")
-    one.add_argument("--no-serve", action="store_true", help="only build")
-    one.add_argument(
-        "--newspapers", action="store_true", help="print four issues of its newspaper at once, one a quarter"
-    )
-    one.set_defaults(run=run_demo_command)
 
 
 def run_demo_command(args: argparse.Namespace) -> int:
@@ -137,6 +122,7 @@ def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
     from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.project.demo.build import RESIDENTS, SEED  # noqa: PLC0415
     from mulin.project.demo.year import compute_demo_end_time  # noqa: PLC0415
 
     line = f"演示是 {built.today} 建的。 Built on {built.today}."

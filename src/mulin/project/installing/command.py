@@ -143,7 +143,7 @@ def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, st
 def _create_tables() -> None:
     from django.db import connection  # noqa: PLC0415
 
-    from mulin.project.demo.build import migrate_database  # noqa: PLC0415
+    from mulin.project.installing.schema_dump import migrate_database  # noqa: PLC0415
     from mulin.project.serving.preflight import count_pending_migrations  # noqa: PLC0415
 
     if not count_pending_migrations():

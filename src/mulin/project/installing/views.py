@@ -12,12 +12,12 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_post_parameters
 
+from mulin.core import events
 from mulin.core.access import actions, pending_sign_in, tokens
 from mulin.core.access.actions.first_admin import PURPOSE, create_first_admin_login, is_first_admin_link_valid
 from mulin.core.access.forms import NewPasswordForm
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
-from mulin.project.checklist.progress import begin_installation_setup
 
 SESSION_KEY = "access.first"
 
@@ -47,8 +47,8 @@ def create_first_admin(request: Request) -> HttpResponse:
             login = create_first_admin_login(
                 macs, name=data["name"], username=data["username"], password=data["password"], now=now
             )
-            begin_installation_setup(now=now)
+            events.publish_event(events.FirstAdminCreated(now))
             actions.start_second_factor_setup(login)
             pending_sign_in.start_pending_sign_in(request, login, onward=reverse("checklist:steps"), now=now)
             return redirect("access:second")
-    return render(request, "project/first_steward.html", {"form": form}, status=get_form_status_code(request))
+    return render(request, "installing/first_steward.html", {"form": form}, status=get_form_status_code(request))

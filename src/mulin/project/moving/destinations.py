@@ -13,12 +13,14 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any, Protocol
 
+from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.db import DatabaseError, OperationalError, ProgrammingError, connection, connections, transaction
 from django.db.migrations.executor import MigrationExecutor
 
 from mulin.core.records import search, vacuum
 from mulin.project.command_errors import NO_PRIVILEGE
+from mulin.project.database_settings import build_database_entry
 from mulin.project.moving import copying, schemas
 from mulin.project.moving.target import (
     TARGET,
@@ -92,17 +94,15 @@ class PostgresDestination:
     """A PostgreSQL schema as the destination of a move."""
 
     def __init__(self, url: str, schema: str) -> None:
-        from mulin.project.settings import build_database_settings  # noqa: PLC0415 - its own moment
-
         try:
-            entry = build_database_settings(url)
+            entry = build_database_entry(url, settings.HOME)
         except ImproperlyConfigured as error:
             raise NotMoved(f"看不懂这个地址。 {error}") from error
         self.schema = schemas.validate_schema_name(schema or schemas.get_configured_schema(entry))
         self.url = replace_url_schema(url, self.schema)
         self.half = f"{self.schema}{TEMPORARY_SUFFIX}"
         self.working_url = replace_url_schema(url, self.half)
-        self.entry = build_database_settings(self.working_url)
+        self.entry = build_database_entry(self.working_url, settings.HOME)
 
     @contextmanager
     def _open_target_cursor(self) -> Iterator[Any]:
@@ -163,9 +163,9 @@ class SqliteDestination:
 
     def fill(self, progress: MoveProgress) -> list[copying.CopiedTable]:
         """Copy and verify all tables, then consolidate the database into a single file."""
-        from mulin.project.settings import build_database_settings  # noqa: PLC0415 - its own moment
-
-        tables = _copy_and_verify({**build_database_settings(""), "NAME": self.work / self.path.name}, progress)
+        tables = _copy_and_verify(
+            {**build_database_entry("", settings.HOME), "NAME": self.work / self.path.name}, progress
+        )
         vacuum.checkpoint_wal_file(self.work / self.path.name)
         return tables
 

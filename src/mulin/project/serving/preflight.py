@@ -9,7 +9,7 @@ from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
 
-from mulin.project import command_errors
+from mulin.project import command_errors, demo_marker
 from mulin.project.backup import restore_marker
 
 NOT_PRODUCTION = """这里只跑正式的安装：先运行 mulin init，或者设好 MULIN_MODE=production。演示请用 mulin demo。
@@ -71,8 +71,6 @@ def diagnose_database_error(fault: Error) -> str:
 
 def find_startup_obstacle() -> str:
     """Return the first reason why the server must not start, or "" if there is none."""
-    from mulin.project.demo import build  # noqa: PLC0415 - pictures and stories, wanted only here
-
     if not settings.PRODUCTION:
         return NOT_PRODUCTION
     if not settings.ALLOWED_HOSTS:
@@ -82,6 +80,6 @@ def find_startup_obstacle() -> str:
             settings.HOME
         ):  # before anything else is asked: asking SQLite makes the file
             return RESTORING
-        return check_unknown_migrations() or (DEMO if build.find_installed_demo() is not None else diagnose_database())
+        return check_unknown_migrations() or (DEMO if demo_marker.find_demo_marker() else diagnose_database())
     except DatabaseError as error:
         return command_errors.explain_database_error(error)

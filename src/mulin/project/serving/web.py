@@ -7,6 +7,7 @@ from importlib import import_module
 from typing import Any
 
 from django.conf import settings
+from django.utils.module_loading import import_string
 from gunicorn.app.base import BaseApplication  # type: ignore[import-untyped]
 
 from mulin.core.db import shared_cache
@@ -47,7 +48,7 @@ class GunicornServer(BaseApplication):  # type: ignore[misc]
 
     def load(self) -> Any:
         """Load the WSGI application once, before forking, so that a killed web process is replaced at once."""
-        from mulin.project.wsgi import application  # noqa: PLC0415
+        application = import_string(settings.WSGI_APPLICATION)
 
         # The views and their libraries are loaded before the fork and kept from the collector, which would write to
         # their pages: so all web processes share one copy.

@@ -1,8 +1,8 @@
-"""The operator's alarms and their remedies, computed as a pure function of the system status."""
+"""The operator's alarms and their remedies, from the system status and from registered sources."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
@@ -10,6 +10,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.records.days import to_local_date
+from mulin.core.registry import Registry
 from mulin.project.upkeep.system_status import SystemStatus
 
 Text = str | Promise
@@ -28,6 +29,14 @@ class OperatorAlarm:
     todo: Text
 
 
+_sources: Registry[str, Callable[[datetime], Iterable[OperatorAlarm]]] = Registry()
+
+
+def register(name: str, list_alarms: Callable[[datetime], Iterable[OperatorAlarm]]) -> None:
+    """Register a further source of alarms for the operator."""
+    _sources.add(name, list_alarms)
+
+
 def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAlarm]:
     """List the problems that need an operator, grave ones first."""
     found = [
@@ -35,7 +44,7 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
         *_list_backup_alarms(facts, now),
         *_list_incomplete_backup_alarms(facts),
         *_list_register_alarms(facts, now),
-        *_list_district_alarms(facts),
+        *(alarm for list_alarms in _sources.values() for alarm in list_alarms(now)),
     ]
     return sorted(found, key=lambda one: not one.grave)
 
@@ -139,14 +148,3 @@ def _list_register_alarms(facts: SystemStatus, now: datetime) -> Iterator[Operat
             _("昨天的校验码没有封。"),
             _("后台每分钟会自己补上；十分钟后还没有，就重新启动睦邻。"),
         )
-
-
-def _list_district_alarms(facts: SystemStatus) -> Iterator[OperatorAlarm]:
-    if facts.street_alarms:
-        yield OperatorAlarm(
-            True,
-            _("有街道的历史记录和区里留存的不一致。"),
-            _("在“全区概览”打开告警，向街道问清原因，再确认。"),
-        )
-    if facts.silent_streets:
-        yield OperatorAlarm(True, _("有街道一天以上没有应答。"), _("在“街道接入”看是哪个街道、为什么。"))

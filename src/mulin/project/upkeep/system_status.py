@@ -24,7 +24,6 @@ from mulin.project import server_reports
 from mulin.project.backup import status
 from mulin.project.backup.refusals import Unusable
 from mulin.project.backup.status import BackupSummary, DrillResult
-from mulin.project.district import queries as district
 from mulin.project.nightly import VERIFY
 
 HEARTBEAT_FILE = "worker"  # a file in the home folder; its time is the worker's last sign of life
@@ -67,8 +66,6 @@ class SystemStatus:
     copy_missing: bool = False
     store_away: bool = False
     servers_differ: bool = False
-    street_alarms: int = 0  # of a district: not yet acknowledged
-    silent_streets: int = 0
 
 
 def get_mulin_version() -> str:
@@ -167,6 +164,4 @@ def collect_system_status(now: datetime) -> SystemStatus:
         sealed_day=day.date if day else None,
         sealed_code=day.code if day else "",
         chains=tuple((name, seq, head) for name, seq, head, _written in heads),
-        street_alarms=district.count_open_alarms(),
-        silent_streets=district.count_unresponsive_streets(now),
     )

@@ -13,6 +13,7 @@ from typing import Any
 
 from mulin import __version__
 from mulin.project.bench import Missing
+from mulin.project.installing.schema_dump import migrate_database
 
 SEED = 1
 
@@ -119,17 +120,17 @@ def build_benchmark_town(size: TownSize) -> None:
     from mulin.project.demo import build, year  # noqa: PLC0415
 
     if is_benchmark_town_built(size):
-        build.migrate_database()
+        migrate_database()
         return
     today = to_local_date(year.compute_demo_end_time(timezone.now()))
     if connection.vendor == "sqlite":
         entry: dict[str, Any] = connection.settings_dict
         target = Path(str(entry["NAME"]))
         with build.use_scratch_database(target, size.folder / "files"):
-            build.migrate_database()
+            migrate_database()
             wrong = seed_benchmark_town(size, today)
     else:
-        build.migrate_database()
+        migrate_database()
         wrong = seed_benchmark_town(size, today)
     if wrong:
         raise Missing("；".join(wrong[:5]))

@@ -17,6 +17,7 @@ from pathlib import Path
 from mulin.project.bench import Figure, Missing, Options, get_cpu_seconds
 from mulin.project.bench.cluster import provide_database_url
 from mulin.project.bench.pages import town
+from mulin.project.installing.schema_dump import migrate_database
 
 TITLE = "voice: recording, listing, searching and grouping 10,000 and 100,000 voices, and how each grows"
 SIZES, QUICK, MILLION = (10_000, 100_000), (1_000, 10_000), 1_000_000
@@ -58,7 +59,7 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
     from mulin.project.bench.voice.bulk_voices import VoiceGenerator  # noqa: PLC0415
     from mulin.project.demo import build, year  # noqa: PLC0415
 
-    build.migrate_database()
+    migrate_database()
     now = timezone.now()
     build.seed_database(
         build.DemoOptions(to_local_date(year.compute_demo_end_time(now)), seed=SEED, residents=400, communities=("GH",))

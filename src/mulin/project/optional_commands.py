@@ -1,0 +1,49 @@
+"""The options of `mulin demo` and `mulin bench`, whose packages are imported only when they run."""
+
+from __future__ import annotations
+
+import argparse
+from pathlib import Path
+from typing import Any
+
+
+def add_demo_parser(commands: Any) -> None:
+    """Add the `demo` subcommand to the argument parser."""
+    parser = commands.add_parser("demo", help="an invented sub-district to walk about in")
+    parser.add_argument("--port", type=int, default=8000, help="the next free one is taken when it is in use")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--residents", type=int, default=5000, metavar="N")
+    parser.add_argument("--fresh", action="store_true", help="build it anew, up to today")
+    parser.add_argument("--no-serve", action="store_true", help="only build")
+    parser.add_argument(
+        "--newspapers", action="store_true", help="print four issues of its newspaper at once, one a quarter"
+    )
+    parser.set_defaults(run=_run_demo)
+
+
+def _run_demo(args: argparse.Namespace) -> int:
+    from mulin.project.demo.command import run_demo_command  # noqa: PLC0415
+
+    return run_demo_command(args)
+
+
+def add_bench_parser(commands: Any) -> None:
+    """Add the `bench` subcommand to the argument parser."""
+    parser = commands.add_parser("bench", help="measure, beside peers")
+    parser.add_argument("name", nargs="?", default="")
+    parser.add_argument("--list", action="store_true")
+    parser.add_argument("--all", action="store_true")
+    parser.add_argument("--quick", action="store_true", help="within 50 s, for a look")
+    parser.add_argument("--million", action="store_true", help="voice: twenty years of a city district too")
+    parser.add_argument("--database", choices=["sqlite", "postgresql"], default="sqlite")
+    parser.add_argument("--json", type=Path, metavar="FILE", help="the figures; with --all a list of them")
+    parser.add_argument("--markdown", type=Path, metavar="FILE", help="write them into the page docs/benchmarks.md")
+    for name in ("data", "train", "test", "topics", "pbf", "pmed"):
+        parser.add_argument(f"--{name}", type=Path)
+    parser.set_defaults(run=_run_bench)
+
+
+def _run_bench(args: argparse.Namespace) -> int:
+    from mulin.project.bench.command import run_bench_command  # noqa: PLC0415
+
+    return run_bench_command(args)
