@@ -8,8 +8,8 @@ OFFLINE := $(if $(WHEELS),--no-index --find-links "$(WHEELS)")
 OURS    := --disable-pip-version-check --quiet --no-index --no-deps --no-build-isolation
 LOCKED  := -r requirements/run.lock -r requirements/build.lock
 BOTH    := --numprocesses 2  # both cores; tests/shares.py says which tests stay together
-DATA    := tests/core tests/apps tests/laws tests/project tests/promises tests/trust
-APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/project)),$(error There is no app named $(APP)))
+DATA    := tests/core tests/apps tests/laws tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust
+APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
 .PHONY: help demo install wheels test test-full postgres check soak chrome69 bench cluster streets coverage mutation lock messages clean
@@ -40,7 +40,7 @@ check: $(VENV)/dev  ## Format, lint, layers, types
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
-	MULIN_SOAK=1 $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest tests/core tests/apps tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
+	MULIN_SOAK=1 $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(filter-out tests/laws tests/trust,$(DATA)) tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
 	test -d $(VENV)/qt || $(PIP) --target $(VENV)/qt -r requirements/chrome69.lock
 	CHROME69=$(VENV)/qt $(BIN)/python -m pytest tests/pages/test_chrome69.py

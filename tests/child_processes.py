@@ -17,7 +17,7 @@ ROOT = Path(__file__).resolve().parent.parent
 
 NURSERY = """
 import os, sys
-from mulin.project.django_setup import prepare
+from mulin.operations.django_setup import prepare
 prepare()
 from tests.{module} import {function} as work
 for line in sys.stdin:

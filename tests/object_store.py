@@ -12,7 +12,7 @@ from django.conf import settings
 from django.test import override_settings
 
 from mulin.core import storage
-from mulin.project.storage_settings import build_storage_settings
+from mulin.operations.storage_settings import build_storage_settings
 
 
 @contextmanager

@@ -16,12 +16,12 @@ import django
 import psycopg
 from django.db import connection
 
-from mulin.project.moving import schemas
-from mulin.project.moving.target import replace_url_schema
+from mulin.operations.moving import schemas
+from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import binaries, empty_database
 
 ROOT = Path(__file__).resolve().parent.parent
-DUMP = ROOT / "src/mulin/project/installing/tables.sql"
+DUMP = ROOT / "src/mulin/operations/installing/tables.sql"
 SHELF = ROOT / ".pytest_cache" / "migrated"
 
 

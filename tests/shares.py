@@ -12,14 +12,14 @@ import pytest
 
 TOGETHER = {
     "tests/pages/": "the pages",
-    "tests/project/demo/": "the demo",
+    "tests/demo/": "the demo",
     "tests/trust/test_every_": "the walk",
     "tests/trust/test_concurrent_submissions": "the walk",
-    "tests/project/test_move.py": "migrating",  # apart, one would wait for the other's migrations
-    "tests/project/test_migrating.py": "migrating",
+    "tests/operations/test_move.py": "migrating",  # apart, one would wait for the other's migrations
+    "tests/operations/test_migrating.py": "migrating",
 }
 # Each of their tests builds its own data.
-ALONE = {"tests/project/test_url_access_by_role.py", "tests/project/demo/test_unusual_build_dates.py"}
+ALONE = {"tests/project/test_url_access_by_role.py", "tests/demo/test_unusual_build_dates.py"}
 LONGEST = (
     "the pages",
     "the walk",
@@ -27,14 +27,14 @@ LONGEST = (
     "tests/promises/test_installations.py",
     "migrating",
     "tests/project/year/",
-    "tests/project/test_interrupted_restore_and_move.py",
-    "tests/project/test_two_schemas.py",
+    "tests/operations/test_interrupted_restore_and_move.py",
+    "tests/operations/test_two_schemas.py",
     "tests/trust/test_database_restart.py",
-    "tests/project/test_restore.py",
+    "tests/operations/test_restore.py",
     "tests/project/test_package.py",
-    "tests/project/demo/test_unusual_build_dates.py",
+    "tests/demo/test_unusual_build_dates.py",
     "tests/apps/voice/test_random_action_sequences.py",
-    "tests/project/serving/test_killed_server.py",
+    "tests/operations/serving/test_killed_server.py",
     "tests/project/test_url_access_by_role.py",
 )
 

@@ -10,7 +10,18 @@ import pytest
 
 ROOT = Path(__file__).parent.parent
 ROWS = [line for line in (ROOT / "docs/safeguards.md").read_text(encoding="utf-8").splitlines() if line[:2] == "| "][1:]
-ON_POSTGRESQL = ("tests/core/", "tests/apps/", "tests/laws/", "tests/project/", "tests/trust/")
+ON_POSTGRESQL = (
+    "tests/core/",
+    "tests/apps/",
+    "tests/laws/",
+    "tests/operations/",
+    "tests/checklist/",
+    "tests/district/",
+    "tests/demo/",
+    "tests/bench/",
+    "tests/project/",
+    "tests/trust/",
+)
 
 
 def marks(thing: object) -> set[str]:

@@ -1,7 +1,7 @@
 """Write the empty, migrated SQLite database that a new demo starts from: `python tools/dump_tables.py`.
 
 The file never becomes wrong, because `migrate` adds whatever is newer. Write it again when that takes long,
-then run tests/project/demo/test_schema_dump.py with MULIN_SOAK=1.
+then run tests/demo/test_schema_dump.py with MULIN_SOAK=1.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
 
-TARGET = Path(__file__).resolve().parent.parent / "src/mulin/project/installing/tables.sql"
+TARGET = Path(__file__).resolve().parent.parent / "src/mulin/operations/installing/tables.sql"
 MADE_AFTER_MIGRATING = {"auth_permission", "django_content_type"}
 
 

@@ -13,7 +13,7 @@ from tests.actions.permission_lines import Action, Open, Step
 from tests.actions.scenarios import name_of
 
 ROOT = Path(__file__).parents[2]
-ONLY_RUN_BY_THE_OPERATOR = ("mulin.project.bench.", "mulin.project.demo.")
+ONLY_RUN_BY_THE_OPERATOR = ("mulin.bench.", "mulin.demo.")
 LAZY = ("Iterator[", "Generator[", "AbstractContextManager[")
 
 

@@ -9,15 +9,15 @@ from django.db.models import Model
 from django.utils import timezone
 
 from mulin.apps.reports.queries.overview import Period
-from mulin.project.district import polling
-from mulin.project.district.fetching import PollResult
-from mulin.project.district.models import Alarm, MethodCard, Offer, Street
-from mulin.project.district.street import offers
+from mulin.district import polling
+from mulin.district.fetching import PollResult
+from mulin.district.models import Alarm, MethodCard, Offer, Street
+from mulin.district.street import offers
+from tests.district.method_cards import card_file
+from tests.district.mock_streets import MockStreet
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_access import as_steward
 from tests.pages.samples_voice import as_office
-from tests.project.district.method_cards import card_file
-from tests.project.district.mock_streets import MockStreet
 
 
 def keep(street: MockStreet) -> None:

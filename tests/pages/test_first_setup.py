@@ -18,7 +18,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.project.create_admin import create_or_reset_admin
+from mulin.operations.create_admin import create_or_reset_admin
 from tests.core.access.sign_in_steps import code, sign_in
 from tests.pages.test_matter_workflow import begin, carried, send
 from tests.world import photo

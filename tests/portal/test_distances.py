@@ -36,7 +36,7 @@ from mulin.core.records.days import record_daily_checksum, start_of_day, to_loca
 from mulin.core.records.indicator_definitions import Aggregation, Observation, shift_month
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
-from mulin.project import nightly, verifying
+from mulin.operations import nightly, verifying
 from tests import street_map
 from tests.apps.care.town import person
 from tests.apps.surveys.surveys import codes, homes

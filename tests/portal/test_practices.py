@@ -25,9 +25,9 @@ from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.web import menu
+from mulin.operations.create_admin import create_or_reset_admin
 from mulin.portal.navigation import build_staff_menu
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF
-from mulin.project.create_admin import create_or_reset_admin
 from tests import world
 from tests.core.access.sign_in_steps import sign_in
 from tests.queries import statements

@@ -87,7 +87,7 @@ class Home:
 
     def script(self, script: str) -> subprocess.CompletedProcess[str]:
         """A few lines of Python, with Django set up."""
-        setup = "from mulin.project.django_setup import prepare; prepare()\n"
+        setup = "from mulin.operations.django_setup import prepare; prepare()\n"
         return subprocess.run(
             [sys.executable, "-c", setup + script], env=self.env(), capture_output=True, text=True, check=False
         )

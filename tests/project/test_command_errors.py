@@ -12,7 +12,7 @@ import pytest
 from django.core.exceptions import ImproperlyConfigured
 from django.http.request import split_domain_port, validate_host
 
-from mulin.project import address_parsing, migrating
+from mulin.operations import address_parsing, migrating
 from mulin.project.cli import main
 from tests.project.homes import Home
 

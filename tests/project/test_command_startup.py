@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from mulin import __version__
+from mulin.operations.django_setup import SLOW_LIBRARIES
 from mulin.project.cli import main
-from mulin.project.django_setup import SLOW_LIBRARIES
 from tests.project.homes import Home
 
 pytestmark = pytest.mark.once

@@ -27,9 +27,10 @@ HERE = ["--no-index", "--no-deps", "--no-build-isolation"]  # everything it need
 
 ONE_COMMUNITY = """
 import functools, sys
-from mulin.project import cli, django_setup
+from mulin.operations import django_setup
+from mulin.project import cli
 django_setup.prepare()
-from mulin.project.demo import build
+from mulin.demo import build
 build.DemoOptions = functools.partial(build.DemoOptions, communities=("HB",))
 sys.exit(cli.main())
 """

@@ -24,12 +24,12 @@ from tests.trust.servers import ROOT, Answer, Visit, server
 pytestmark = [pytest.mark.postgresql, pytest.mark.usefixtures("django_db_setup")]
 
 PREPARE = """
-from mulin.project.django_setup import prepare; prepare()
+from mulin.operations.django_setup import prepare; prepare()
 from tests.world import build
 print(build().gh.pk)
 """
 VERIFY = """
-from mulin.project.django_setup import prepare; prepare()
+from mulin.operations.django_setup import prepare; prepare()
 from mulin.apps.voice.models import Voice
 from mulin.core.records import checks
 print([f"{one.where} {one.what}" for one in checks.run_integrity_checks()])

@@ -28,8 +28,8 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, checks, retention_job
+from mulin.operations.serving import worker
 from mulin.portal import context_processors, errors
-from mulin.project.serving import worker
 from mulin.project.settings import build_database_settings
 from tests.core.jobs import counting_job
 from tests.sounds import upload, wav

@@ -25,10 +25,10 @@ SQL = {
     "core/access/actions/access_log.py": "the lock of one of our own tables",
     "core/records/appendonly.py": "triggers on our own tables",
     "core/records/vacuum.py": "removing freed pages",
-    "project/backup/": "copies of our own tables",
-    "project/migrating.py": "our own tables, before a migration",
-    "project/moving/": "copies of our own tables; names of schemas are checked first",
-    "project/tamper.py": "a copy in memory",
+    "operations/backup/": "copies of our own tables",
+    "operations/migrating.py": "our own tables, before a migration",
+    "operations/moving/": "copies of our own tables; names of schemas are checked first",
+    "demo/tamper.py": "a copy in memory",
 }
 # where a form token is not wanted, and why
 TOKENLESS = {
@@ -63,7 +63,7 @@ def faults(text: str, where: str) -> Iterator[str]:  # noqa: C901 - a list of wh
         at = f"{where}:{getattr(node, 'lineno', 0)}"
         if isinstance(node, ast.Call):
             name = named(node.func).rpartition(".")[2]
-            web = not where.startswith(("engines/", "project/bench/", *SQL))
+            web = not where.startswith(("engines/", "bench/", *SQL))
             if (
                 name in {"execute", "executemany", "raw", "RawSQL", "extra"}
                 and node.args

@@ -20,10 +20,10 @@ PLUGS = {
     "core/notifications/gateways/provider.py": "loaded only if the operator names an SMS or WeChat provider",
     "core/notifications/gateways/smtp.py": "loaded only if the operator names a mail server",
     "core/storage/s3.py": "loaded only if the operator names an object store",
-    "project/bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
-    "project/demo/serving.py": "looks for a free port",
-    "project/district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
-    "project/serving/command.py": "sees whether its port is free",
+    "bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
+    "demo/serving.py": "looks for a free port",
+    "district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
+    "operations/serving/command.py": "sees whether its port is free",
 }
 
 

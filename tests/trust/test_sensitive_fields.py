@@ -28,9 +28,9 @@ from mulin.core.people.actions.personal_details import remove_identity_number, u
 from mulin.core.people.data_handovers import log_data_handover
 from mulin.core.people.models import IdentityNumber, Mark, Person
 from mulin.engines import typeset
-from mulin.project.backup import creation
-from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
-from mulin.project.backup.snapshot import locate_postgres_tool
+from mulin.operations.backup import creation
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.operations.backup.snapshot import locate_postgres_tool
 from tests import world as worlds
 from tests.core.street_setup import client
 from tests.project.homes import new_home, settle

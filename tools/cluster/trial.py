@@ -20,7 +20,7 @@ RESIDENTS = 4
 EACH_PHASE = 40  # receipts before the first kill, and after each
 NOTICED, ALONE = 5, 12  # seconds in which Caddy must notice a lost server, and for which the other then serves alone
 COMMUNITY = """
-from mulin.project.django_setup import prepare; prepare()
+from mulin.operations.django_setup import prepare; prepare()
 from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import add_place

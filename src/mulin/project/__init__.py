@@ -1,1 +1,1 @@
-"""Settings, the URL map, the `mulin` command, the demo and the benchmarks."""
+"""The wiring: settings, the URL map and the entry of the `mulin` command."""

@@ -14,23 +14,16 @@ from typing import NoReturn
 from django.db import Error as DatabaseError
 
 from mulin import __version__
-from mulin.project import (
-    command_errors,
-    create_admin,
-    gateway_check,
-    migrating,
-    optional_commands,
-    reindexing,
-    settings_file,
-)
-from mulin.project.backup import command as backup
-from mulin.project.checking import command as checking
-from mulin.project.district import command as district
-from mulin.project.django_setup import NotReady, prepare
-from mulin.project.import_commands import parsers as import_parsers
-from mulin.project.installing import command as installing
-from mulin.project.moving import command as moving
-from mulin.project.serving import command as serving
+from mulin.district import command as district
+from mulin.operations import command_errors, create_admin, gateway_check, migrating, reindexing, settings_file
+from mulin.operations.backup import command as backup
+from mulin.operations.checking import command as checking
+from mulin.operations.django_setup import NotReady, prepare
+from mulin.operations.import_commands import parsers as import_parsers
+from mulin.operations.installing import command as installing
+from mulin.operations.moving import command as moving
+from mulin.operations.serving import command as serving
+from mulin.project import optional_commands
 
 COMMANDS_NEEDING_DATABASE = {
     "backup",
@@ -53,7 +46,7 @@ class RedactingParser(argparse.ArgumentParser):
 
 def _run_verify_command(args: argparse.Namespace) -> int:
     prepare()
-    from mulin.project.verifying import run_register_verification  # noqa: PLC0415
+    from mulin.operations.verifying import run_register_verification  # noqa: PLC0415
 
     return run_register_verification(args.head)
 
@@ -105,7 +98,7 @@ def main(argv: Sequence[str] | None = None) -> int:
             raise
         known = command_errors.explain_known_error(fault)
         if not known and isinstance(fault, DatabaseError):
-            from mulin.project.serving import preflight  # noqa: PLC0415 - Django is set up by now
+            from mulin.operations.serving import preflight  # noqa: PLC0415 - Django is set up by now
 
             known = preflight.diagnose_database_error(fault)
         sys.stderr.write(
@@ -124,7 +117,7 @@ def _switch_ascii_output_to_utf8() -> None:
 
 def _require_compatible_database() -> None:
     prepare()
-    from mulin.project.serving.preflight import check_unknown_migrations  # noqa: PLC0415
+    from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
 
     if why := check_unknown_migrations():
         raise NotReady(why)

@@ -22,7 +22,7 @@ def add_demo_parser(commands: Any) -> None:
 
 
 def _run_demo(args: argparse.Namespace) -> int:
-    from mulin.project.demo.command import run_demo_command  # noqa: PLC0415
+    from mulin.demo.command import run_demo_command  # noqa: PLC0415
 
     return run_demo_command(args)
 
@@ -44,6 +44,6 @@ def add_bench_parser(commands: Any) -> None:
 
 
 def _run_bench(args: argparse.Namespace) -> int:
-    from mulin.project.bench.command import run_bench_command  # noqa: PLC0415
+    from mulin.bench.command import run_bench_command  # noqa: PLC0415
 
     return run_bench_command(args)

@@ -26,7 +26,7 @@ from typing import Any
 from csp.constants import NONE, SELF
 from django.core.exceptions import ImproperlyConfigured
 
-from mulin.project import address_parsing, database_settings, storage_settings
+from mulin.operations import address_parsing, database_settings, storage_settings
 
 MULIN_MODE = os.environ.get("MULIN_MODE", "demo")
 if MULIN_MODE not in {"demo", "production", "test"}:
@@ -120,13 +120,15 @@ INSTALLED_APPS = [
     "mulin.apps.privacy",
     "mulin.apps.reporting",
     "mulin.portal",
+    "mulin.operations",
+    "mulin.checklist",
+    "mulin.district",
+    *([] if PRODUCTION else ["mulin.demo"]),
     "mulin.project",
-    "mulin.project.checklist",
-    "mulin.project.district",
     "django.forms",  # last, so that our templates of fields and widgets win
 ]
 MIDDLEWARE = [
-    "mulin.project.logs.RequestLogMiddleware",
+    "mulin.operations.logs.RequestLogMiddleware",
     "django.middleware.security.SecurityMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "django.middleware.http.ConditionalGetMiddleware",
@@ -135,7 +137,7 @@ MIDDLEWARE = [
     "mulin.core.access.sessions.SessionMiddleware",
     "mulin.portal.preferences.PreferencesMiddleware",
     "django.middleware.common.CommonMiddleware",
-    "mulin.project.demo.english.SubtitleMiddleware",
+    *([] if PRODUCTION else ["mulin.demo.english.SubtitleMiddleware"]),
     "mulin.portal.sitemaps.NoIndexMiddleware",
     "mulin.portal.microphone.MicrophonePolicyMiddleware",
     "mulin.portal.uploads.UploadLimitMiddleware",
@@ -271,7 +273,7 @@ LOGGING = {
     "disable_existing_loggers": False,
     "formatters": {
         "line": {"format": "%(asctime)s %(levelname)s %(name)s %(message)s"},
-        "json": {"()": "mulin.project.log_format.JsonFormatter"},
+        "json": {"()": "mulin.operations.log_format.JsonFormatter"},
     },
     "handlers": {"stderr": {"class": "logging.StreamHandler", "formatter": "json" if PRODUCTION else "line"}},
     "root": {"handlers": ["stderr"], "level": "WARNING"},

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+from django.apps import apps
 from django.urls import URLPattern, URLResolver, include, path, re_path
 
 from mulin.apps.privacy import views as privacy
+from mulin.operations.installing.views import create_first_admin
 from mulin.portal import figures, home, paper, public_register, search, tasks
 from mulin.portal.todo.page import show_todo_page
-from mulin.project.installing.views import create_first_admin
 
 urlpatterns: list[URLPattern | URLResolver] = [
     path("", home.show_home_page, name="home"),
@@ -31,9 +32,9 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.core.records.urls")),
     path("", include("mulin.core.places.urls")),
     path("", include("mulin.core.imports.urls")),
-    path("", include("mulin.project.checklist.urls")),
-    path("", include("mulin.project.upkeep.urls")),
-    path("", include("mulin.project.district.urls")),
+    path("", include("mulin.checklist.urls")),
+    path("", include("mulin.operations.upkeep.urls")),
+    path("", include("mulin.district.urls")),
     path("", include("mulin.core.notifications.urls")),
     path("", include("mulin.core.meetings.urls")),
     path("", include("mulin.apps.voice.urls")),
@@ -54,8 +55,10 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.apps.press.urls")),
     path("", include("mulin.apps.privacy.urls")),
     path("", include("mulin.apps.reporting.urls")),
-    path("", include("mulin.project.demo_urls")),
 ]
+if apps.is_installed("mulin.demo"):
+    urlpatterns.append(path("", include("mulin.demo.urls")))
+
 handler400 = "mulin.portal.errors.handle_bad_request"
 handler403 = "mulin.portal.errors.handle_forbidden"
 handler404 = "mulin.portal.errors.handle_not_found"

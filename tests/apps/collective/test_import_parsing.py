@@ -13,7 +13,7 @@ from mulin.core.imports.models import Import
 from mulin.core.people.actions import add_person
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
-from mulin.project.import_commands.command import add_list_import_parsers
+from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.apps.collective.village import acting, file
 from tests.core.imports import import_runner
 from tests.core.spreadsheet.files import xlsx

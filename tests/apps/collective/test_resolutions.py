@@ -21,7 +21,7 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import queries as meeting_queries
 from mulin.core.records import checks
 from mulin.core.refusals import Refusal
-from mulin.project.verifying import run_register_verification
+from mulin.operations.verifying import run_register_verification
 from tests.apps.collective.village import acting, day, sign
 from tests.browsers import signed_in
 

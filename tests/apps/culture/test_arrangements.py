@@ -24,7 +24,7 @@ from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import GuestDetails
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.days import to_local_date
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import Class, at, room
 from tests.browsers import signed_in
 from tests.pending_notifications import ring, waiting_for

@@ -14,7 +14,7 @@ from mulin.core.people.actions import add_person, merge_people, unmerge_people
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Merge, Person
 from mulin.core.records import checks, retention, tasks
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import Class, at, neighbours
 from tests.apps.sharing.station_setup import with_card
 from tests.browsers import signed_in

@@ -15,7 +15,7 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
 from tests.pending_notifications import ring_everybody
 from tests.world import build

@@ -11,7 +11,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import neighbours
 from tests.boundary_values import moment
 from tests.pending_notifications import ring, waiting_for

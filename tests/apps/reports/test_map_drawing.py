@@ -8,7 +8,7 @@ from itertools import combinations
 import pytest
 
 from mulin.apps.reports.rules.map_drawing import RADIUS, WIDTH, MapCommunity, do_boxes_overlap, lay_out_community_map
-from mulin.project.demo import layout, neighbourhood
+from mulin.demo import layout, neighbourhood
 
 MARKS = [(1, "BG/ZT/B/"), (2, "BG/YX/"), (3, "BG/HB/1/"), (4, "BG/GH/"), (5, "BG/")]
 

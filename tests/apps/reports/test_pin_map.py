@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.reports.rules.map_drawing import do_boxes_overlap, estimate_text_width
 from mulin.apps.reports.rules.pin_map import Pin, Region, lay_out_pin_map
-from mulin.project.demo import layout, neighbourhood
+from mulin.demo import layout, neighbourhood
 
 SQUARE = [[120.0, 59.99], [120.04, 59.99], [120.04, 60.01], [120.0, 60.01]]
 

@@ -15,7 +15,7 @@ from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
 from mulin.core.records import calendar, retention
 from mulin.core.records import tasks as records_tasks
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.sharing.station_setup import Town, own, sound, stored
 from tests.boundary_values import refusal_of
 from tests.browsers import signed_in

@@ -23,7 +23,7 @@ from mulin.core.records import retention
 from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World, later

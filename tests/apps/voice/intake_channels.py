@@ -24,7 +24,7 @@ from mulin.core.access.models import ApiKey, Login
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Wish
 from mulin.core.places.models import Place
-from mulin.project.import_commands import message_import
+from mulin.operations.import_commands import message_import
 from tests.apps.surveys import surveys
 from tests.apps.voice.open311.conftest import INSIDE, square, token
 from tests.apps.voice.wechat import fake_wechat

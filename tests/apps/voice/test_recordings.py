@@ -21,8 +21,8 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.records import attachments, audio, checks
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
-from mulin.project.backup import creation
-from mulin.project.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.operations.backup import creation
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
 from tests.sounds import amr, upload, wav

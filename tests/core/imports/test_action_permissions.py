@@ -12,7 +12,7 @@ from mulin.core.imports.models import Import
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from mulin.project.import_commands import message_import
+from mulin.operations.import_commands import message_import
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sharing.station_setup import facility

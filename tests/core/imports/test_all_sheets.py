@@ -9,7 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from mulin.core.imports import staging
 from mulin.core.imports.workbooks import find_community_by_worksheet_name
 from mulin.core.people.models import Person
-from mulin.project.import_commands.command import add_list_import_parsers
+from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.core.spreadsheet.files import xlsx
 from tests.core.street_setup import build, client
 

@@ -26,7 +26,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.core.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
-from mulin.project.import_commands import message_import
+from mulin.operations.import_commands import message_import
 from tests.browsers import signed_in
 from tests.child_processes import nursery
 from tests.world import NOON, build

@@ -5,7 +5,7 @@ from uuid import uuid4
 import pytest
 
 from mulin.core.people.models import Person
-from mulin.project.import_commands.command import add_list_import_parsers
+from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.core.street_setup import build
 
 pytestmark = pytest.mark.django_db

@@ -18,7 +18,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import checks
 from mulin.core.spreadsheet import ALL_ROWS, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from mulin.project.import_commands import message_import
+from mulin.operations.import_commands import message_import
 from tests.world import NOON, World, build
 
 HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]

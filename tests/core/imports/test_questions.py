@@ -17,7 +17,7 @@ from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet import read_spreadsheet
-from mulin.project.import_commands.command import add_list_import_parsers
+from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.core.street_setup import build, client
 
 pytestmark = pytest.mark.django_db

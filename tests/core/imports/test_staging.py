@@ -11,7 +11,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.core.imports import staging
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.core.street_setup import build
 
 OWNER = "login:1"

@@ -14,7 +14,7 @@ from mulin.core.places import walking_network
 from mulin.core.places.models import Facility, Kind, Place, Survey
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
-from mulin.project.import_commands.streets import run_import_streets_command
+from mulin.operations.import_commands.streets import run_import_streets_command
 from tests.world import build
 
 pytestmark = pytest.mark.django_db

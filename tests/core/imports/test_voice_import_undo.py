@@ -14,7 +14,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.imports.models import Import
 from mulin.core.imports.undo import undoing
 from mulin.core.records import checks
-from mulin.project.import_commands import message_import
+from mulin.operations.import_commands import message_import
 from tests.browsers import signed_in
 from tests.core.imports.test_voice_import import HEAD, bring
 from tests.world import NOON, World, build, later

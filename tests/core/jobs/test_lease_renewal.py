@@ -14,7 +14,7 @@ from mulin.core.jobs.kinds import find_job_type, get_job_types
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, list_claimable_jobs, run_next_job
 from mulin.core.jobs.work import JobRun
-from mulin.project import nightly
+from mulin.operations import nightly
 from tests.child_processes import nursery
 from tests.core.jobs.counting_job import ask, count, counted, know, say
 

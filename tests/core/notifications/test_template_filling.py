@@ -19,8 +19,9 @@ from mulin.core.notifications.message import VARIABLES
 from mulin.core.notifications.models import Channel, Notification, Pace
 from mulin.core.notifications.template_fields import TemplateKind
 from mulin.core.records.models import Entry
-from mulin.project import cli, gateway_check
-from mulin.project.upkeep import alerts
+from mulin.operations import gateway_check
+from mulin.operations.upkeep import alerts
+from mulin.project import cli
 from tests.child_processes import ROOT
 from tests.core.notifications.test_date_changes import Course, lines
 from tests.core.notifications.test_delivery import at, work

@@ -15,8 +15,8 @@ from mulin.core.people.duplicates import list_likely_duplicate_people
 from mulin.core.people.identity_numbers import list_numbers_under_old_keys
 from mulin.core.people.models import Handover, IdentityNumber, Mark, Merge, Person
 from mulin.core.refusals import Refusal
-from mulin.project.checking import database
-from mulin.project.tick import run_minute_tick
+from mulin.operations.checking import database
+from mulin.operations.tick import run_minute_tick
 from tests import world as worlds
 from tests.browsers import signed_in
 from tests.sample_residents import build_roll

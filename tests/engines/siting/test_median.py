@@ -7,9 +7,9 @@ import pytest
 from scipy import sparse
 from scipy.optimize import Bounds, LinearConstraint, milp
 
+from mulin.bench.siting import read_pmedian_file
 from mulin.engines import siting
 from mulin.engines.siting.problem import build_median_problem
-from mulin.project.bench.siting import read_pmedian_file
 from tests.engines.siting.sample_problems import least, street_matrix, walks
 
 

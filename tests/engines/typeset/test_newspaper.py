@@ -8,6 +8,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from mulin.bench.press import FILLERS, PAPER, draw_street_photo, generate_articles
 from mulin.engines.typeset import BadSheet, Column, Heading, Paragraph
 from mulin.engines.typeset.newspaper import (
     Photo,
@@ -19,7 +20,6 @@ from mulin.engines.typeset.newspaper import (
 )
 from mulin.engines.typeset.newspaper import story as story_module
 from mulin.engines.typeset.newspaper.rendering import measure_text_block_end_positions
-from mulin.project.bench.press import FILLERS, PAPER, draw_street_photo, generate_articles
 from tests.engines.typeset.pdf_text import TOFU, text_of
 from tests.engines.typeset.test_paper_rendering import HOSTILE
 

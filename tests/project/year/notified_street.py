@@ -19,7 +19,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import calendar
 from mulin.core.records.days import ZONE
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests.apps.care.town import seen_by
 from tests.apps.sharing.station_setup import facility
 from tests.project.year.delivery_channels import Network

@@ -22,7 +22,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
-from mulin.project.tick import run_minute_tick
+from mulin.operations.tick import run_minute_tick
 from tests import world
 from tests.apps.care import town
 

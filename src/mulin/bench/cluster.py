@@ -1,0 +1,100 @@
+"""A temporary PostgreSQL server for benchmarks."""
+
+from __future__ import annotations
+
+import os
+import pwd
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+from pathlib import Path
+from urllib.parse import quote
+
+from mulin.bench import Missing, Options
+
+
+@dataclass
+class TemporaryPostgres:
+    """A throwaway PostgreSQL cluster with durable commits, reached over a Unix socket."""
+
+    folder: Path
+    binaries: Path
+    user: str | None
+    url: str = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.url = f"postgresql://mulin@/postgres?host={quote(str(self.folder), safe='')}"
+
+    @classmethod
+    @contextmanager
+    def run_temporarily(cls) -> Iterator[TemporaryPostgres]:
+        """Start a new PostgreSQL cluster, and stop and delete it when the context ends."""
+        found = sorted(Path("/usr/lib/postgresql").glob("*/bin/initdb"), reverse=True)
+        initdb = str(found[0]) if found else shutil.which("initdb")
+        if initdb is None:
+            raise Missing("PostgreSQL is not installed. On Debian, as root: apt-get install postgresql")
+        user = None
+        folder = Path(tempfile.mkdtemp(prefix="mulin-pg-"))
+        if os.geteuid() == 0:  # initdb refuses to be root
+            user = "postgres"
+            os.chown(folder, pwd.getpwnam("postgres").pw_uid, -1)
+        server = cls(folder, Path(initdb).parent, user)
+        try:
+            server.run_program(
+                "initdb", "-D", str(folder / "data"), "-A", "trust", "-U", "mulin", "-E", "UTF8", "--locale=C"
+            )
+            server.start()
+            yield server
+        finally:
+            server.run_program("pg_ctl", "-D", str(folder / "data"), "-m", "immediate", "stop", check=False)
+            shutil.rmtree(folder, ignore_errors=True)
+
+    def run_program(self, program: str, *arguments: str, check: bool = True) -> str:
+        """Run a PostgreSQL program as the cluster's user and return its output."""
+        done = subprocess.run(  # noqa: S603 - its own programs
+            [str(self.binaries / program), *arguments],
+            check=check,
+            capture_output=True,
+            text=True,
+            cwd="/",
+            user=self.user,
+            extra_groups=[] if self.user else None,
+        )
+        return done.stdout
+
+    def start(self) -> None:
+        """Start the PostgreSQL server and wait until it accepts connections."""
+        settings = f"-k {self.folder} -c listen_addresses='' -c fsync=on -c synchronous_commit=on"
+        data = str(self.folder / "data")
+        self.run_program("pg_ctl", "-D", data, "-w", "-o", settings, "-l", str(self.folder / "log"), "start")
+
+    def crash(self) -> None:
+        """Stop the PostgreSQL server without a checkpoint and start it again."""
+        self.run_program("pg_ctl", "-D", str(self.folder / "data"), "-m", "immediate", "stop")
+        self.start()
+
+    def run_pgbench(self, text: str, seconds: float) -> float:
+        """Run an SQL script in pgbench with eight clients and return the transactions per second."""
+        script = self.folder / "transfer.sql"
+        script.write_text(text)
+        script.chmod(0o644)
+        where = ("-h", str(self.folder), "-U", "mulin")
+        told = self.run_program(
+            "pgbench", *where, "-n", "-c8", "-j2", f"-T{max(1, round(seconds))}", "-f", str(script), "postgres"
+        )
+        return float(told.split("tps = ")[1].split()[0])
+
+
+@contextmanager
+def provide_database_url(options: Options, given: str = "") -> Iterator[str]:
+    """Yield the DATABASE_URL to benchmark: empty for SQLite, else the given one or a temporary server's."""
+    if options.database != "postgresql":
+        yield ""
+    elif given:
+        yield given
+    else:
+        with TemporaryPostgres.run_temporarily() as server:
+            yield server.url

@@ -1,0 +1,143 @@
+"""Benchmark of collective assets: apportioning a payout, importing spreadsheets, and a village's public board."""
+
+from __future__ import annotations
+
+import random
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack
+from datetime import date, datetime
+from pathlib import Path
+from typing import Any
+
+from mulin.apps.collective.rules import rent
+from mulin.apps.collective.rules.apportionment import apportion_by_stakes
+from mulin.bench import Figure, Options, time_callables_in_alternation
+from mulin.bench.cluster import provide_database_url
+from mulin.bench.pages import town
+from mulin.operations.installing.schema_dump import migrate_database
+
+TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
+MEMBERS, ROWS, SUMS = 5000, 2000, 200
+ASSETS, LEASES = 40, 30  # of the village whose board is measured
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Measure dividing money, spreadsheet import and a village's public finances page in a temporary database."""
+    yield from bench_money_apportionment(20 if options.quick else SUMS)
+    with ExitStack() as stack:
+        url = stack.enter_context(provide_database_url(options))
+        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory())), url)
+        # Django is only set up by the call above, so these imports cannot be at the top.
+        from django.db import connection  # noqa: PLC0415
+
+        stack.callback(connection.close)
+        migrate_database()
+        yield from bench_asset_import_and_public_page(ROWS)
+
+
+def bench_money_apportionment(sums: int) -> Iterator[Figure]:
+    """Time dividing a sum among 5,000 random stakes, and check on random sums that no cent (fen) is lost."""
+    chance = random.Random(0)  # noqa: S311
+    stakes = [chance.randint(1, 3000) for _ in range(MEMBERS)]
+    took = time_callables_in_alternation(9, ours=lambda: apportion_by_stakes(123_456_789_01, stakes))["ours"]
+    yield Figure("share5000.cpu_s", took.cpu_s, "s", 9, target=0.1)
+    tried = [chance.randint(1, 10 ** chance.randint(0, 11)) for _ in range(sums)]
+    off = sum(abs(sum(apportion_by_stakes(fen, stakes)) - fen) for fen in tried)
+    yield Figure("share5000.fen_off", off, target=0, note=f"over {sums} sums")
+
+
+def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
+    """Import the asset and contract XLSX files into the database, including the data for an undo."""
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.imports import history, lists  # noqa: PLC0415
+    from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
+
+    for code, data in files:
+        kind, sheet = lists.IMPORT_TYPES[code], read_spreadsheet(data)
+        source = history.create_import_record(kind=code, name=code, data=data, by=SYSTEM, now=now)
+        mapped = fields.guess_column_mapping(kind.fields, sheet.head)
+        plan = lists.import_list(kind, sheet, mapped, by=SYSTEM, now=now, community=place, source=source)
+        assert not plan.problems, plan.problems[:3]  # noqa: S101
+
+
+def _build_spreadsheets(assets: int, leases: int, year: int) -> list[tuple[str, bytes]]:
+    from mulin.core.exports.spreadsheets import build_xlsx  # noqa: PLC0415
+
+    kinds = ("店面", "厂房", "鱼塘", "土地")
+    owned = [(f"Z{n}", f"{n} 号资产", kinds[n % 4], 40 + n % 90, 1000 * n) for n in range(assets)]
+    let = [
+        (
+            f"Z{n}",
+            f"{n} 号商户",
+            date(year - 3, n % 12 + 1, 1),
+            date(year + 5, 12, 31),
+            9000 + n,
+            "季付",
+            "每年3%",
+            date(year - 3, n % 12 + 1, 1),
+        )
+        for n in range(leases)
+    ]
+    heads = ("资产编号", "承租方", "起始日期", "终止日期", "年租金", "付款方式", "递增", "已交至")
+    return [
+        ("assets", build_xlsx([("资产编号", "资产名称", "类别", "面积（㎡）", "原值"), *owned])),
+        ("contracts", build_xlsx([heads, *let])),
+    ]
+
+
+def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
+    """Time a large spreadsheet import, and a village's public finances page with three years of rent."""
+    from django.test import Client  # noqa: PLC0415
+    from django.urls import reverse  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.apps.collective import queries  # noqa: PLC0415
+    from mulin.apps.collective.actions import books, rent_payments  # noqa: PLC0415
+    from mulin.bench.pages import measuring  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.places.actions import add_place  # noqa: PLC0415
+
+    now, today = timezone.now(), timezone.localdate()
+    acting: dict[str, Any] = {"by": SYSTEM, "now": now}
+    street = add_place(kind="street", code="BG", name="百果街道", parent=None, **acting)
+    large, usual = (
+        add_place(kind="village", code=code, name=f"{code} 村", parent=street, **acting) for code in ("DA", "XI")
+    )
+    _large, kept = (
+        books.open_account_books(place=one, kind="collective", name=f"{one.name}合作社", **acting)
+        for one in (large, usual)
+    )
+    files, cpu, wall = _build_spreadsheets(rows, rows, today.year), time.process_time(), time.perf_counter()
+    _import_spreadsheets(large, files, now)
+    note = f"{rows:,} assets and {rows:,} contracts, XLSX; wall {time.perf_counter() - wall:.1f} s"
+    yield Figure("read_in.cpu_s", time.process_time() - cpu, "s", target=5, note=note)
+
+    _import_spreadsheets(usual, _build_spreadsheets(ASSETS, LEASES, today.year), now)
+    came = [
+        (row, due.day, due.fen, due.day, "", None)
+        for row in kept.contracts.all()
+        for due in queries.list_contract_instalments(row)
+        if due.day < rent.add_months(today, -2)
+    ]
+    rent_payments.record_rent_payments(books=kept, payments=came, **acting)
+    client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])
+
+    def fetch_public_finances_page() -> bytes:
+        answer = client.get(url)
+        assert answer.status_code == 200  # noqa: S101
+        return answer.content
+
+    note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
+    with measuring.disable_page_caches():
+        fetch_public_finances_page()
+        queries_asked, anew = (
+            len(measuring.capture_sql_queries(fetch_public_finances_page)),
+            time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3,
+        )
+    yield Figure("board.queries", queries_asked, note=note)
+    yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
+    yield Figure(
+        "board.cpu_ms", time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3, "ms", 15
+    )

@@ -1,0 +1,119 @@
+"""Benchmark of filling an official spreadsheet form with thousands of residents, compared with openpyxl."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Iterator
+from datetime import date, timedelta
+from functools import partial
+
+from mulin.bench import Figure, Missing, Options, time_callables_in_alternation
+from mulin.engines.workbook import Layout, Value, fill_sheet, read_form
+
+TITLE = "a superior's form read, filled and read again, beside openpyxl"
+HEADS = (
+    "序号",
+    "姓名",
+    "性别",
+    "身份证号码",
+    "出生年月",
+    "年龄",
+    "家庭住址",
+    "联系电话",
+    "月标准（元）",
+    "银行账号",
+    "备注",
+)
+WIDTHS = (6, 10, 6, 22, 11, 6, 26, 14, 9, 22, 10)
+ALLOWANCE = '=IF(F{0}="","",IF(F{0}>=90,200,100))'
+SEXES = ("男", "女")
+FIRST, LAST, ROWS = 4, 7, 5000  # the ruled rows of the blank form, and the residents
+Rows = list[dict[int, Value]]
+
+
+def build_blank_form() -> bytes:
+    """Build a blank XLSX list with a title, four ruled rows with a formula, a drop-down, a total and a footer."""
+    import openpyxl  # noqa: PLC0415 - slow to load
+    from openpyxl.styles import Border, Side  # noqa: PLC0415
+    from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
+
+    book = openpyxl.Workbook()
+    sheet = book.active
+    for row in (["高龄津贴花名册"], ["填报单位（盖章）："], HEADS):
+        sheet.append(row)
+    for column, width in zip("ABCDEFGHIJK", WIDTHS, strict=True):
+        sheet.column_dimensions[column].width = width
+        for number in range(3, LAST + 2):
+            sheet[f"{column}{number}"].border = Border(*[Side("thin")] * 4)
+    for number in range(FIRST, LAST + 1):
+        sheet[f"I{number}"] = ALLOWANCE.format(number)
+    sheet["A8"], sheet["I8"], sheet["A9"] = "合计", "=SUM(I4:I7)", "说明：出生年月写成1940.03的样子。"
+    for area in ("A1:K1", "A2:K2", "A8:H8", "A9:K9"):
+        sheet.merge_cells(area)
+    sheet.add_data_validation(DataValidation("list", formula1=f'"{",".join(SEXES)}"', sqref="C4:C7"))
+    sheet.print_area = "A1:K9"
+    book.save(out := io.BytesIO())
+    return out.getvalue()
+
+
+def generate_resident_rows(count: int) -> Rows:
+    """Return the cell values of `count` invented residents, keyed by column."""
+    days = (date(1928, 1, 1) + timedelta(days=number * 37 % 6500) for number in range(count))
+    return [
+        {
+            2: "沈陆顾周吴蒋杨"[number % 7] + chr(0x4E00 + number % 997) + chr(0x5E00 + number % 991),
+            3: SEXES[number % 2],
+            4: f"990101{born:%Y%m%d}{number % 10_000:04}",
+            5: born,
+            6: 2026 - born.year,
+            7: f"桂花新村{number // 24 + 1}幢{number % 6 + 1}0{number % 4 + 1}",
+            8: f"138{number:08}",
+        }
+        for number, born in enumerate(days)
+    ]
+
+
+def fill_xlsx_form_with_mulin(form: bytes, rows: Rows) -> bytes:
+    """Fill the form with Mulin: detect the layout, fill, compute formulas, save and read the file back."""
+    layout = read_form(form)
+    if not isinstance(layout, Layout):
+        raise Missing("没有认出表格。")
+    return fill_sheet(form, layout, rows=rows).files[0]
+
+
+def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
+    """Fill the form with openpyxl at known cell positions, without giving the new rows borders."""
+    import openpyxl  # noqa: PLC0415 - slow to load
+
+    book = openpyxl.load_workbook(io.BytesIO(form))
+    sheet = book.active
+    for area in ("A8:H8", "A9:K9"):  # they would not move, and swallow two residents
+        sheet.unmerge_cells(area)
+    sheet.insert_rows(LAST + 1, len(rows) - (LAST - FIRST + 1))
+    for number, values in enumerate(rows, FIRST):
+        sheet.cell(number, 1, number - FIRST + 1)
+        sheet.cell(number, 9, ALLOWANCE.format(number))
+        for column, value in values.items():
+            sheet.cell(number, column, f"{value.year}.{value.month:02}" if isinstance(value, date) else value)
+    book.save(out := io.BytesIO())
+    return out.getvalue()
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Time filling a form with 5,000 rows against openpyxl, and the growth at 50,000 rows."""
+    form, rows, rounds = build_blank_form(), generate_resident_rows(10 * ROWS), 3 if options.quick else 7
+    ours = partial(fill_xlsx_form_with_mulin, form, rows[:ROWS])
+    timed = time_callables_in_alternation(
+        rounds, ours=ours, peer=partial(fill_xlsx_form_with_openpyxl, form, rows[:ROWS])
+    )
+    own, peer = timed["ours"].cpu_s, timed["peer"].cpu_s
+    note = (
+        "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
+    )
+    yield Figure("fill5000.cpu_s", own, "s", rounds, "openpyxl", peer, note=note)
+    yield Figure("fill5000.ratio_openpyxl", own / peer, "", rounds, target=1.0)
+    timed = time_callables_in_alternation(
+        rounds // 2, ours=ours, tenfold=partial(fill_xlsx_form_with_mulin, form, rows)
+    )
+    growth = timed["tenfold"].cpu_s / timed["ours"].cpu_s
+    yield Figure("tenfold.ratio", growth, "", rounds // 2, target=12.0, note="CPU: 50,000 rows over 5,000")

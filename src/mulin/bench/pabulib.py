@@ -1,0 +1,71 @@
+"""Participatory budget polls, read from Pabulib files or generated, for the `tally` and `budget` benchmarks."""
+
+from __future__ import annotations
+
+import csv
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import numpy as np
+
+from mulin.bench import Missing, Options
+
+KINDS = frozenset({"approval", "choose-1"})
+
+
+@dataclass(frozen=True)
+class Poll:
+    """One participatory budget vote; `votes` and `selected` are the official results, if the file has them."""
+
+    name: str
+    money: int
+    costs: dict[str, int]
+    ballots: list[list[str]]
+    rule: str = ""
+    votes: dict[str, int] = field(default_factory=dict)
+    selected: frozenset[str] = frozenset()
+
+
+def read_pabulib_file(path: Path) -> Poll | None:
+    """Read a Pabulib `.pb` file with amounts rounded to whole units; return None unless voters tick options."""
+    parts: dict[str, list[list[str]]] = {}
+    rows: list[list[str]] = []
+    for row in csv.reader(path.read_text(encoding="utf-8-sig").splitlines(), delimiter=";"):
+        if len(row) == 1 and row[0].strip() in {"META", "PROJECTS", "VOTES"}:
+            rows = parts[row[0].strip()] = []
+        elif row:
+            rows.append(row)
+    meta = {row[0]: row[1] for row in parts["META"]}
+    if meta["vote_type"] not in KINDS:
+        return None
+    projects, voters = (
+        [dict(zip(parts[name][0], row, strict=False)) for row in parts[name][1:]] for name in ("PROJECTS", "VOTES")
+    )
+    return Poll(
+        path.stem,
+        round(float(meta["budget"].replace(",", "."))),
+        {one["project_id"]: round(float(one["cost"])) for one in projects},
+        [[key for key in one["vote"].split(",") if key] for one in voters],
+        meta.get("rule", ""),
+        {one["project_id"]: int(one["votes"]) for one in projects if one.get("votes")},
+        frozenset(one["project_id"] for one in projects if one.get("selected") == "1"),
+    )
+
+
+def generate_budget_poll(voters: int, options: int) -> Poll:
+    """Generate a poll with options of varying cost and appeal, and money for about a third of them."""
+    rng = np.random.default_rng(voters)
+    costs = {str(key): int(rng.integers(5, 100)) * 100 for key in range(options)}
+    ticked = rng.random((voters, options)) < rng.uniform(0.05, 0.4, options)
+    ballots = [[str(key) for key in np.flatnonzero(row)] for row in ticked]
+    return Poll(f"made-up {voters}", sum(costs.values()) // 3, costs, ballots)
+
+
+def load_budget_polls(options: Options) -> list[Poll]:
+    """Load the polls in the `budgets` folder under `--data`, or generate three if no data is given."""
+    if options.data is None:
+        return [generate_budget_poll(voters, 8) for voters in (40, 200, 600)]
+    found = [poll for path in sorted((options.data / "budgets").glob("*.pb")) if (poll := read_pabulib_file(path))]
+    if not found:
+        raise Missing(f"{options.data / 'budgets'} 里没有 Pabulib 的 .pb 文件")
+    return found[::8] if options.quick else found

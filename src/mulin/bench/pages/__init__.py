@@ -1,0 +1,83 @@
+"""Benchmark of pages in a full-size sub-district: CPU time and queries per request, against a bare Django view.
+
+The town has 50,000 residents and 20,000 matters: the demo's year, made by the real actions, then multiplied, and
+verified as `mulin verify` does. It is kept in the system's temporary folder for the next run.
+"""
+
+from __future__ import annotations
+
+import os
+import time
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+
+from mulin.bench import Figure, Options, get_peak_memory_mb
+from mulin.bench.cluster import provide_database_url
+from mulin.bench.pages import town
+from mulin.bench.pages.town import FULL, QUICK, TownSize
+
+TITLE = "pages: CPU and queries of a request at 50,000 residents and 20,000 matters, beside a bare Django view"
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Build or reuse the benchmark town, then measure its pages."""
+    size = QUICK if options.quick else FULL
+    with _use_benchmark_town(size, options):
+        yield from bench_all_pages(size, rounds=3 if options.quick else 5, times=5 if options.quick else 10)
+
+
+def bench_community_page(options: Options) -> Iterator[Figure]:
+    """Measure the public page of a community in the small benchmark town."""
+    with _use_benchmark_town(QUICK, options):
+        from mulin.bench.pages import measuring, routes  # noqa: PLC0415
+
+        named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
+        measured = measuring.bench_page(named["community"], yardstick=named["matter_list"], rounds=5, times=10)
+        found = {figure.name: figure for figure in measured}
+        yield replace(found["community.cpu_ms"], name="public_page.cpu_ms", target=15)
+        yield replace(found["community.anew_ms"], name="public_page.anew_ms")
+
+
+@contextmanager
+def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
+    """Set up Django on the benchmark town's database, building the town first if needed."""
+    with provide_database_url(options, os.environ.get("DATABASE_URL", "")) as url:
+        town.set_up_django_for_benchmark_town(size, url)
+        town.build_benchmark_town(size)
+        town.switch_to_database_copy(size)
+        try:
+            yield
+        finally:
+            town.close_database_connections()
+
+
+def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figure]:
+    """Measure every listed page of the town that is in the database."""
+    from mulin.apps.voice.models import Matter  # noqa: PLC0415
+    from mulin.bench.pages import baseline_views, elections, measuring, routes  # noqa: PLC0415
+    from mulin.core.people.models import Person  # noqa: PLC0415
+
+    yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
+    yield Figure("town.matters", Matter.objects.count())
+    named = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
+    for route in named.values():
+        yield from measuring.bench_page(route, yardstick=named["matter_list"], rounds=rounds, times=times)
+    yield from elections.bench_ballot_saving()
+    yield _bench_monthly_indicators()
+    baseline_views.delete_baseline_benchmark_voices()
+    yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.format_load_average()}")
+
+
+def _bench_monthly_indicators() -> Figure:
+    """Time computing all of last month's figures for the sub-district's performance indicators."""
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.indicators import compute  # noqa: PLC0415
+    from mulin.core.records.indicator_definitions import shift_month  # noqa: PLC0415
+
+    began = time.process_time()
+    rows = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")
+    return Figure(
+        "distances.month_cpu_s", round(time.process_time() - began, 2), "s", target=30, note=f"{len(rows)} sums"
+    )

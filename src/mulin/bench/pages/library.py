@@ -1,0 +1,158 @@
+"""Measurements for `mulin bench sharing`: the book importer and the lending pages of a volunteer librarian."""
+
+from __future__ import annotations
+
+import random
+import statistics
+import time
+from collections.abc import Callable, Iterator
+from datetime import date, timedelta
+from urllib.parse import quote
+
+from django.utils import timezone
+
+from mulin.apps.sharing.actions import stations, waiting_list
+from mulin.apps.sharing.models import Copy, Loan, Station
+from mulin.bench import Figure, Missing
+from mulin.bench.pages import measuring, town
+from mulin.bench.pages.simulated_browsers import Browser, build_signed_in_browser
+from mulin.core.access.actions import issue_neighbour_card, sign_in_by_card
+from mulin.core.exports.spreadsheets import build_xlsx
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.registry import IMPORT_TYPES
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility, Place
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.fields import guess_column_mapping
+
+TITLE_CHARACTERS, TIMES, BROKEN_LINES = (
+    "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远",
+    40,
+    (7, 500, 900),
+)
+
+
+def _create_library_station(residents: int) -> Station:
+    now = timezone.now()
+    street = Place.objects.create(kind="street", code="BG", path="BG/", name="百果街道")
+    home = Place.objects.create(kind="community", code="GH", path="BG/GH/", name="桂花新村社区", parent=street)
+    Person.objects.bulk_create(
+        (
+            Person(name=f"居民{n}", name_key=f"居民{n}", place=home, place_path=home.path, added_at=now)
+            for n in range(residents)
+        ),
+        2000,
+    )
+    room = Facility.objects.create(
+        need="library", name="图书室", place_path=home.path, lat_e7=0, lon_e7=0, starts_on=date.min
+    )
+    group = create_group(key="GH:readers", kind="team", name="图书室小组", place=home, by=SYSTEM, now=now)
+    appoint_to_office(
+        group=group,
+        title="组长",
+        person=Person.objects.earliest("pk"),
+        starts_on=timezone.localdate(),
+        by=SYSTEM,
+        now=now,
+    )
+    return stations.open_lending_station(facility=room, group=group, by=SYSTEM, now=now)
+
+
+def _bench_book_import(books: int) -> Iterator[Figure]:
+    chance = random.Random(1)  # noqa: S311
+    rows = [
+        [
+            "".join(chance.choices(TITLE_CHARACTERS, k=6)),
+            f"作者{n % 900}",
+            "百果书社",
+            "2019",
+            "",
+            f"I247.5/{n}",
+            f"TS{n:06}",
+        ]
+        for n in range(books)
+    ]
+    for at, (column, text) in zip(BROKEN_LINES, ((0, ""), (4, "9787020002208"), (5, "不知道放哪里")), strict=True):
+        # Spreadsheet lines count from 1, and the first is the header.
+        rows[at - 2][column] = text
+    data = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
+    began, cpu, now = time.perf_counter(), time.process_time(), timezone.now()
+    sheet, kind = read_spreadsheet(data), IMPORT_TYPES["books"]
+    source = history.create_import_record(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
+    plan = import_list(
+        kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=now, leave_out=True, source=source
+    )
+    note = f"{plan.new:,} came in from XLSX; {time.process_time() - cpu:.1f} s of CPU"
+    yield Figure("import.s", round(time.perf_counter() - began, 1), "s", target=30, note=note)
+    named = (
+        len({one.line for one in plan.problems} & set(BROKEN_LINES)) if len(plan.problems) == len(BROKEN_LINES) else 0
+    )
+    yield Figure("import.broken_named", named, target=len(BROKEN_LINES), at_most=False)
+
+
+def _create_loan_history(station: Station) -> None:
+    """Create one loan for every copy, leaving every twentieth still out."""
+    then, people = timezone.now() - timedelta(days=9), list(Person.objects.order_by("-pk")[:1000])
+    rows = []
+    for turn, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
+        loan = waiting_list.build_loan_request(copy.item, people[turn % len(people)], station, then)
+        loan.copy, loan.out_at = copy, then
+        loan.state, loan.closed_at = (Loan.State.BACK, then) if turn % 20 else (Loan.State.OUT, None)
+        rows.append(loan)
+    Loan.objects.bulk_create(rows, 500)
+
+
+def _bench_library_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
+    """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
+    acts[0]()
+    queries, spent = len(measuring.capture_sql_queries(acts[1])), []
+    for act in acts[2:]:
+        began = time.process_time() + measuring.get_database_cpu_seconds()
+        act()
+        spent.append(time.process_time() + measuring.get_database_cpu_seconds() - began)
+    yield Figure(f"{name}.cpu_ms", round(statistics.median(spent) * 1e3, 1), "ms", len(spent))
+    yield Figure(f"{name}.queries", queries)
+
+
+def bench_library(books: int, residents: int) -> Iterator[Figure]:
+    """Fill an empty database with books and residents, then time import, search, lending and return."""
+    station, now = _create_library_station(residents), timezone.now()
+    yield from _bench_book_import(books)
+    _create_loan_history(station)
+    town.update_planner_statistics()
+    first, *readers = (issue_neighbour_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
+    desk = build_signed_in_browser(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
+    free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
+    copies, lines = list(free[:TIMES]), []
+    for reader in readers:
+        desk.send_request("/desk/lend/", {"code": reader.card.number})
+        lines.append(desk.location)
+
+    def build_page_request(browser: Browser, path: str) -> Callable[[], bytes]:
+        return lambda: browser.send_request(path)
+
+    def build_barcode_scan_request(path: str, code: str) -> Callable[[], bytes]:
+        def submit_barcode() -> bytes:
+            desk.cookies.pop("messages", None)  # as the page that follows would have shown them
+            return desk.send_request(path, {"code": code})
+
+        return submit_barcode
+
+    yield from _bench_library_requests(
+        "find", [build_page_request(Browser(), f"/borrow/?q={quote(copy.item.title[:4])}") for copy in copies]
+    )
+    yield from _bench_library_requests(
+        "find_common", [build_page_request(Browser(), f"/borrow/?q={quote(sign)}") for sign in TITLE_CHARACTERS]
+    )
+    yield from _bench_library_requests(
+        "loan", [build_barcode_scan_request(lines[turn % len(lines)], copy.barcode) for turn, copy in enumerate(copies)]
+    )
+    if Loan.objects.filter(copy__in=copies, state=Loan.State.OUT).count() != len(copies):
+        raise Missing("有的书没有借出去")
+    yield from _bench_library_requests("line_page", [build_page_request(desk, line) for line in lines])
+    yield from _bench_library_requests(
+        "return", [build_barcode_scan_request("/desk/lend/", copy.barcode) for copy in copies]
+    )

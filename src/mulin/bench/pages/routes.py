@@ -1,0 +1,234 @@
+"""The pages that the page benchmark measures, each with its visitor and its baseline view."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from functools import partial
+from itertools import cycle
+from urllib.parse import quote
+
+from django.urls import reverse
+
+from mulin.apps.election.actions.counting import compute_counting_seat_access_code, unbind_counting_seat_from_device
+from mulin.apps.election.models import Seat
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.rules.matter import LIVE
+from mulin.bench.pages import activities, baseline_views, elections
+from mulin.bench.pages.simulated_browsers import Browser, build_browser_with_receipt_access, build_signed_in_browser
+from mulin.core.access.models import Login
+from mulin.core.meetings.models import Meeting
+from mulin.core.places.models import Place
+from mulin.core.records.days import to_local_date
+
+WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
+ORDINARY_PAGE_RATIO, COMBINED_PAGE_RATIO = 4, 10  # Today, search and the overview combine what many apps hold
+SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
+
+
+@dataclass(frozen=True)
+class BenchmarkedPage:
+    """A page and its baseline as callables; uncached, it may cost `most_ratio` times the public matter list."""
+
+    name: str
+    ours: Callable[[], bytes]
+    bare: Callable[[], bytes]
+    most_ratio: int | None = ORDINARY_PAGE_RATIO
+
+
+def _build_simulated_resident_browser() -> Browser:
+    login = Login.objects.filter(kind=Login.Kind.RESIDENT).order_by("pk").first()
+    return build_signed_in_browser(login, how="card") if login else Browser()
+
+
+def _cycle_url_paths(rows: list[str]) -> Iterator[str]:
+    return cycle(rows)
+
+
+def _take_evenly_spaced_sample(rows: list[str]) -> list[str]:
+    step = max(1, len(rows) // SAMPLED_MATTER_COUNT)
+    return rows[::step][:SAMPLED_MATTER_COUNT]
+
+
+def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
+    """Return every page to measure; the first seven are required in each release's figures."""
+    gh = Place.objects.get(code="GH", kind__in=["community", "village"])
+    worker, unit, office, resident = (
+        build_signed_in_browser(Login.objects.get(username=WORKER), how="password"),
+        build_signed_in_browser(Login.objects.get(username=UNIT), how="password"),
+        build_signed_in_browser(Login.objects.get(username=OFFICE), how="password"),
+        _build_simulated_resident_browser(),
+    )
+    here = Matter.objects.filter(place_path__startswith=gh.path).order_by("pk")
+    numbers = _take_evenly_spaced_sample(list(here.values_list("thread__number", flat=True)))
+    holder = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
+    meeting = Meeting.objects.select_related("thread").order_by("-pk").first()
+    slip = _take_evenly_spaced_sample(
+        list(Voice.objects.filter(links__matter__phase__in=[*LIVE]).values_list("thread__number", flat=True))
+    )[0]
+    last = min(500, max(2, Matter.objects.count() // 20))
+    found = [
+        _build_page_benchmark("home", resident, reverse("home"), baseline_views.list_five_matters_due_soonest),
+        _build_page_benchmark(
+            "matter_list", resident, reverse("voice:matters"), baseline_views.show_baseline_matter_list
+        ),
+        _build_matter_pages_benchmark("matter_detail", worker, "voice:matter_desk", numbers),
+        _build_matter_pages_benchmark("thread_public", resident, "voice:thread", numbers),
+        _build_page_benchmark(
+            "desk", worker, reverse("desk"), baseline_views.build_baseline_desk_view(gh.path), COMBINED_PAGE_RATIO
+        ),
+        _build_voice_intake_benchmark(worker, gh, now_day),
+        _build_page_benchmark(
+            "register", resident, reverse("register"), baseline_views.show_baseline_register_entry_list
+        ),
+        _build_page_benchmark(
+            "office",
+            office,
+            reverse("reports:office"),
+            baseline_views.list_matters_returned_to_office,
+            COMBINED_PAGE_RATIO,
+        ),
+        _build_page_benchmark(
+            "search",
+            worker,
+            f"{reverse('search')}?q={quote('楼道')}",
+            baseline_views.build_baseline_search_view(gh.path, "楼道"),
+            COMBINED_PAGE_RATIO,
+        ),
+        _build_page_benchmark("unit", unit, reverse("voice:unit"), baseline_views.build_baseline_unit_view(holder)),
+        _build_page_benchmark(
+            "slip",
+            build_browser_with_receipt_access(slip),
+            reverse("voice:slip", args=[slip]),
+            baseline_views.build_baseline_matter_view(_get_matter_number_of_voice(slip)),
+        ),
+        _build_page_benchmark(
+            "matter_list_deep",
+            resident,
+            f"{reverse('voice:matters')}?page={last}",
+            baseline_views.show_baseline_matter_list,
+        ),
+        _build_page_benchmark(
+            "matter_list_filter",
+            resident,
+            f"{reverse('voice:matters')}?state=running&place={gh.path}",
+            baseline_views.show_baseline_matter_list,
+        ),
+        _build_page_benchmark(
+            "community", Browser(), reverse("community", args=[gh.code]), baseline_views.list_five_matters_due_soonest
+        ),
+        _build_page_benchmark("calendar", Browser(), reverse("calendar"), baseline_views.list_five_matters_due_soonest),
+        _build_page_benchmark(
+            "distances", Browser(), reverse("distances"), baseline_views.show_baseline_indicator_page
+        ),
+        _build_page_benchmark(
+            "register_deep",
+            resident,
+            f"{reverse('register')}?page=500",
+            baseline_views.show_baseline_register_entry_list,
+        ),
+    ]
+    if meeting is not None:
+        number = meeting.thread.number
+        path = reverse("deliberation:meeting", args=[number])
+        found.append(
+            _build_page_benchmark("meeting_detail", resident, path, baseline_views.build_baseline_meeting_view(number))
+        )
+    return found + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
+
+
+def _list_activity_pages_to_benchmark(resident: Browser) -> list[BenchmarkedPage]:
+    """Return the pages of a thirty-item festival and of a month in a year of 3,000 sessions."""
+    row = activities.create_year_of_sample_activities()
+    pages = (
+        (
+            "activity",
+            resident,
+            reverse("culture:activity", args=[row.number]),
+            partial(activities.show_baseline_activity_page, row),
+        ),
+        (
+            "calendar_3000",
+            resident,
+            f"{reverse('calendar')}?month={activities.format_next_month()}",
+            activities.show_baseline_calendar_page,
+        ),
+    )
+    return [_build_page_benchmark(*one) for one in pages]
+
+
+def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> list[BenchmarkedPage]:
+    """Return the pages of an election with nine tenths of its ballots counted at one table."""
+    row = elections.create_election_at_counting_stage("YX", elections.VOTERS)
+    elections.add_random_transcribed_ballots(row, elections.VOTERS * 9 // 10)
+    seat, typist, number = Seat.objects.get(table__election=row, role="first"), Browser(), row.thread.number
+    unbind_counting_seat_from_device(seat=seat)
+    typist.send_request(reverse("election:door"), {"code": compute_counting_seat_access_code(seat)})
+    table = partial(elections.show_baseline_vote_counting_page, row)
+    pages = (
+        ("election", resident, reverse("election:election", args=[number]), table),
+        (
+            "election_register",
+            office,
+            reverse("election:register", args=[number]),
+            partial(elections.show_baseline_voter_list, row),
+        ),
+        ("election_table", typist, reverse("election:seat", args=[seat.uuid]), table),
+    )
+    return [_build_page_benchmark(*one) for one in pages]
+
+
+def _get_matter_number_of_voice(voice: str) -> str:
+    rows = Matter.objects.filter(links__voice__thread__number=voice)
+    return rows.values_list("thread__number", flat=True)[0]
+
+
+def _build_page_benchmark(
+    name: str, browser: Browser, path: str, view: baseline_views.View, most_ratio: int = ORDINARY_PAGE_RATIO
+) -> BenchmarkedPage:
+    return BenchmarkedPage(
+        name, lambda: browser.send_request(path), lambda: baseline_views.call_baseline_view(view, path), most_ratio
+    )
+
+
+def _build_matter_pages_benchmark(name: str, browser: Browser, url: str, numbers: list[str]) -> BenchmarkedPage:
+    ours = _cycle_url_paths([reverse(url, args=[number]) for number in numbers])
+    views = cycle([baseline_views.build_baseline_matter_view(number) for number in numbers])
+    return BenchmarkedPage(
+        name, lambda: browser.send_request(next(ours)), lambda: baseline_views.call_baseline_view(next(views), "/")
+    )
+
+
+def _build_voice_intake_benchmark(browser: Browser, gh: Place, day: str) -> BenchmarkedPage:
+    doors = cycle(list(Place.objects.filter(path__startswith=gh.path, kind="door").order_by("pk")[:50]))
+
+    def build_intake_form_data() -> dict[str, str]:
+        door = next(doors)
+        building, code = door.path.strip("/").split("/")[-2:]
+        return {
+            "community": gh.path,
+            "heard_on": day,
+            "channel": "counter",
+            "door": f"{building}-{code}",
+            "name": "",
+            "words": f"{building} 幢的楼道灯又不亮了，晚上老人上下楼看不见，请来看看。",
+            "key": uuid.uuid4().hex,
+        }
+
+    path = reverse("voice:intake")
+    return BenchmarkedPage(
+        "intake_post",
+        lambda: browser.send_request(path, build_intake_form_data()),
+        lambda: baseline_views.call_baseline_view(
+            baseline_views.build_baseline_voice_intake_view(gh), path, build_intake_form_data()
+        ),
+        most_ratio=None,
+    )
+
+
+def format_today() -> str:
+    """Return today's local date in ISO format, for filling in forms."""
+    from django.utils import timezone  # noqa: PLC0415
+
+    return to_local_date(timezone.now()).isoformat()

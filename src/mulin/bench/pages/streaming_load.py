@@ -1,0 +1,163 @@
+"""Benchmark of how much a desk page slows while thirty phones stream a film at 1 Mbit/s through `deploy/Caddyfile`.
+
+Mulin runs as one process with eight threads behind Caddy, both on the loopback address only. Rounds with and without
+phones take turns, so that other work on the machine weighs on both.
+"""
+
+from __future__ import annotations
+
+import http.client
+import os
+import shutil
+import socket
+import ssl
+import statistics
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, closing, contextmanager, suppress
+from pathlib import Path
+
+from django.urls import reverse
+from django.utils import timezone
+
+import mulin
+from mulin.bench import Figure, Missing
+from mulin.bench.pages.simulated_browsers import BadAnswer, build_signed_in_browser
+from mulin.core.access.actions import grant_role
+from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM
+from mulin.core.places.queries import list_communities
+from mulin.demo.serving import HOST, find_free_port
+
+PHONES, BYTES_A_SECOND, PAGES, FILM_BYTES = 30, 125_000, 30, 50 * 2**20
+FILM, FIRST_PORT, STARTUP_TIMEOUT_SECONDS = f"{'0' * 64}.mp4", 8443, 120
+CADDYFILE = Path(mulin.__file__).parents[2] / "deploy" / "Caddyfile"
+SERVE = (
+    "import sys, django; django.setup(); from mulin.operations.serving.web import GunicornServer; "
+    "GunicornServer(bind=sys.argv[1], name='mulin-bench').run()"
+)
+
+
+def build_local_caddyfile(films: Path, outer: int, inner: int) -> str:
+    """Return the deployment Caddyfile with this run's ports and folder, no admin endpoint and a local certificate."""
+    text = CADDYFILE.read_text(encoding="utf-8")
+    for ours, here in (
+        ("log default {", "admin off\nskip_install_trust\nauto_https disable_redirects\nlog default {"),
+        ("mulin.example.cn {", f"{HOST}:{outer} {{\nbind {HOST}\ntls internal"),
+        ("/srv/mulin-films", str(films)),
+        (f"{HOST}:8000", f"{HOST}:{inner}"),
+    ):
+        if ours not in text:  # else Caddy would listen on public ports and ask for a real certificate
+            raise Missing(f"deploy/Caddyfile no longer has “{ours}”, which this bench replaces.")
+        text = text.replace(ours, here)
+    return text
+
+
+@contextmanager
+def _run_background_process(*command: str, **env: str) -> Iterator[None]:
+    quiet = subprocess.DEVNULL
+    with subprocess.Popen(command, env=os.environ | env, stdout=quiet, stderr=quiet) as server:  # noqa: S603 - our own
+        try:
+            yield
+        finally:
+            server.terminate()
+
+
+class ProxyClient:
+    """An HTTPS client for the benchmark's Caddy proxy."""
+
+    def __init__(self, folder: Path, port: int, cookies: str) -> None:
+        self.port, self.cookies = port, cookies
+        self.trust = ssl.create_default_context(cafile=folder / "caddy/pki/authorities/local/root.crt")
+
+    def _connect(self) -> closing[http.client.HTTPSConnection]:
+        return closing(http.client.HTTPSConnection(HOST, self.port, context=self.trust, timeout=30))
+
+    def time_desk_page(self) -> float:
+        """Return the milliseconds taken to fetch the desk page on a new connection."""
+        time.sleep(0.1)
+        began = time.perf_counter()
+        with self._connect() as line:
+            line.request("GET", reverse("desk"), headers={"Cookie": self.cookies})
+            answer = line.getresponse()
+            answer.read()
+        if answer.status != 200:
+            raise BadAnswer(f"the desk: {answer.status}")
+        return 1000 * (time.perf_counter() - began)
+
+    def stream_film(self, stop: threading.Event) -> float:
+        """Download the film at a phone's pace until stopped, and return the Mbit/s achieved."""
+        with self._connect() as line:
+            line.request("GET", f"/films/{FILM}", headers={"Range": "bytes=0-"})
+            line.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**17)
+            answer, got, began = line.getresponse(), 0, time.monotonic()
+            while not stop.wait(began + got / BYTES_A_SECOND - time.monotonic()):
+                if not (piece := answer.read(2**14)):
+                    raise BadAnswer(f"the film ended after {got} bytes: {answer.status}")
+                got += len(piece)
+        return got * 8 / 1e6 / (time.monotonic() - began)
+
+
+def _create_staff_session_cookies() -> str:
+    """Create a signed-in worker and return the session's Cookie header."""
+    now = timezone.now()
+    login = Login.objects.create(username="bench-worker", kind=Login.Kind.STAFF, display_name="社工", created_at=now)
+    grant_role(login, role="worker", place=list_communities()[0], by=SYSTEM, now=now)
+    return "; ".join(
+        f"{name}={value}" for name, value in build_signed_in_browser(login, how="password").cookies.items()
+    )
+
+
+def _wait_for_servers(folder: Path, port: int, cookies: str) -> ProxyClient:
+    for _second in range(STARTUP_TIMEOUT_SECONDS):
+        time.sleep(1)
+        with suppress(OSError, BadAnswer):
+            site = ProxyClient(folder, port, cookies)
+            site.time_desk_page()
+            return site
+    raise Missing(f"Caddy and Mulin did not answer within {STARTUP_TIMEOUT_SECONDS} s.")
+
+
+def bench_film_streaming(rounds: int) -> Iterator[Figure]:
+    """Time the desk page with and without streaming phones, on a database that already has a community.
+
+    Raises
+    ------
+    Missing
+        Caddy or our Caddyfile is not here.
+    """
+    if not (caddy := shutil.which("caddy")):
+        raise Missing("Caddy is not installed. On Debian, as root: apt-get install caddy")
+    if not CADDYFILE.is_file():
+        raise Missing("deploy/Caddyfile is not here. Run this bench in a checkout of the source.")
+    alone, beside, rates = list[float](), list[float](), list[float]()
+    with ExitStack() as stack:
+        folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
+        films, inner, cookies = folder / "films", find_free_port(FIRST_PORT), _create_staff_session_cookies()
+        outer = find_free_port(inner + 1)
+        films.mkdir()
+        (films / FILM).write_bytes(os.urandom(FILM_BYTES))
+        (folder / "Caddyfile").write_text(build_local_caddyfile(films, outer, inner), encoding="utf-8")
+        stack.enter_context(_run_background_process(sys.executable, "-c", SERVE, f"{HOST}:{inner}"))
+        homes = {"XDG_DATA_HOME": str(folder), "XDG_CONFIG_HOME": str(folder)}
+        stack.enter_context(_run_background_process(caddy, "run", "--config", str(folder / "Caddyfile"), **homes))
+        site = _wait_for_servers(folder, outer, cookies)
+        for _round in range(rounds):
+            alone += [site.time_desk_page() for _page in range(PAGES)]
+            stop = threading.Event()
+            with ThreadPoolExecutor(PHONES) as pool:
+                phones = [pool.submit(site.stream_film, stop) for _phone in range(PHONES)]
+                try:
+                    beside += [site.time_desk_page() for _page in range(PAGES)]
+                finally:
+                    stop.set()
+            rates += [phone.result() for phone in phones]
+    usual, slower = statistics.median(alone), statistics.median(beside)
+    note = f"the desk page: {usual:.0f} ms alone, {slower:.0f} ms beside {PHONES} phones"
+    yield Figure("phones30.longer_ms", round(slower - usual, 1), "ms", len(beside), target=100, note=note)
+    yield Figure("phones30.slowest_mbit_s", round(min(rates), 2), "Mbit/s", rounds, target=0.95, at_most=False)

@@ -1,0 +1,157 @@
+"""The benchmark town: the demo year with many residents and copied matters, verified and kept for the next run."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+import tempfile
+from dataclasses import dataclass
+from datetime import date
+from pathlib import Path
+from typing import Any
+
+from mulin import __version__
+from mulin.bench import Missing
+from mulin.operations.installing.schema_dump import migrate_database
+
+SEED = 1
+
+
+@dataclass(frozen=True)
+class TownSize:
+    """The number of residents and matters in a benchmark town."""
+
+    residents: int
+    matters: int
+
+    @property
+    def folder(self) -> Path:
+        """The temporary folder in which a town of this size is kept between runs."""
+        return Path(tempfile.gettempdir()) / "mulin-bench" / f"{__version__}-{self.residents}-{self.matters}"
+
+
+FULL, QUICK = TownSize(50_000, 20_000), TownSize(1500, 600)
+
+
+def set_up_django_for_benchmark_town(size: TownSize, url: str = "") -> None:
+    """Set up Django in the benchmark town's folder, in a process that has not set it up yet."""
+    set_up_django_in_folder(size.folder, url)
+
+
+def set_up_django_in_folder(folder: Path, url: str = "") -> None:
+    """Set up Django with its data in a folder, or on the PostgreSQL at `url` with its files in the folder."""
+    folder.mkdir(parents=True, exist_ok=True)
+    os.environ.update(
+        DJANGO_SETTINGS_MODULE="mulin.project.settings",
+        MULIN_MODE="test",  # as in production a worker needs a second factor; as in the demo no certificate
+        MULIN_HOME=str(folder),
+        DATABASE_URL=url,
+    )
+    import django  # noqa: PLC0415
+
+    django.setup()
+    if url:
+        _refuse_to_seed_real_database()
+
+
+def _refuse_to_seed_real_database() -> None:
+    """Stop before invented people are written into an installation whose DATABASE_URL is in the environment."""
+    from mulin.demo import build  # noqa: PLC0415
+
+    if not build.is_database_empty() and build.find_installed_demo() is None:
+        raise Missing("The database of DATABASE_URL is not empty. Name an empty one, or unset it for a throw-away one.")
+
+
+def print_progress(text: str) -> None:
+    """Show a progress message on standard error if it is a terminal."""
+    if sys.stderr.isatty():
+        sys.stderr.write(f"\r{text:<70}\r")
+        sys.stderr.flush()
+
+
+def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
+    """Seed the benchmark town into an empty, migrated database and return the findings of `mulin verify`."""
+    from mulin.bench.pages import thread_clones  # noqa: PLC0415
+    from mulin.core.records import checks  # noqa: PLC0415
+    from mulin.demo import build  # noqa: PLC0415
+
+    build.seed_database(
+        build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda what, _part: print_progress(what)
+    )
+    for done in thread_clones.clone_matters_to_target_count(size.matters, others=size.matters // 6, seed=SEED):
+        print_progress(f"{done} 件")
+    update_planner_statistics()
+    return [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+
+
+def update_planner_statistics() -> None:
+    """Run ANALYZE, so that queries are planned as in a database that has been in use for long."""
+    from django.db import connection  # noqa: PLC0415
+
+    with connection.cursor() as cursor:
+        cursor.execute("ANALYZE")
+
+
+def is_benchmark_town_built(size: TownSize) -> bool:
+    """Return whether the database already holds a benchmark town of this size."""
+    from django.db import connection  # noqa: PLC0415
+
+    from mulin.apps.voice.models import Matter  # noqa: PLC0415
+    from mulin.demo import build  # noqa: PLC0415
+
+    if "voice_matter" not in connection.introspection.table_names():
+        return False
+    return build.find_installed_demo() is not None and Matter.objects.count() >= size.matters
+
+
+def build_benchmark_town(size: TownSize) -> None:
+    """Build the benchmark town unless the database already holds it.
+
+    Raises
+    ------
+    Missing
+        What was built does not verify.
+    """
+    from django.db import connection  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.demo import build, year  # noqa: PLC0415
+
+    if is_benchmark_town_built(size):
+        migrate_database()
+        return
+    today = to_local_date(year.compute_demo_end_time(timezone.now()))
+    if connection.vendor == "sqlite":
+        entry: dict[str, Any] = connection.settings_dict
+        target = Path(str(entry["NAME"]))
+        with build.use_scratch_database(target, size.folder / "files"):
+            migrate_database()
+            wrong = seed_benchmark_town(size, today)
+    else:
+        migrate_database()
+        wrong = seed_benchmark_town(size, today)
+    if wrong:
+        raise Missing("；".join(wrong[:5]))
+
+
+def switch_to_database_copy(size: TownSize) -> None:
+    """Switch SQLite to a copy of the database, so that writes made while measuring are not kept."""
+    from django.db import connection  # noqa: PLC0415
+
+    if connection.vendor != "sqlite":
+        return
+    kept = Path(str(connection.settings_dict["NAME"]))
+    connection.close()
+    copy = size.folder / "measured.sqlite3"
+    for ending in ("-wal", "-shm"):
+        copy.with_name(copy.name + ending).unlink(missing_ok=True)
+    shutil.copyfile(kept, copy)
+    connection.settings_dict["NAME"] = copy
+
+
+def close_database_connections() -> None:
+    from django.db import connections  # noqa: PLC0415
+
+    connections.close_all()

@@ -1,0 +1,251 @@
+"""Benchmark of newspaper layout and typesetting: four and eight A3 pages of generated articles with photos."""
+
+from __future__ import annotations
+
+import html
+import importlib
+import io
+import random
+from collections.abc import Iterator
+from datetime import date
+from itertools import cycle, islice
+from typing import Any
+from urllib.parse import quote
+
+from PIL import Image, ImageDraw
+
+from mulin.bench import Figure, Options, identity, is_comparison_library_installed, time_callables_in_alternation
+from mulin.bench.pages import bench_community_page
+from mulin.engines.typeset import FontBook, Heading, Paragraph
+from mulin.engines.typeset.glyphs import TextSanitizer
+from mulin.engines.typeset.newspaper import (
+    Filler,
+    Layout,
+    Newspaper,
+    Photo,
+    Story,
+    fit_stories_to_pages,
+    render_issue_pdf,
+)
+from mulin.engines.typeset.newspaper.rendering import PageElement, build_page_elements
+
+TITLE = "Press: 24 pieces on 4 pages A3, 48 on 8, fitted and set"
+
+SECTIONS = ("议事办事", "邻里互助", "学堂社团", "便民服务")
+TITLES = (
+    "路灯修好了，夜里不再怕",
+    "停车怎么停，居民坐下来一起定",
+    "三单元的水管换了新的",
+    "一百对帮扶，户户有人上门",
+    "科普大学开讲：冬天怎么防摔",
+    "菜场旁的台阶改成了坡道",
+    "电梯加装，六户人家谈了九次",
+    "睦邻节这个周末在中心花园",
+    "图书馆送书上门，打个电话就来",
+    "王阿姨的爱心储蓄卡攒了三百小时",
+    "垃圾房搬家，十二家都签了字",
+    "理发师傅每月五号进楼道",
+    "孩子放学没人接？四点半学堂有位子",
+    "合唱队招新，不会唱也欢迎",
+    "承诺了二十一件，办成了十七件",
+    "谁家漏水谁来修？听证会这样说",
+    "老年食堂添了软饭和少盐菜",
+    "一封感谢信：谢谢夜里背我下楼的人",
+    "村里的仓库租金怎么分",
+    "新来的邻居学会了垃圾分类",
+    "楼道里的旧沙发去哪儿了",
+    "医生每周三在社区坐诊",
+    "修鞋配钥匙的摊位有了固定地方",
+    "阳台种菜的经验，老李讲给您听",
+)
+SENTENCES = (
+    "这件事从提出来到办成，一共用了二十六天。",
+    "居委会把大家的话一条一条记在台账上，谁说的、谁来办、哪天办完，都写得清清楚楚。",
+    "三号楼的张师傅说：“以前晚上下楼要打手电，现在一眼能看到大门口。”",
+    "施工那几天正赶上下雨，工人师傅晚上九点还在收拾工具。",
+    "物业答应，今后灯坏了两天之内换好，换不好就在公告栏上说明原因。",
+    "会上也有人不同意，担心费用最后摊到每家每户头上。",
+    "街道的答复是：这笔钱从今年的改造经费里出，不向居民收一分钱。",
+    "到场的四十三户里，有三十八户举了手，两户弃权，三户反对。",
+    "反对的理由也记进了会议纪要，并且逐条作了答复。",
+    "行动不方便的老人，由结对的党员和义工上门听意见。",
+    "李奶奶今年八十二岁，一个人住在五楼，最盼望的就是有人来说说话。",
+    "志愿者每周二、周五上门，买菜、量血压、陪着晒太阳。",
+    "下个月还要请原来提意见的人来评一评：到底解决了没有。",
+    "如果大家说没有解决，这件事就要重新办，并且往上报一级。",
+    "想参加的邻居，可以到社区服务中心一楼窗口登记，也可以打电话。",
+    "没有智能手机也不要紧，工作人员会帮您填好表，再念给您听一遍。",
+    "“办事很不方便”，这是去年恳谈会上说得最多的一句话。",
+    "今年，从家门口走十分钟，买菜、看病、理发、交水电费都能办到。",
+)
+FILLERS = (
+    Filler("有话想说？", "打 0571-8800 1234，或到一楼窗口，说的话都有回音。"),
+    Filler("常用电话", "社区 8800 1234　物业 8800 5678　夜间报修 8800 9900"),
+    Filler("下次恳谈会", "12月3日（星期四）晚上七点，社区会议室，谁都可以来。"),
+    Filler("天冷了", "出门慢一点，扶着扶手走。家里的煤气和电热毯，睡前看一眼。"),
+)
+PAPER = Newspaper(
+    name="睦邻报",
+    publisher="桂花新村社区居民委员会",
+    issue=36,
+    day=date(2026, 11, 24),
+    phone="0571-8800 1234",
+    motto="大家的事，大家说，大家办，大家评",
+    link="http://mulin.example/paper/36",
+    proof="台账 11月24日校验码 7c1f 09ab 52de 8841，可在社区公告栏和网页上核对",
+)
+
+
+def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
+    """Draw a colourful JPEG of a street with houses and faceless people."""
+    chance = random.Random(seed)  # noqa: S311 - a drawing
+    image = Image.new("RGB", (width, height), (196 + chance.randrange(30), 214, 226))
+    draw = ImageDraw.Draw(image)
+    ground = height * 7 // 10
+    left = 0
+    while left < width:
+        wide, high = chance.randrange(140, 260), chance.randrange(height // 4, height * 6 // 10)
+        wall = tuple(chance.randrange(150, 225) for _ in range(3))
+        draw.rectangle((left, ground - high, left + wide, ground), fill=wall)
+        for x in range(left + 20, left + wide - 30, 48):
+            for y in range(ground - high + 20, ground - 50, 62):
+                draw.rectangle((x, y, x + 24, y + 34), fill=(84, 100, 112))
+        left += wide + chance.randrange(10, 50)
+    draw.rectangle((0, ground, width, height), fill=(158, 152, 140))
+    for _ in range(7):
+        x, y = chance.randrange(40, width - 40), ground + chance.randrange(30, height // 5)
+        coat = tuple(chance.randrange(40, 200) for _ in range(3))
+        draw.ellipse((x - 15, y - 105, x + 15, y - 75), fill=(222, 188, 160))
+        draw.rounded_rectangle((x - 24, y - 74, x + 24, y), 14, fill=coat)
+    file = io.BytesIO()
+    image.save(file, "JPEG", quality=88)
+    return file.getvalue()
+
+
+def generate_articles(count: int, seed: int = 1) -> list[Story]:
+    """Generate articles of varying length, a third or more with photos and a quarter marked as required."""
+    chance = random.Random(seed)  # noqa: S311 - made-up texts
+    made = []
+    for number, title in enumerate(islice(cycle(TITLES), count)):
+        priority = 10 if number == 0 else (8, 5, 6, 3, 5, 2)[number % 6]
+        length = chance.randrange(100, 300) + 45 * priority
+        text: list[Heading | Paragraph] = []
+        size = 0
+        while size < length:
+            paragraph = "".join(chance.sample(SENTENCES, chance.randrange(2, 5)))
+            size += len(paragraph)
+            text.append(Paragraph(paragraph))
+            if priority >= 8 and len(text) in {3, 7} and size < length - 100:
+                text.append(Heading(("大家怎么说", "接下来怎么办")[len(text) > 4]))
+        shape = ((1200, 800), (1000, 1000), (1400, 800))[number % 3]
+        photo = Photo(
+            data=draw_street_photo(number, *shape),
+            alt="几位居民在楼前说话",
+            caption="居民在楼前商量怎么办。",
+            credit="小张",
+        )
+        made.append(
+            Story(
+                key=f"p{number}",
+                title=title,
+                text=text,
+                priority=priority,
+                must=number % 4 == 0,
+                deck="从提出来到办成，一共二十六天" if priority >= 8 else "",
+                byline="本报通讯员　小张" if priority >= 5 else "",
+                section=SECTIONS[number % 4],
+                photo=photo if number % 3 == 0 or priority >= 8 else None,
+            )
+        )
+    return made
+
+
+def _render_page_element_html(mark: PageElement, pitch: float) -> str:
+    """Render one newspaper page element as HTML, at the same position and with the same line breaks."""
+    place = f"left:{mark['x']}pt;top:{mark['y']}pt;width:{mark['w']}pt;"
+    if mark["kind"] in {"rule", "panel"}:
+        pale = ";opacity:.08" if mark["kind"] == "panel" else ""
+        return f'<div style="{place}height:{mark["h"]}pt;background:{mark["colour"]}{pale}"></div>'
+    if mark["kind"] == "photo":
+        source = "data:image/svg+xml," + quote(mark["svg"])
+        return f'<img style="{place}height:{mark["h"]}pt" src="{source}" alt="{html.escape(mark["alt"])}">'
+    lines = "<br>".join(map(html.escape, mark["lines"]))
+    if "size" in mark:
+        face = "Noto Serif CJK SC" if mark["face"] == "serif" else "Noto Sans CJK SC"
+        name = f"h{mark['level']}" if mark["level"] else "p"
+        look = f"font:{700 if mark['bold'] else 400} {mark['size']}pt/{1 + mark['leading']} '{face}'"
+        return f'<{name} style="{place}{look};text-align:{mark["align"]};color:{mark["colour"]}">{lines}</{name}>'
+    last = "auto" if mark["closes"] else "justify"
+    look = f"font:10pt/{pitch}pt 'Noto Serif CJK SC';text-indent:{mark['indent']}em;text-align-last:{last}"
+    return f'<p style="{place}{look}">{lines}</p>'
+
+
+def render_layout_html(layout: Layout) -> str:
+    """Render a newspaper layout as HTML, for typesetting with WeasyPrint."""
+    pages = build_page_elements(PAPER, layout, TextSanitizer(FontBook.of_machine(), 10**6))
+    body = "".join(
+        f"<section>{''.join(_render_page_element_html(mark, layout.grid.pitch) for mark in marks)}</section>"
+        for marks in pages
+    )
+    size = f"{layout.grid.width}pt {layout.grid.height}pt"
+    sheet = (
+        f"@page{{size:{size};margin:0}}section{{position:relative;height:{layout.grid.height - 1}pt;break-after:page}}"
+    )
+    sheet += "section *{position:absolute;margin:0;white-space:nowrap;text-align:justify}br{position:static}"
+    return f'<!doctype html><html lang="zh-CN"><title>{PAPER.name}</title><style>{sheet}</style>{body}</html>'
+
+
+def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
+    """Time Typst against WeasyPrint on finished layouts, each producing a tagged PDF/UA-1.
+
+    WeasyPrint gets the lines as they were broken here, so it has less to do than with running text.
+    """
+    if not is_comparison_library_installed("weasyprint"):
+        return Figure("typst.ratio_weasyprint", None, "x", peer="weasyprint", target=3, at_most=False)
+    peer: Any = importlib.import_module("weasyprint")
+    ours, theirs = iter(layouts), iter(layouts)
+    times = time_callables_in_alternation(
+        len(layouts),
+        ours=lambda: render_issue_pdf(PAPER, next(ours)),
+        peer=lambda: peer.HTML(string=render_layout_html(next(theirs))).write_pdf(pdf_variant="pdf/ua-1"),
+    )
+    ratio = times["peer"].cpu_s / times["ours"].cpu_s
+    note = f"CPU: WeasyPrint {times['peer'].cpu_s:.2f} s, typst {times['ours'].cpu_s:.2f} s"
+    return Figure("typst.ratio_weasyprint", ratio, "x", len(layouts), target=3, at_most=False, note=note)
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Measure newspaper layout and typesetting, then the branding kit and a community's public page.
+
+    Every round uses different texts, because Typst caches what it has typeset.
+    """
+    rounds = 1 if options.quick else 3
+    for pages, count, target in ((4, 24, 5.0), (8, 48, 15.0)):
+        issues = [generate_articles(count, seed) for seed in range(1, rounds + 1)]
+        layouts: list[Layout] = []
+
+        def lay_out_next_newspaper_issue(
+            pages: int = pages, issues: list[list[Story]] = issues, layouts: list[Layout] = layouts
+        ) -> None:
+            layouts.append(fit_stories_to_pages(issues[len(layouts)], pages, fillers=FILLERS))
+            render_issue_pdf(PAPER, layouts[-1])
+
+        timing = time_callables_in_alternation(rounds, ours=lay_out_next_newspaper_issue)["ours"]
+        out = [{dropped.key for dropped in layout.dropped} for layout in layouts]
+        musts = {story.key for story in issues[0] if story.must}
+        name = f"paper{pages}"
+        note = f"CPU of all threads, so no less than wall time on a quiet machine; here {timing.wall_s:.1f} s"
+        yield Figure(f"{name}.s", timing.cpu_s, "s", rounds, target=target, note=note)
+        white = max(layout.white_percent for layout in layouts)
+        yield Figure(f"{name}.white_percent", white, "%", rounds, target=1.5, note="the worst round")
+        held = min(len(musts - gone) for gone in out)
+        yield Figure(f"{name}.must_in", held, "", rounds, target=len(musts), at_most=False, note="the worst round")
+        yield Figure(f"{name}.pieces_in", count - max(map(len, out)), "", rounds, note=f"of {count}, the worst round")
+    yield _compare_with_weasyprint(
+        [
+            fit_stories_to_pages(generate_articles(24, 10 + seed), 4, fillers=FILLERS, node_budget=1)
+            for seed in range(rounds)
+        ]
+    )
+    yield from identity.run(options)
+    yield from bench_community_page(options)

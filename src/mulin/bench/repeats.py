@@ -1,0 +1,68 @@
+"""Benchmark of recognising repeated complaints, through the query that a worker's page uses."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
+from dataclasses import replace
+from pathlib import Path
+from typing import TypeVar
+
+from mulin.bench import Figure, Options, repeat_data, text_data
+from mulin.bench.cluster import provide_database_url
+from mulin.bench.pages import town
+from mulin.bench.repeat_data import RepeatSet
+from mulin.operations.installing.schema_dump import migrate_database
+
+TITLE = "repeats: how often a worker is offered the open matter for a later report of it, and any matter for others"
+MANY_OTHER_MATTERS = 200
+UNRELATED_MESSAGES = 300
+Row = TypeVar("Row")
+
+
+def _build_trials(options: Options) -> dict[str, RepeatSet]:
+    """Return the trials by name: long messages with few and with many open matters, and short everyday ones."""
+    everyday = repeat_data.build_everyday_set()
+    if options.data:
+        file = text_data.get_benchmark_messages_folder(options) / "messages_hot_topics.xlsx"
+        messages = text_data.read_topic_test_messages_xlsx(file)
+        patterns = {"": repeat_data.FRESH_COMPLAINTS, "tuning_": repeat_data.TUNING_COMPLAINTS}
+        sets = {prefix: repeat_data.find_repeated_complaints(messages, each) for prefix, each in patterns.items()}
+    else:
+        generated = text_data.generate_topic_messages()
+        planted = repeat_data.find_repeated_complaints(generated, text_data.SYNTHETIC_PATTERNS)
+        # The other generated messages repeat each other's subjects, so they cannot serve as unrelated ones.
+        sets = {"": replace(planted, unrelated=[complaint.first for complaint in everyday.complaints])}
+
+    other_count = MANY_OTHER_MATTERS // 10 if options.quick else MANY_OTHER_MATTERS
+    trials = {}
+    for prefix, letters in sets.items():
+        unrelated = _take_evenly(letters.unrelated, UNRELATED_MESSAGES)
+        trials[f"{prefix}few"] = RepeatSet(letters.complaints, [], unrelated)
+        others = _take_evenly(letters.other_matters, other_count)
+        trials[f"{prefix}many"] = RepeatSet(letters.complaints, others, repeat_data.drop_repeats_of(others, unrelated))
+
+    about_other_things = [text for complaint in everyday.complaints[::2] for text in complaint.repeats]
+    trials["short"] = RepeatSet(everyday.complaints[1::2], [], [*everyday.unrelated, *about_other_things])
+    return trials
+
+
+def _take_evenly(rows: Sequence[Row], count: int) -> Sequence[Row]:
+    return rows[:: max(len(rows) // count, 1)][:count]
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Run every trial in a temporary database."""
+    trials = _build_trials(options)
+    with ExitStack() as stack:
+        url = stack.enter_context(provide_database_url(options, os.environ.get("DATABASE_URL", "")))
+        town.set_up_django_in_folder(Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-"))), url)
+        stack.callback(town.close_database_connections)
+        # These modules import models, so they can only be loaded once Django is set up.
+        from mulin.bench.voice.repeat_offers import bench_repeat_offers  # noqa: PLC0415
+
+        migrate_database()
+        for name, trial in trials.items():
+            yield from bench_repeat_offers(name, trial)

@@ -1,0 +1,59 @@
+"""Benchmark of ballot counting: totals checked against official ones, and the cost of a large count."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import numpy as np
+
+from mulin.bench import Figure, Options, time_callables_in_alternation
+from mulin.bench.pabulib import Poll, load_budget_polls
+from mulin.engines import tally
+
+TITLE = "Tally: sums beside the official ones; 5,000 sheets of 12 names compared, counted and explained"
+SHEETS = 5000
+BALLOT = tally.Ballot(
+    (
+        tally.Post("chair", 1, tuple("AB")),
+        tally.Post("deputy", 1, tuple("BC")),
+        tally.Post("member", 5, tuple("CDEFGHIJ")),
+    )
+)
+RULES = tally.Rules(twice=tally.Twice.HIGHER, carry_down=True, women=1)
+
+
+def run(options: Options) -> Iterator[Figure]:
+    """Compare counted totals with official ones, and time a count of 5,000 ballots."""
+    if official := [poll for poll in load_budget_polls(options) if poll.votes]:
+        differing = [poll.name for poll in official if _count_poll_votes(poll) != poll.votes]
+        note = "; ".join([f"{sum(len(poll.ballots) for poll in official):,} ballots", *differing])
+        yield Figure("polls.equal", len(official) - len(differing), target=len(official), at_most=False, note=note)
+    first, second, decided = _generate_two_typists_ballot_readings()
+    rounds = 3 if options.quick else 9
+    took = time_callables_in_alternation(
+        rounds, ours=lambda: _count_ballots_and_allocate_seats(first, second, decided)
+    )["ours"]
+    note = f"{len(set(first.values())):,} different sheets, {len(decided)} decided by the scrutineer"
+    yield Figure("count5000.cpu_s", took.cpu_s, "s", rounds, target=0.1, note=note)
+
+
+def _count_poll_votes(poll: Poll) -> dict[str, int]:
+    ballot = tally.Ballot((tally.Post("project", len(poll.costs), tuple(poll.costs)),))
+    papers = ("".join(tally.FOR if key in ticks else tally.BLANK for key in poll.costs) for ticks in poll.ballots)
+    return {line.name: line.yes for line in tally.count(ballot, tally.Rules(), map(tally.Reading, papers)).lines}
+
+
+def _generate_two_typists_ballot_readings() -> tuple[dict[int, tally.Reading], ...]:
+    """Generate two typists' readings of random ballots, with every fiftieth wrong, and the rulings on those."""
+    rng = np.random.default_rng(0)
+    marks = ["".join(row) for row in rng.choice(list("ox-?"), (SHEETS, 12), p=[0.42, 0.2, 0.37, 0.01])]
+    first, second = (
+        {n: tally.Reading(one, (("member", "Z"),) * (n % 40 == 0)) for n, one in enumerate(marks, 1)} for _ in range(2)
+    )
+    decided = {n: first[n] for n in range(50, SHEETS + 1, 50)}
+    return first, second | {n: tally.Reading(first[n].marks[::-1]) for n in decided}, decided
+
+
+def _count_ballots_and_allocate_seats(*typed: dict[int, tally.Reading]) -> tally.Result:
+    sums = tally.count(BALLOT, RULES, tally.reconcile(BALLOT, *typed).agreed.values())
+    return tally.decide(BALLOT, RULES, sums, tally.Turnout(*[SHEETS] * 4), women="DH", relatives=[("E", "F")])

@@ -1,0 +1,174 @@
+"""The messages that the text benchmark uses: read from the data folder, or generated from word lists."""
+
+from __future__ import annotations
+
+import csv
+import random
+import re
+import statistics
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+import openpyxl
+
+from mulin.bench import Missing, Options
+from mulin.engines.text import Example, Message
+from mulin.engines.text.ngrams import normalize_without_spaces
+
+# The search patterns of the three topics that `generate_topic_messages` plants.
+SYNTHETIC_PATTERNS = ((r"海棠湾", r"搅拌"), (r"银杏苑", r"电梯"), (r"鹭洲", r"渡口|渡船"))
+
+
+def get_benchmark_messages_folder(options: Options) -> Path:
+    folder = (options.data or Path()) / "messages"
+    if not folder.is_dir():
+        raise Missing(f"{options.data} 里没有 messages 文件夹")
+    return folder
+
+
+def load_training_data(options: Options) -> tuple[list[Example], dict[str, list[str]]]:
+    """Return the deduplicated labelled examples and the taxonomy words of each label."""
+    rows: list[Example] = []
+    words: dict[str, list[str]] = {}
+    if options.data:
+        folder = get_benchmark_messages_folder(options)
+        for name in ("full_messages_labelled.csv", "details_labelled.csv", "titles_labelled.csv"):
+            rows += read_labelled_csv(folder / name) if (folder / name).exists() else []
+        if (folder / "taxonomy_3_levels.xlsx").exists():
+            for label, second, third in list(_read_xlsx_rows(folder / "taxonomy_3_levels.xlsx"))[1:]:
+                words.setdefault(str(label), []).append(f"{second}{third}")
+    if "train" in options.files:
+        rows += read_labelled_csv(options.files["train"])
+    if not rows and not {"train", "test"} & options.files.keys():
+        rows = _generate_labelled_examples(3000)
+    known = _drop_duplicate_texts(rows)
+    if not known:
+        raise Missing("没有带类别的留言：要 --train 文件或 --data 文件夹")
+    labels = {e.label for e in known}
+    return known, {label: of_label for label, of_label in words.items() if label in labels}
+
+
+def _drop_duplicate_texts(rows: Sequence[Example]) -> list[Example]:
+    """Keep only the first occurrence of each title and each detail text."""
+    seen: set[str] = set()
+    known = []
+    for e in rows:
+        title, detail = normalize_without_spaces(e.title), normalize_without_spaces(e.detail)
+        fresh = replace(e, title="" if title in seen else e.title, detail="" if detail in seen else e.detail)
+        seen |= {title, detail}
+        if fresh.title or fresh.detail:
+            known.append(fresh)
+    return known
+
+
+def read_labelled_csv(path: Path) -> list[Example]:
+    with path.open(encoding="utf-8-sig", newline="") as file:
+        rows = list(csv.DictReader(file))
+    if not rows or "label" not in rows[0] or not {"title", "detail", "text"} & rows[0].keys():
+        raise Missing(f"{path} 要有表头 label 和 title、detail、text 之一")
+    short = statistics.median(len(row.get("text") or "") for row in rows) <= 40
+    found = []
+    for row in rows:
+        title, detail, text = row.get("title") or "", row.get("detail") or "", row.get("text") or ""
+        found.append(Example(row["label"], title or (text if short else ""), detail or ("" if short else text)))
+    return found
+
+
+def _read_xlsx_rows(path: Path) -> Iterator[tuple[Any, ...]]:
+    if not path.exists():
+        raise Missing(f"没有 {path}")
+    yield from openpyxl.load_workbook(path, read_only=True).active.iter_rows(values_only=True)
+
+
+def read_topic_test_messages_xlsx(path: Path) -> list[Message]:
+    """Read messages from an XLSX file with the columns number, user, title, time and details."""
+    found = []
+    for _, user, title, when, detail, *_ in list(_read_xlsx_rows(path))[1:]:
+        written = "%Y/%m/%d %H:%M:%S"
+        moment = when if isinstance(when, datetime) else datetime.strptime(str(when), written)  # noqa: DTZ007
+        found.append(Message(" ".join(str(detail).split()), str(user), moment, str(title).strip()))
+    return found
+
+
+def generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Message]:
+    """Generate `count` messages, each from an invented place name and five random sentences of the given ones."""
+    rng = random.Random(3)  # noqa: S311
+    sentences = [part for m in said for part in re.split("[。!！?？;；]", m.text) if 8 < len(part) < 120]
+    kinds = ("小区", "新村", "花园", "苑", "路")
+    places = [
+        f"{chr(rng.randrange(0x4E00, 0x5A00))}{chr(rng.randrange(0x4E00, 0x5A00))}{rng.choice(kinds)}"
+        for _ in range(4000)
+    ]
+    found = []
+    for _ in range(count):
+        place, like = rng.choice(places), rng.choice(said)
+        text = "。".join(rng.choice(sentences) for _ in range(5))
+        found.append(Message(place + text, f"u{rng.randrange(60_000)}", like.time, place + like.title[3:]))
+    return found
+
+
+_SUBJECTS = {
+    "城乡建设": "路灯 自来水 下水道 物业费 电梯 违章搭建 绿化带 天然气 房产证 墙面渗水 拆迁安置 小区停车位",
+    "环境保护": "油烟 施工噪音 河水发臭 垃圾焚烧 扬尘 污水排放 "
+    "养猪场气味 工厂废气 广场音响 土壤污染 秸秆焚烧 渣土车抛洒",
+    "交通运输": "公交线路 红绿灯 出租车拒载 断头路 地铁口 网约车 客运班车 斑马线 驾校培训 高速出口 公交刷卡 渡船班次",
+    "教育文体": "小学入学 幼儿园收费 课后托管 教师待遇 补习班退费 高考加分 "
+    "图书馆开放 健身器材 校服价格 招生划片 学生午餐 体育场馆",
+    "劳动和社会保障": "养老金 工伤认定 拖欠工资 社保断缴 失业登记 医保报销 "
+    "劳动合同 退休年龄 技能补贴 低保申请 加班费 公积金转移",
+    "商贸旅游": "传销窝点 景区门票 超市过期食品 快递丢件 预付卡跑路 宾馆卫生 "
+    "网购假货 燃气涨价 农贸市场缺秤 旅行社强制购物 盐业专卖 加油站油品",
+    "卫生计生": "医院挂号 疫苗接种 准生证 村卫生室 医生态度 生育补贴 "
+    "救护车收费 药品短缺 独生子女证 护士编制 病历复印 体检报告",
+}
+_STOCK_PHRASES = (
+    "一直没人管 说了三次还是老样子 影响老人休息 请尽快处理 邻居们意见很大 "
+    "到底归哪个部门 希望给个答复 已经拖了半年 孩子也跟着受罪 大家都盼着解决"
+)
+
+
+def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
+    """Generate labelled messages from word lists, one in twelve also naming a subject of any category."""
+    rng = random.Random(seed)  # noqa: S311
+    labels, sayings = sorted(_SUBJECTS), _STOCK_PHRASES.split()
+    every = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
+    found = []
+    for at in range(count):
+        label = labels[at % len(labels)]
+        subject, other = rng.sample(_SUBJECTS[label].split(), 2)
+        kind = rng.choice(("村", "社区", "小区", "路"))
+        place = f"{rng.choice('东西南北上下新老')}{rng.choice('塘桥坪冲岭湾洲坝')}{kind}"
+        heard = rng.choice(every) if rng.random() < 1 / 12 else other
+        detail = f"我是{place}的居民，这里的{subject}{rng.choice(sayings)},{heard}也一样，{rng.choice(sayings)}。"
+        found.append(
+            Example(label, f"{place}{heard if rng.random() < 1 / 12 else subject}问题{rng.choice(sayings)}", detail)
+        )
+    return found
+
+
+def generate_topic_messages() -> list[Message]:
+    """Generate three topics raised by 50, 40 and 30 people among 800 other messages."""
+    rng = random.Random(2)  # noqa: S311
+    start = datetime(2031, 1, 1)  # noqa: DTZ001
+    said = [
+        Message(e.detail, f"u{at}", start + timedelta(hours=at), e.title)
+        for at, e in enumerate(_generate_labelled_examples(800, seed=5))
+    ]
+    planted = (
+        ("海棠湾小区", "搅拌站噪音 搅拌站粉尘 搅拌站彻夜开工"),
+        ("银杏苑", "电梯困人 电梯停运 电梯没人修"),
+        ("鹭洲", "渡口停渡 渡口没有雨棚 渡船太挤"),
+    )
+    for (place, what), people in zip(planted, (50, 40, 30), strict=True):
+        for at in range(people):
+            one, two = rng.sample(what.split(), 2)
+            when = start + timedelta(hours=rng.randrange(800))
+            said.append(
+                Message(
+                    f"{place}{one},{two},{rng.choice(_STOCK_PHRASES.split())}。", f"{place}{at}", when, f"{place}{one}"
+                )
+            )
+    return said

@@ -1,0 +1,183 @@
+"""Bulk generation of voices for the benchmark, with the numbers, seals, entries and index that actions write.
+
+Every fourth voice opens a matter. The benchmark requires `mulin verify` to find nothing wrong with them.
+"""
+
+from __future__ import annotations
+
+import random
+import secrets
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from itertools import islice
+from typing import Any
+
+from mulin.apps.voice import search
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
+from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
+from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_db_values
+from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, VoiceKind, VoiceLink
+from mulin.apps.voice.rules import matter as rules
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.bench.voice.report_texts import generate_report_texts
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.models import Group
+from mulin.core.groups.queries import get_community_committee
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_communities
+from mulin.core.records import search as search_index
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Sealed, SealKey, Series, Thread
+from mulin.core.records.numbering import format_register_number
+from mulin.core.records.sealed_texts import compute_text_mac
+from mulin.core.records.writing import EntryData, write_to_register
+
+CHUNK = 2000  # voices of one transaction
+VOICES_PER_MATTER = 4  # one voice in so many opens a matter
+KLASS = "ordinary"
+
+
+@dataclass(frozen=True)
+class VoiceSource:
+    """A community's flats, from which generated residents' reports come, and its responsible committee."""
+
+    code: str
+    doors: list[Place]
+    committee: Group
+
+
+def list_doors_for_generated_voices() -> list[VoiceSource]:
+    """Return up to 400 flats (doors) and the committee of every community that has flats."""
+    found = []
+    for place in list_communities():
+        doors = list(Place.objects.filter(path__startswith=place.path, kind="door").order_by("pk")[:400])
+        if doors:
+            found.append(VoiceSource(place.code, doors, get_community_committee(place.path)))
+    return found
+
+
+class VoiceGenerator:
+    """A bulk generator of residents' reports (voices), recorded one second apart up to `now`."""
+
+    def __init__(self, *, seed: int, now: datetime) -> None:
+        self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
+        self.words, self.quarters, self.now = generate_report_texts(seed), list_doors_for_generated_voices(), now
+        self.version: ResponseClass = get_response_class_on_date(KLASS, to_local_date(now))
+        self.series: dict[tuple[str, int], Series] = {}
+
+    def add_voices(self, count: int) -> Iterator[int]:
+        """Insert `count` more voices, yielding the number inserted so far after each chunk."""
+        for start in range(0, count, CHUNK):
+            size = min(CHUNK, count - start)
+            self._insert_batch_of_voices(list(islice(self.words, size)))
+            yield start + size
+        backfill_matter_rounds(using="default")
+
+    def _issue_next_register_number(self, code: str, year: int) -> str:
+        row = self.series.get((code, year))
+        if row is None:
+            row, _new = Series.objects.get_or_create(place_code=code, year=year)
+            self.series[(code, year)] = row
+        row.last += 1
+        return format_register_number(code, year, row.last)
+
+    def _insert_batch_of_voices(self, texts: list[str]) -> None:
+        rows: dict[type[Any], list[Any]] = {one: [] for one in (Thread, Sealed, SealKey, Voice, Matter, VoiceLink)}
+        self.series.clear()  # others may have taken numbers meanwhile
+        with write_to_register(by=SYSTEM, now=self.now) as writer:
+            for place, text in enumerate(texts):
+                at = self.now - timedelta(seconds=len(texts) - place)
+                writer.pending += self._build_voice_rows(text, at, rows, opens=place % VOICES_PER_MATTER == 0)
+            for model, some in rows.items():
+                model._default_manager.bulk_create(some, batch_size=1000)  # noqa: SLF001 - public by name
+            search_index.refresh_search_index(search.VOICE, [row.pk for row in rows[Voice]])
+            search_index.refresh_search_index(search.MATTER, [row.pk for row in rows[Matter]])
+            Series.objects.bulk_update(self.series.values(), ["last"])
+
+    def _build_voice_rows(
+        self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
+    ) -> list[tuple[Thread, EntryData]]:
+        quarter = self.chance.choice(self.quarters)
+        door, kind = self.chance.choice(quarter.doors), self.chance.choice(VoiceKind.values)
+        number = self._issue_next_register_number(quarter.code, to_local_date(at).year)
+        sealed, key = Sealed(text=text), secrets.token_bytes(32)
+        state = Voice.State.LINKED if opens else Voice.State.WAITING
+        thread = Thread(
+            number=number,
+            kind="voice",
+            place_path=door.path,
+            state=Voice.State.WAITING,
+            opened_at=at,
+            changed_at=at,
+            due=at + FIRST_RESPONSE_TIME,
+        )
+        voice = Voice(
+            thread=thread,
+            words=sealed,
+            kind=kind,
+            channel=Channel.COUNTER,
+            place=door,
+            place_path=door.path,
+            recorded_by=SYSTEM.ref,
+            heard_at=at,
+            recorded_at=at,
+            due_at=None if opens else at + FIRST_RESPONSE_TIME,
+            state=state,
+        )
+        heard = {
+            "words": {"sealed": str(sealed.uuid), "mac": compute_text_mac(key, text)},
+            "channel": str(Channel.COUNTER),
+            "kind": kind,
+            "place": door.path,
+            "heard_at": at.isoformat(),
+            "unit": "",
+            "words_public": False,
+        }
+        lines = [EntryData("heard", SYSTEM.ref, "", at, heard)]
+        rows[Thread].append(thread)
+        rows[Sealed].append(sealed)
+        rows[SealKey].append(SealKey(sealed=sealed, secret=key))
+        rows[Voice].append(voice)
+        if opens:
+            lines.append(self._build_matter_opened_entry(voice, text, quarter))
+            matter = self._build_matter(voice, lines, quarter)
+            rows[Matter].append(matter)
+            rows[VoiceLink].append(VoiceLink(voice=voice, matter=matter, at=at, by=SYSTEM.ref))
+        return [(thread, line) for line in lines]
+
+    def _build_matter_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
+        at, version = voice.recorded_at, self.version
+        payload = {
+            "title": text.partition("，")[0][:60],
+            "description": text[:400],
+            "category": self.chance.choice([usual.code for usual in DEFAULT_CATEGORIES]),
+            "class": version.code,
+            "class_from": version.starts_on.isoformat(),
+            "pause_days": version.pause_days,
+            "due": compute_response_deadline(version, at).isoformat(),
+            "clock_start": at.isoformat(),
+            "holder": str(quarter.committee.uuid),
+            "level": 0,
+            "voices": [voice.thread.number],
+        }
+        return EntryData("opened", SYSTEM.ref, "", at, payload)
+
+    @staticmethod
+    def _build_matter(voice: Voice, lines: list[EntryData], quarter: VoiceSource) -> Matter:
+        state = rules.compute_matter_state_from_entries(lines)
+        if state is None:
+            raise RuntimeError(lines)
+        fact, thread = lines[-1].payload, voice.thread
+        thread.kind, thread.title, thread.state, thread.public = "matter", state.title, str(state.phase), True
+        thread.holder, thread.holder_ref, thread.due = quarter.committee.name, str(quarter.committee.uuid), state.due
+        return Matter(
+            thread=thread,
+            description=fact["description"],
+            place=voice.place,
+            place_path=voice.place_path,
+            opened_at=voice.recorded_at,
+            holder=quarter.committee,
+            version=1,
+            **build_matter_db_values(state),
+        )

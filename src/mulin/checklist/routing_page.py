@@ -1,0 +1,143 @@
+"""The checklist page that proposes the default routing table."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.rules.routing import choose_assignment_route
+from mulin.checklist.pages import (
+    PreviewedForm,
+    PreviewTable,
+    build_checklist_page_context,
+    redirect_to_communities_step,
+    show_form_preview_if_unseen,
+)
+from mulin.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
+from mulin.checklist.routing import COMMITTEE, FIRM, Routes, RoutingTable
+from mulin.checklist.steps import format_place_names, list_places_missing_unit
+from mulin.core.groups.models import Group
+from mulin.core.places.models import Kind, Place
+from mulin.core.records.days import to_local_date
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+
+
+class RoutingForm(PreviewedForm):
+    """A form for choosing each estate's property firm and each category's handler."""
+
+    def __init__(self, *args: Any, table: RoutingTable, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._places: dict[str, tuple[Place, dict[str, Group]]] = {}
+        for home in table.homes:
+            for place in table.list_served_places(home):
+                if firms := {str(firm.uuid): firm for firm in table.list_firms(place)}:
+                    name, firm = f"firm_{place.uuid.hex}", table.find_firm(place)
+                    self._places[name] = place, firms
+                    self.fields[name] = forms.ChoiceField(
+                        label=_format_place_label(place, home, table),
+                        choices=[(COMMITTEE, _("没有物业")), *((key, one.title) for key, one in firms.items())],
+                        initial=str(firm.uuid) if firm else COMMITTEE,
+                    )
+        handlers = [(FIRM, _("小区的物业")), (COMMITTEE, _("居（村）委会"))]
+        handlers += [(key, unit.title) for key, unit in table.street_units.items()]
+        self._categories = {f"category_{code}": code for code in categories.get_current_category_names()}
+        for name, code in self._categories.items():
+            label, initial = categories.get_category_name(code), table.find_handler(code)
+            self.fields[name] = forms.ChoiceField(label=label, choices=handlers, initial=initial)
+
+    def list_firm_fields(self) -> list[forms.BoundField]:
+        """Return the form fields that choose each estate's property firm."""
+        return [self[name] for name in self._places]
+
+    def list_category_fields(self) -> list[forms.BoundField]:
+        """Return the form fields that choose each category's handler."""
+        return [self[name] for name in self._categories]
+
+    def get_firms(self) -> dict[Place, Group | None]:
+        """Return the chosen firm of each place."""
+        return {place: firms.get(self.cleaned_data[name]) for name, (place, firms) in self._places.items()}
+
+    def get_handlers(self) -> dict[str, str]:
+        """Return the chosen handler of each category."""
+        return {code: self.cleaned_data[name] for name, code in self._categories.items()}
+
+
+def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
+    if place != home:
+        return f"{home.title} · {place.title}"
+    return _("%(name)s · 小区以外") % {"name": home.title} if table.list_estates(home) else home.title
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def edit_default_report_routing(request: Request) -> HttpResponse:
+    """Propose which organisation handles each report category, preview the effect per place, and save."""
+    by, now = request.viewer, timezone.now()
+    street, table = get_managed_street_or_404(by), RoutingTable(to_local_date(now))
+    if not table.homes:
+        return redirect_to_communities_step(request)
+    if list_places_missing_unit(street, table.homes):
+        messages.warning(request, _("分工要用到办事处和每个社区的居（村）委会，请先登记它们。"))
+        return redirect("checklist:units")
+    subject = build_checklist_page_context("checklist/routing_facts.html")
+
+    def preview_or_save_routing_rules(form: RoutingForm) -> HttpResponse | None:
+        firms, handlers = form.get_firms(), form.get_handlers()
+        planned = table.plan_routes(firms, handlers)
+        shown = show_form_preview_if_unseen(
+            request, subject, action, form, _build_report_routing_preview(table, planned, firms)
+        )
+        if shown is None:
+            table.save_routes(planned, by=by, now=now)
+            messages.success(request, _("已保存。"))
+        return shown
+
+    action = Action(
+        _("派单分工"),
+        preview_or_save_routing_rules,
+        partial(RoutingForm, table=table),
+        fields="checklist/routing_fields.html",
+        note=_("从今天起按它推荐承办单位，受理时还可以另选。已经派单的事项不变。"),
+        button=_("预览"),
+        success="",
+    )
+    return serve_action(request, subject, action)
+
+
+def _build_report_routing_preview(
+    table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]
+) -> PreviewTable:
+    """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
+    rows, without = [], []
+    for home in table.homes:
+        for place in (home, *table.list_estates(home)):
+            taken: dict[Group, list[str]] = defaultdict(list)
+            for (where, category), unit in sorted(planned.items(), key=lambda route: not route[0][1]):
+                if where == place:
+                    taken[unit].append(categories.get_category_name(category) if category else _("其余的事"))
+            label = home.title if place == home else f"{home.title} · {place.title}"
+            rows += [[label, unit.title, _("、").join(names)] for unit, names in taken.items()]
+            if (
+                place.kind == Kind.COMPOUND
+                and not firms.get(place)
+                and not choose_assignment_route(table.own, place.path, "")
+            ):
+                without.append(place)
+    notes = []
+    if without:
+        notes.append(
+            _("这些小区没有物业，本该物业办的事归居（村）委会：%(names)s。") % {"names": format_place_names(without)}
+        )
+    if table.own:
+        said = _("分工表里另有 %(n)s 条是单独定的，都留着；同一件事有几条的，按离得最近的地方那一条。")
+        notes.append(said % {"n": len(table.own)})
+    return PreviewTable(_("会这样分工"), [_("适用范围"), _("承办单位"), _("类别")], rows, notes)

@@ -1,0 +1,171 @@
+"""Parsing of typed or pasted lines of communities, staff and units into import rows."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from django.utils.translation import gettext as _
+
+from mulin.checklist.steps import list_places_missing_unit
+from mulin.core.groups.models import GroupKind
+from mulin.core.groups.queries import list_responsible_units
+from mulin.core.imports.place_index import PlaceIndex
+from mulin.core.imports.street.logins import UNIT, get_role_labels, is_role_name
+from mulin.core.parsing import normalize_input
+from mulin.core.places.codes import suggest_place_code
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.refusals import Refusal
+
+Cells = dict[str, str]  # by the codes of the list's fields
+
+_NUMBERING = re.compile(r"^\s*(?:\(\d{1,3}\)|\d{1,3}\s*[.、)\t ])\s*(?=\D)")
+_PHONE = re.compile(r"(?:(?:值班|联系)?电话:?\s*)?(\+?\(?\d[\d ()-]{3,}\d(?:\s*(?:转|分机)\s*\d+)?)")
+_BETWEEN = re.compile(r"[\s,、;:]+")
+_CODE = re.compile(r"[A-Za-z]{2,8}")
+_USERNAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
+_ENDINGS = {"社区": Kind.COMMUNITY, "村": Kind.VILLAGE}
+_COMMITTEE = re.compile(r"(?:社区)?居(?:民委员|委)会$|村{1,2}(?:民委员|委)会$")
+_UNIT_KINDS = (
+    (re.compile("物业|物管|property", re.IGNORECASE), GroupKind.PROPERTY),
+    (re.compile("(?:居|村)(?:民委员|委)会$"), GroupKind.COMMITTEE),
+    (re.compile("办事处$|街道办$"), GroupKind.OFFICE),
+    (re.compile("(?:科|办|办公室|股|执法队|中队)$"), GroupKind.BUREAU),
+)
+
+
+def split_words_and_phone(line: str) -> tuple[list[str], str]:
+    """Split a typed line into its words and its phone number.
+
+    >>> split_words_and_phone("2、桂花社区，电话：0571-8800 1234")
+    (['桂花社区'], '0571-8800 1234')
+    """
+    text = _NUMBERING.sub("", normalize_input(line))
+    phones = [found for found in _PHONE.finditer(text) if not text[: found.start()][-1:].encode().isalpha()]
+    if len(phones) > 1:
+        raise Refusal(_("一行只写一个电话。"))
+    if phones:
+        text = f"{text[: phones[0].start()]} {text[phones[0].end() :]}"
+    words = [word for word in _BETWEEN.split(text) if word.strip("()")]
+    return words, phones[0][1] if phones else ""
+
+
+class SetupLineParser:
+    """A parser of the lines typed into one setup form, aware of the registered places and units."""
+
+    def __init__(self, street: Place) -> None:
+        self._street, self._atlas = street, PlaceIndex(doors=False)
+        self._homes = [place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES]
+        self._codes = {place.name_key: place.code for place in self._homes}
+        self._units = {unit.name_key for unit in list_responsible_units()}
+
+    def parse_community_line(self, line: str) -> Iterator[Cells]:
+        """Parse a line with one community's name, optional code and phone number, or with several names."""
+        words, phone = split_words_and_phone(line)
+        codes = [word.upper() for word in words if _CODE.fullmatch(word)]
+        names = [word for word in words if not _CODE.fullmatch(word)]
+        kind = None
+        if len(names) == 2 and names[1] in _ENDINGS:
+            names, kind = [names[0].removesuffix(names[1]) + names[1]], _ENDINGS[names[1]]
+        if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
+            raise Refusal(_("一行写一个社区或村：名称，后面可以跟代号和电话。"))
+        for written in names:
+            name = _COMMITTEE.sub(lambda found: "村" if "村" in found[0] else "社区", written)
+            yield {
+                "name": name,
+                "kind": str((kind or _infer_place_kind(name, sure=name != written)).label),
+                "code": self._choose_community_code(name, codes[0] if codes else ""),
+                "phone": phone,
+            }
+
+    def _choose_community_code(self, name: str, typed: str) -> str:
+        key = build_name_key(name)
+        known = self._codes.get(key)
+        if known and typed and typed != known:
+            raise Refusal(_("%(name)s已经有了，代号是 %(code)s，不能改。") % {"name": name, "code": known})
+        if not known and typed in self._codes.values():
+            raise Refusal(_("代号 %(code)s 已经有别的社区在用。") % {"code": typed})
+        self._codes[key] = known or typed or suggest_place_code(name, {self._street.code, *self._codes.values()})
+        return self._codes[key]
+
+    def parse_staff_line(self, line: str) -> Iterator[Cells]:
+        """Parse a name followed by roles, community or unit, and username in any order; drop any phone number."""
+        name, *words = split_words_and_phone(line)[0] or [""]
+        if len(name) == 1 and words and len(words[0]) == 1:  # a name of two characters, widened
+            name += words.pop(0)
+        cells, roles = {"name": name}, []
+        for word in words:
+            code = "role" if is_role_name(word) else self._classify_staff_word(word)
+            if code == "role":
+                roles.append(word)
+            elif cells.setdefault(code, word) != word:
+                raise Refusal(_("一行写一位。管两个社区的写两行，登录名写一样的。"))
+        if not roles and "group" not in cells:
+            raise Refusal(_("请在姓名后面写上角色，比如社工、书记、街道办。"))
+        if len(self._homes) == 1 and roles and not {"街道办", "管理员"} & set(roles) and "group" not in cells:
+            cells.setdefault("community", self._homes[0].name)
+        yield cells | {"role": "、".join(roles) or get_role_labels()[UNIT]}
+
+    def _classify_staff_word(self, word: str) -> str:
+        if self._atlas.find_place_by_name(word, (Kind.STREET, *COMMUNITIES)) or word in {"街道", "全街道"}:
+            return "community"
+        if build_name_key(word) in self._units:
+            return "group"
+        if _USERNAME.fullmatch(word):
+            return "username"
+        raise Refusal(_("看不懂“%(word)s”：不是角色，也不是登记过的社区或单位。") % {"word": word[:20]})
+
+    def parse_unit_line(self, line: str) -> Iterator[Cells]:
+        """Parse a line with a unit's name and, optionally, its kind, the places served and its phone number."""
+        words, phone = split_words_and_phone(line)
+        if not words:
+            raise Refusal(_("请写名字。"))
+        labels = {str(kind.label) for kind in GroupKind}
+        kind = next((kind for pattern, kind in _UNIT_KINDS if pattern.search(words[0])), GroupKind.UNIT)
+        own = self._atlas.find_place_by_name(words[0], COMMUNITIES) if kind == GroupKind.COMMITTEE else None
+        cells = {"name": words[0], "kind": str(kind.label), "phone": phone}
+        places = [own] if own else []
+        for word in words[1:]:
+            if word in labels:
+                cells["kind"] = word
+            elif place := self._atlas.find_place_by_name(word):
+                places.append(place)
+            else:
+                said = _("看不懂“%(word)s”：不是登记过的社区或小区。一行写一家单位，名称中间不要有空格。")
+                raise Refusal(said % {"word": word[:20]})
+        if kind == GroupKind.COMMITTEE and not places:
+            raise Refusal(_("请写在哪个社区。"))
+        yield cells | {"community": self._find_common_place(places).path}
+
+    def _find_common_place(self, places: list[Place]) -> Place:
+        """Return the lowest place containing all the given places; a unit serves only its place and those below."""
+        above = (one for one in self._atlas.by_path.values() if all(row.path.startswith(one.path) for row in places))
+        return max(above, key=lambda one: len(one.path)) if places else self._street
+
+    def list_missing_units(self, typed: list[Cells]) -> Iterator[Cells]:
+        """Yield rows for the sub-district office and the committees that are neither registered nor typed."""
+        there = {(cells["kind"], cells["community"]) for cells in typed}
+        for place in list_places_missing_unit(self._street, self._homes):
+            if place.kind == Kind.STREET:
+                kind, name = GroupKind.OFFICE, f"{place.name.removesuffix('办事处')}办事处"
+            elif place.kind == Kind.VILLAGE:
+                kind, name = GroupKind.COMMITTEE, f"{place.name.removesuffix('村')}村委会"
+            else:
+                kind, name = GroupKind.COMMITTEE, f"{place.name}居委会"
+            if (str(kind.label), place.path) not in there:
+                yield {"name": name, "kind": str(kind.label), "community": place.path, "phone": place.phone}
+
+    def format_preview_cell(self, code: str, text: str) -> str:
+        """Format a cell for the preview, replacing a place's path with its name."""
+        place = self._atlas.find_place_by_name(text) if code == "community" and text else None
+        return place.title if place else text
+
+
+def _infer_place_kind(name: str, *, sure: bool) -> Kind:
+    """Tell community from village by a name's ending; refuse 新村, which is usually a housing estate."""
+    kind = next((kind for ending, kind in _ENDINGS.items() if name.endswith(ending) and name != ending), None)
+    if kind is None or (name.endswith("新村") and not sure):
+        raise Refusal(_("“%(name)s”是社区还是村？请在名称后面空一格，写上“社区”或“村”。") % {"name": name[:20]})
+    return kind

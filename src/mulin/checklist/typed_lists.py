@@ -1,0 +1,223 @@
+"""Pages for typing communities, staff and units instead of uploading a spreadsheet.
+
+The lines are validated and stored as an import, so they follow the same rules, create no duplicates and
+can be undone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from django import forms
+from django.contrib import messages
+from django.db import transaction
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.checklist.pages import (
+    PreviewedForm,
+    PreviewTable,
+    build_checklist_page_context,
+    redirect_to_communities_step,
+    show_form_preview_if_unseen,
+)
+from mulin.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
+from mulin.checklist.typed_lines import Cells, SetupLineParser
+from mulin.core.imports import history
+from mulin.core.imports.lists import import_list
+from mulin.core.imports.plan import ImportPlan
+from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.places.queries import list_communities
+from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Link, serve_action
+
+MAX_TEXT_LENGTH = 20_000
+MAX_LINES = 300
+
+
+@dataclass(frozen=True)
+class TypedListPage:
+    """A setup page on which a list is typed line by line: its import type, line parser and texts."""
+
+    kind: ImportType
+    title: str
+    hint: str
+    example: tuple[str, ...]
+    note: str
+    columns: tuple[str, ...]
+    read: Callable[[str], Iterable[Cells]]
+    registered: Link
+    onward: str = "checklist:steps"
+    complete: Callable[[list[Cells]], Iterable[Cells]] | None = None  # rows that need no typing
+
+
+class LinesForm(PreviewedForm):
+    """A form with one text area for the lines of a typed list."""
+
+    def __init__(self, *args: Any, typed: TypedListPage, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["lines"] = forms.CharField(
+            label=typed.title,
+            help_text=typed.hint,
+            required=typed.complete is None,
+            max_length=MAX_TEXT_LENGTH,
+            strip=False,
+            widget=forms.Textarea(attrs={"rows": 8}),
+        )
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def add_communities(request: Request) -> HttpResponse:
+    """Add communities and villages."""
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    typed = TypedListPage(
+        IMPORT_TYPES["places"],
+        _("社区和村"),
+        _("一行一个，也可以从别处粘贴过来。值班电话可以跟在后面。"),
+        ("桂花社区 0571-88001234", "柳园社区 LYS", "荷塘村"),
+        _("代号写在每个编号的最前面，以后不能改。想用别的字母，写在名称后面。"),
+        ("name", "kind", "code", "phone"),
+        reader.parse_community_line,
+        Link(_("楼栋房屋"), reverse("places:list")),
+    )
+    return _serve_typed_list_setup_page(request, typed, reader)
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def add_staff(request: Request) -> HttpResponse:
+    """Create staff accounts from typed lines, then redirect to printing their initial passwords."""
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    if not list_communities().exists():
+        return redirect_to_communities_step(request)
+    typed = TypedListPage(
+        IMPORT_TYPES["logins"],
+        _("工作人员"),
+        _("一行一位：姓名、角色、社区。角色写社工、书记、街道办或回访员。登录名不写就用姓名。"),
+        ("王芳 书记 桂花社区", "李明 社工 荷塘村 liming", "周强 街道办"),
+        _("保存以后打印初始密码，当面交给本人。登记了承办单位，单位的人也可以写在这里：姓名、单位。"),
+        ("name", "role", "community", "group", "username"),
+        reader.parse_staff_line,
+        Link(_("账号与权限"), reverse("access:logins")),
+        onward="access:slips",
+    )
+    return _serve_typed_list_setup_page(request, typed, reader)
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def add_units(request: Request) -> HttpResponse:
+    """Add units from typed lines, along with any missing sub-district office and committees."""
+    reader = SetupLineParser(get_managed_street_or_404(request.viewer))
+    if not list_communities().exists():
+        return redirect_to_communities_step(request)
+    typed = TypedListPage(
+        IMPORT_TYPES["units"],
+        _("承办单位"),
+        _("一行一家：名称、电话。只管一个社区或小区的，再写上是哪一个。办事处和居（村）委会不用写，会一起登记。"),
+        ("安和物业 0571-88005678 桂花园", "城市管理科 0571-88002000", "自来水公司"),
+        _("名称和电话是公开的。哪家物业管哪个小区，下一步还可以改。"),
+        ("name", "kind", "community", "phone"),
+        reader.parse_unit_line,
+        Link(_("单位与组织"), reverse("groups")),
+        complete=reader.list_missing_units,
+    )
+    return _serve_typed_list_setup_page(request, typed, reader)
+
+
+def _serve_typed_list_setup_page(request: Request, typed: TypedListPage, reader: SetupLineParser) -> HttpResponse:
+    subject = build_checklist_page_context(
+        "checklist/typed_facts.html", typed=typed, upload=reverse(f"imports:{typed.kind.code}")
+    )
+
+    def preview_or_save_lines(form: LinesForm) -> HttpResponse | str:
+        lines = form.cleaned_data["lines"].splitlines()
+        rows, wrong = _parse_typed_lines(typed, lines)
+        sheet, mapped = _build_table_from_typed_rows(typed, rows)
+        plan = typed.kind.make(by=request.viewer, now=timezone.now()).check(sheet, mapped)
+        wrong += [(one.line, one.what) for one in plan.problems]
+        if wrong:
+            *first, last = (_describe_line_error(lines, number, why) for number, why in sorted(wrong))
+            for sentence in first:
+                form.add_error(None, sentence)
+            raise Refusal(last)
+        if not plan.new + plan.changed:
+            raise Refusal(_("没有新的内容：这些都已经登记过了。"))
+        shown = show_form_preview_if_unseen(
+            request, subject, action, form, _build_typed_rows_preview(typed, reader, rows, plan)
+        )
+        if shown is None:
+            _import_typed_rows(request, typed, sheet, mapped)
+        return shown or reverse(typed.onward)
+
+    action = Action(
+        typed.title,
+        preview_or_save_lines,
+        partial(LinesForm, typed=typed),
+        note=typed.note,
+        button=_("检查"),
+        success="",
+    )
+    return serve_action(request, subject, action)
+
+
+def _parse_typed_lines(typed: TypedListPage, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
+    """Parse typed lines into rows and errors, each with its line number; generated rows have number 0."""
+    rows, wrong = list[tuple[int, Cells]](), []
+    for number, line in enumerate(lines, 1):
+        try:
+            rows += [(number, cells) for cells in typed.read(line)] if line.strip() else []
+        except Refusal as refusal:
+            wrong.append((number, str(refusal)))
+        if len(rows) + len(wrong) > MAX_LINES:
+            raise Refusal(_("一次最多写 %(most)s 行，请分几次保存。") % {"most": MAX_LINES})
+    if typed.complete:
+        rows += [(0, cells) for cells in typed.complete([cells for _number, cells in rows])]
+    return rows, wrong
+
+
+def _describe_line_error(lines: list[str], number: int, why: str) -> str:
+    if not number:
+        return why
+    return _("第 %(n)s 行“%(text)s”：%(why)s") % {"n": number, "text": lines[number - 1].strip()[:20], "why": why}
+
+
+def _build_table_from_typed_rows(typed: TypedListPage, rows: list[tuple[int, Cells]]) -> tuple[Sheet, dict[str, int]]:
+    lines = (
+        SheetRow(number, tuple(SheetCell(cells.get(code, "")) for code in typed.columns)) for number, cells in rows
+    )
+    return Sheet(typed.columns, tuple(lines), answers={}), {code: n for n, code in enumerate(typed.columns)}
+
+
+def _build_typed_rows_preview(
+    typed: TypedListPage, reader: SetupLineParser, rows: list[tuple[int, Cells]], plan: ImportPlan
+) -> PreviewTable:
+    labels = {field.code: str(field.label) for field in typed.kind.fields}
+    filled = [code for code in typed.columns if any(cells.get(code) for _number, cells in rows)]
+    counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
+    return PreviewTable(
+        _("读成了这样：新 %(new)s，改 %(changed)s，没变 %(same)s") % counts,
+        [labels[code] for code in filled],
+        [[reader.format_preview_cell(code, cells.get(code, "")) for code in filled] for _number, cells in rows],
+        plan.notes,
+    )
+
+
+def _import_typed_rows(request: Request, typed: TypedListPage, sheet: Sheet, mapped: dict[str, int]) -> None:
+    by, now = request.viewer, timezone.now()
+    with transaction.atomic():
+        name = _("开通清单：%(title)s") % {"title": typed.title}
+        source = history.create_import_record(
+            kind=typed.kind.code, name=name, data=repr(sheet.lines).encode(), by=by, now=now
+        )
+        plan = import_list(typed.kind, sheet, mapped, by=by, now=now, source=source)
+        if plan.problems:  # somebody registered one of them in this very moment
+            raise Refusal(plan.problems[0].what)
+        history.mark_import_done(source)
+    counts = {"new": plan.new, "changed": plan.changed, "same": plan.same}
+    messages.success(request, _("存好了：新 %(new)s，改 %(changed)s，没变 %(same)s。") % counts)

@@ -1,0 +1,122 @@
+"""The setup checklist page and its one-button steps."""
+
+from __future__ import annotations
+
+from typing import cast
+
+from django.db import transaction
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+
+from mulin.checklist.pages import build_checklist_page_context
+from mulin.checklist.progress import (
+    SETUP_PERMISSION,
+    end_installation_setup,
+    get_managed_street_or_404,
+    is_setup_in_progress,
+)
+from mulin.checklist.steps import find_last_backup_time, list_setup_steps
+from mulin.core import jobs
+from mulin.core.access.actions import grant_role
+from mulin.core.access.forms import IdempotentForm
+from mulin.core.access.models import Login
+from mulin.core.jobs.models import Job, State
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, serve_action
+from mulin.operations.backup import status
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.schedule import BACKUP
+
+OFFICE_ROLE_PAGES = ("imports:people", "voice:intake")
+
+
+@declare_page_access(verb=SETUP_PERMISSION)
+def show_setup_checklist(request: Request) -> HttpResponse:
+    """Show every setup step with its progress."""
+    street = get_managed_street_or_404(request.viewer)
+    steps = list_setup_steps(street, request.viewer, timezone.now())
+    context = {
+        "street": street,
+        "steps": steps,
+        "done": sum(step.done for step in steps),
+        "next_step": next((step for step in steps if not step.done), None),
+        "lands_here": is_setup_in_progress(),
+    }
+    return render(request, "checklist/steps.html", context)
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def grant_own_office_role(request: Request) -> HttpResponse:
+    """Let the administrator take the office role, then redirect to the step that needs it."""
+    by, then = request.viewer, request.GET.get("then", "")
+    street, onward = get_managed_street_or_404(by), reverse(then if then in OFFICE_ROLE_PAGES else "checklist:steps")
+    if by.can("office.see", street.path):
+        return redirect(onward)
+
+    def grant_office_role(form: IdempotentForm) -> str:
+        login = cast("Login", request.user)
+        grant_role(login, role="office", place=street, by=by, now=timezone.now(), key=form.cleaned_data["key"])
+        return onward
+
+    action = Action(
+        _("兼任街道办"),
+        grant_office_role,
+        IdempotentForm,
+        intro="checklist/office.html",
+        note=_("立即生效，并记入公开台账。开通完了，可以在“账号与权限”里收回。"),
+        button=_("由我兼任，继续"),
+        success=_("角色已授予，立即生效。"),
+    )
+    return serve_action(request, build_checklist_page_context(), action)
+
+
+@declare_page_access(verb="system.run", post=True)
+def start_manual_backup(request: Request) -> HttpResponse:
+    """Queue a backup job and redirect to its progress page."""
+    by = request.viewer
+    if not by.can("system.run", get_managed_street_or_404(by).path):
+        raise Http404
+
+    def queue_backup_job(form: IdempotentForm) -> str:
+        key = f"{BACKUP}:{form.cleaned_data['key']}"
+        with transaction.atomic():
+            unfinished = Job.objects.filter(kind=BACKUP, asked_by=by.ref).exclude(state__in=[State.DONE, State.FAILED])
+            job = unfinished.first() or jobs.enqueue_job(BACKUP, by=by, now=timezone.now(), key=key)
+        return reverse("jobs:progress", args=[job.uuid])
+
+    try:
+        plan, unreadable = status.read_backup_settings(), ""
+    except Unusable as why:
+        plan, unreadable = None, str(why)
+    action = Action(
+        _("现在备份"),
+        queue_backup_job,
+        IdempotentForm,
+        intro="checklist/backup.html",
+        note=_("备份在后台做，大家可以照常用。"),
+        success="",
+    )
+    return serve_action(
+        request, build_checklist_page_context(plan=plan, unreadable=unreadable, last=find_last_backup_time()), action
+    )
+
+
+@declare_page_access(verb=SETUP_PERMISSION, post=True)
+def dismiss_setup_checklist(request: Request) -> HttpResponse:
+    """Stop using the checklist as the landing page, although steps are left."""
+    get_managed_street_or_404(request.viewer)
+
+    def finish_setup(_form: object) -> str:
+        end_installation_setup(timezone.now())
+        return reverse("desk")
+
+    action = Action(
+        _("登录后不再显示"),
+        finish_setup,
+        note=_("以后登录直接到“待办”。清单还在菜单的“设置”里，照样自己打勾。"),
+        button=_("保存"),
+    )
+    return serve_action(request, build_checklist_page_context(), action)

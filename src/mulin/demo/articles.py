@@ -1,0 +1,162 @@
+"""A year of demo newspaper articles: written by workers, reviewed by secretaries and corrected publicly."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from mulin.apps.press.actions import article_review, articles, photos
+from mulin.apps.press.actions.articles import ArticleContent
+from mulin.apps.press.actions.photos import PhotoDetails
+from mulin.apps.press.models import Article, Photo
+from mulin.apps.press.queries import article_display
+from mulin.apps.press.rules import article_markup
+from mulin.core.gate import Viewer
+from mulin.core.people.actions.consents import withdraw_consent
+from mulin.core.people.models import Person, Purpose
+from mulin.core.records.days import start_of_day
+from mulin.demo import stories
+from mulin.demo.context import DemoContext, get_story_reference_number
+from mulin.demo.pictures import get_demo_photo
+from mulin.demo.schedule import get_demo_date
+
+FOLDER = Path(__file__).with_suffix("")
+WEEKDAYS = "一二三四五六日"
+PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
+WRITTEN, REVIEWED_AT, LATER = timedelta(hours=16, minutes=40), timedelta(hours=8, minutes=35), timedelta(hours=30)
+NEXT_WEEK = timedelta(days=7)
+
+
+def load_articles() -> list[dict[str, Any]]:
+    """Load the demo articles from their TOML files, in date order."""
+    rows = [row for file in sorted(FOLDER.glob("*.toml")) for row in stories.read_toml_file(file)["article"]]
+    return sorted(rows, key=lambda row: row["day"])
+
+
+def compute_next_weekday(weekday: str, after: date) -> date:
+    """Return the first date with the given weekday (such as 周四) at least two days after `after`."""
+    wanted = WEEKDAYS.index(weekday[-1])
+    return after + timedelta(days=2 + (wanted - after.weekday() - 2) % 7)
+
+
+def fill_article_placeholders(text: str, published: date) -> str:
+    """Fill dates and reference numbers into an article, dropping lines about stories that were not seeded."""
+
+    def resolve_placeholder(found: re.Match[str]) -> str:
+        said = found[1]
+        if said.startswith("#"):
+            return get_story_reference_number(said[1:])
+        if said.startswith("周"):
+            day = compute_next_weekday(said, published)
+            return f"{day.month}月{day.day}日星期{said[-1]}"
+        last = published - timedelta(days=1)
+        return f"{last - timedelta(days=int(said) - 1)} 到 {last}"
+
+    lines = (PLACEHOLDER.sub(resolve_placeholder, line) for line in text.strip().splitlines())
+    return "\n".join(line for line in lines if not line.endswith("】"))
+
+
+class ArticleSeeder:
+    """The seeder of one demo article, from draft to publication."""
+
+    def __init__(self, stage: DemoContext, raw: dict[str, Any], turn: int) -> None:
+        self.stage, self.raw = stage, raw
+        self.day = get_demo_date(stage.today, raw["day"])
+        code = raw["community"]
+        if code:
+            self.place, self.writer = stage.ground.communities[code], stage.cast.get_worker(code, turn)
+            self.reader = stage.cast.viewers[f"{code.lower()}-secretary"]
+        else:
+            self.place, self.writer, self.reader = (
+                stage.ground.street,
+                stage.cast.get_office_member(1),
+                stage.cast.get_office_member(0),
+            )
+
+    def build_content(self, **changed: str) -> ArticleContent:
+        """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
+        raw = {**self.raw, **changed}
+        until = raw.get("until")
+        last = (
+            compute_next_weekday(until, self.day)
+            if isinstance(until, str)
+            else get_demo_date(self.stage.today, until)
+            if until
+            else None
+        )
+        known = article_display.build_markup_vocabulary(self.place.path)
+        names = {name: raw.get(name, "") for name in ("title", "title_en", "deck", "section")}
+        return ArticleContent(
+            blocks=article_markup.parse_article_markup(fill_article_placeholders(raw["text"], self.day), known),
+            kind=raw.get("kind", "story"),
+            byline=raw.get("byline", self.writer.name if raw.get("kind") != "notice" else ""),
+            until=last,
+            **names,
+        )
+
+    @property
+    def person(self) -> Person | None:
+        """The resident who is recognisable in the article's last photo and consented to it, if any."""
+        story = next((one for one in stories.load_all_demo_stories() if one.key == self.raw.get("shown")), None)
+        return self.stage.get_speaker(story.first) if story else None
+
+    def _add_photos(self, article: Article, now: datetime) -> None:
+        captions, person = self.raw.get("photos", []), self.person
+        for caption in captions:
+            taken = PhotoDetails(caption, self.writer.name)
+            if person and caption == captions[-1]:
+                taken = replace(taken, people=Photo.People.AGREED, shown=[person])
+            photos.add_article_photo(
+                uuid=article.uuid, data=get_demo_photo(caption), taken=taken, by=self.writer, now=now
+            )
+
+    def seed_article(self) -> Iterator[datetime]:
+        """Write the article in the afternoon, review it the next morning, then apply any later changes."""
+        now, step = start_of_day(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
+        yield now
+        right, wrong = self.raw.get("before", ("", ""))
+        first = self.build_content(text=self.raw["text"].replace(right, wrong)) if right else self.build_content()
+        article = articles.create_article(said=first, place=self.place, by=self.writer, now=now)
+        self._add_photos(article, now)
+        article_review.submit_article_for_review(uuid=article.uuid, by=self.writer, now=now)
+        self.stage.done += 2
+        if step == "review":
+            return
+        now = start_of_day(self.day) + REVIEWED_AT
+        yield now
+        self.stage.done += 1
+        if step == "draft":
+            article_review.return_article_to_writer(uuid=article.uuid, note=self.raw["note"], by=self.reader, now=now)
+            return
+        article_review.approve_article(uuid=article.uuid, by=self.reader, now=now, on=now + NEXT_WEEK if step else None)
+        yield from self._seed_changes_after_publication(article, self.reader, now + LATER)
+
+    def _seed_changes_after_publication(self, article: Article, by: Viewer, now: datetime) -> Iterator[datetime]:
+        """Correct or withdraw the article, or withdraw a photo consent, if the TOML row says so."""
+        raw = self.raw
+        if "correction" in raw:
+            yield now
+            articles.correct_article(
+                uuid=article.uuid, said=self.build_content(), correction=raw["correction"], based_on=1, by=by, now=now
+            )
+            article_review.confirm_published_article(
+                uuid=article.uuid, by=self.stage.cast.get_office_member(2), now=now
+            )
+        if "withdraw" in raw:
+            yield now
+            article_review.withdraw_article(uuid=article.uuid, why=raw["withdraw"], by=by, now=now)
+        if "regret" in raw and self.person:
+            now += timedelta(days=raw["regret"])
+            yield now
+            withdraw_consent(person=self.person, purpose=Purpose.PHOTO, by=self.writer, now=now)
+
+
+def seed_articles(stage: DemoContext, communities: set[str]) -> Iterator[Iterator[datetime]]:
+    """Yield one timeline for each article of the given communities and of the sub-district."""
+    for turn, raw in enumerate(load_articles()):
+        if not raw["community"] or raw["community"] in communities:
+            yield ArticleSeeder(stage, raw, turn).seed_article()

@@ -1,0 +1,236 @@
+"""Demo lending data: four reading rooms, things and rooms to borrow, a year of loans, a book box and thirty skills."""
+
+from __future__ import annotations
+
+import random
+import tomllib
+from collections.abc import Iterator
+from datetime import date, datetime, time, timedelta
+from pathlib import Path
+from typing import Any
+
+from mulin.apps.nearby.actions import facilities
+from mulin.apps.sharing.actions import boxes, cataloguing, reservations, stations, waiting_list
+from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
+from mulin.apps.sharing.actions.reservations import RequestedPeriod
+from mulin.apps.sharing.models import Copy, Item, ItemKind, Loan, Station
+from mulin.apps.sharing.personal_data import RETENTION_DAYS
+from mulin.apps.sharing.rules.lending_terms import select_lending_terms
+from mulin.apps.timebank.actions import skills
+from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.groups.models import Group
+from mulin.core.people.models import Person
+from mulin.core.places.models import Facility
+from mulin.core.places.open_days import OpenDays
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import end_of_day, start_of_day, to_local_date
+from mulin.demo.context import DemoContext
+from mulin.demo.names import MEN, NameGenerator
+from mulin.demo.schedule import get_demo_date
+
+DATA = Path(__file__).with_suffix(".toml")
+KEEPERS, KEEPER_PIN = "ZW:readers", "583920"
+OPENED, NEW, PAST, OUT = 6, 24, 490, 30
+DAY = timedelta(days=1)
+
+
+def _build_open_loan(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
+    """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
+    loan = waiting_list.build_loan_request(copy.item, person, copy.station, at)
+    loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
+    return loan
+
+
+class LendingSeeder:
+    """The seeder of the demo's lending stations, stock and loans."""
+
+    def __init__(self, stage: DemoContext) -> None:
+        self.stage, self.chance = stage, random.Random("borrowing")  # noqa: S311
+        self.data: dict[str, Any] = tomllib.loads(DATA.read_text(encoding="utf-8"))
+        self.stations: dict[str, Station] = {}
+        self.adults: dict[str, list[Person]] = {}
+        for person in stage.people.values():
+            if person.birth_year and 25 < stage.today.year - person.birth_year < 85:
+                self.adults.setdefault(person.place_path.split("/")[1], []).append(person)
+
+    def pick_adult(self, code: str) -> Person:
+        """Pick a random adult of a community, or of another community if that one has none."""
+        return self.chance.choice(self.adults.get(code) or self.adults[min(self.adults)])
+
+    def get_station_worker(self, station: Station) -> Viewer:
+        """Return a worker of the station's community."""
+        return self.stage.cast.get_worker(station.place_path.split("/")[1], 0)
+
+    def open_stations(self, now: datetime) -> None:
+        """Open the lending stations, adding the villages' reading rooms to the map first."""
+        for code, name, hours, _share in self.data["stations"]:
+            by, place = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code]
+            if hours:
+                beside = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
+                said = facilities.FacilityDetails(
+                    "library",
+                    name,
+                    place.path,
+                    beside.lat_e7 and beside.lat_e7 + 900,
+                    beside.lon_e7,
+                    "去看过",
+                    hours=hours,
+                )
+                facilities.add_facility(said=said, by=by, now=now)
+            group = self._create_keeper_team(now) if code == "ZW" else self.stage.cast.groups[f"{code}:committee"]
+            facility = Facility.objects.get(name=name)
+            self.stations[code] = stations.open_lending_station(facility=facility, group=group, by=by, now=now)
+
+    def _create_keeper_team(self, now: datetime) -> Group:
+        """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
+        place, men = self.stage.ground.communities["ZW"], MEN[1950].split()
+        group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
+        retired = [
+            one for one in self.adults.get("ZW", []) if one.name[1:] in men and (one.birth_year or 0) < now.year - 62
+        ]
+        person = retired[0] if retired else self.pick_adult("ZW")
+        appoint_to_office(group=group, title="组长", person=person, starts_on=to_local_date(now), by=SYSTEM, now=now)
+        issue_neighbour_card(person, by=SYSTEM, now=now, pin=KEEPER_PIN)
+        get_or_create_resident_login(person, now=now)
+        return group
+
+    def build_book_lines(self) -> list[NewCopy]:
+        """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
+        names, lines = NameGenerator(self.chance), []
+        homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
+        for number, subjects, titles in self.data["shelves"]:
+            made = [title.format(subject) for subject in subjects.split() for title in titles.split()]
+            for order, title in enumerate(made, 1):
+                author, year = (
+                    names.pick_full_name(1960, woman=order % 2 == 0),
+                    self.stage.today.year - self.chance.randint(1, 25),
+                )
+                facts = ItemDetails(
+                    title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}"
+                )
+                lines += [NewCopy(facts, self.chance.choice(homes)) for _ in range(2 if order % 10 == 0 else 1)]
+        self.chance.shuffle(lines)
+        return lines
+
+    def build_equipment_lines(self) -> Iterator[NewCopy]:
+        """Yield catalogue lines for the tools, vehicles and rooms."""
+        for code, kind, title, about, count in self.data["things"]:
+            yield from [NewCopy(ItemDetails(title, kind, about=about), self.stations[code])] * count
+        for room in Facility.objects.filter(name__in=self.data["rooms"]).order_by("pk"):
+            about = f"能坐 {room.capacity} 人。用完请扫地、关灯。" if room.capacity else "露天的，下雨不能用。"
+            station = self.stations[room.place_path.split("/")[1]]
+            yield NewCopy(ItemDetails(room.name, ItemKind.ROOM, about=about, facility=room), station)
+
+    def seed_closed_loans(self, copies: list[Copy], now: datetime) -> None:
+        """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
+        shares = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
+        kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in ItemKind}
+        rows, villages = [], ("ZW", "HT", "LJ", "CP")
+        for turn in range(PAST):
+            copy = self.chance.choice(kinds[shares[turn % len(shares)]])
+            code = copy.place_path.split("/")[1]
+            across = ("GH", "ZT", "XZ", "SL", "YX") if code in villages else villages
+            person = self.pick_adult(code if self.chance.random() < 0.5 else self.chance.choice(across))
+            out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
+            back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
+            loan = _build_open_loan(copy, person, out, to_local_date(back))
+            loan.state, loan.closed_at, loan.person = (
+                Loan.State.BACK,
+                back,
+                person if now - back < RETENTION_DAYS * DAY else None,
+            )
+            if not copy.item.is_book:
+                loan.starts_at, loan.ends_at = out, end_of_day(loan.due_on)
+                if turn % 9 == 4:
+                    loan.state, loan.why, loan.copy, loan.out_at = Loan.State.MISSED, Loan.Why.TAKEN, None, None
+                    loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
+            rows.append(loan)
+        Loan.objects.bulk_create(rows)
+
+    def seed_open_loans(self, books: list[Copy], now: datetime) -> None:
+        """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
+        holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
+        hers = Person.objects.get(uuid=holder.person) if holder else self.pick_adult("GH")
+        rows, usual, open_days = [], select_lending_terms([], ItemKind.BOOK), OpenDays()
+        for turn, copy in enumerate(books[:OUT]):
+            person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
+            at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
+            last = usual.compute_last_day(to_local_date(at))
+            rows.append(
+                _build_open_loan(copy, person, at, open_days.find_next_open_day(copy.station.facility, last) or last)
+            )
+        Loan.objects.bulk_create(rows)
+        village = next(one for one in books[OUT:] if one.station == self.stations["ZW"])
+        for copy, person, to_door in ((books[0], hers, False), (village, self.pick_adult("ZW"), True)):
+            by = self.get_station_worker(copy.station)
+            waiting_list.request_book(
+                item=copy.item, person=person, station=copy.station, to_door=to_door, by=by, now=now
+            )
+
+    def seed_reservations(self, now: datetime) -> None:
+        """Seed two approved reservations between town and village, and two competing for a tricycle."""
+        saturday = self.stage.today + (2 + (3 - self.stage.today.weekday()) % 7) * DAY
+        choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
+        for title, code, wish, group, words, agreed in (
+            (
+                "荷塘祠堂活动室",
+                "GH",
+                RequestedPeriod(saturday, saturday, time(14), time(16), 20),
+                choir,
+                "合唱排练",
+                True,
+            ),
+            (
+                "圆桌十张（带凳子）",
+                "ZW",
+                RequestedPeriod(saturday + 7 * DAY, saturday + 8 * DAY),
+                None,
+                "儿子结婚",
+                True,
+            ),
+            ("电动三轮车", "ZW", RequestedPeriod(saturday, saturday), None, "拉冬笋去集市", False),
+            ("电动三轮车", "XZ", RequestedPeriod(saturday, saturday), None, "给老人搬一张床", False),
+        ):
+            item = Item.objects.get(title=title)
+            how: dict[str, Any] = {"by": self.get_station_worker(item.station), "now": now}
+            rows = reservations.reserve_item(
+                item=item, person=self.pick_adult(code), wish=wish, group=group, words=words, **how
+            )
+            if agreed:
+                reservations.approve_reservation(loan=rows[0], **how)
+
+    def seed_current_state(self, copies: list[Copy], new: list[NewCopy], now: datetime) -> None:
+        """Seed new books, loans, reservations, a book box and skill offers as of the demo's last morning."""
+        gone = set(Person.objects.exclude(left_on=None).values_list("pk", flat=True))
+        self.adults = {code: [one for one in some if one.pk not in gone] for code, some in self.adults.items()}
+        cataloguing.add_copies_to_catalogue(lines=new, by=SYSTEM, now=now - 3 * DAY)
+        self.seed_closed_loans(copies, now)
+        self.seed_open_loans([one for one in copies if one.item.is_book], now)
+        self.seed_reservations(now)
+        city, how = self.stations["ZT"], {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
+        box = boxes.create_book_box(station=city, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **how)  # type: ignore[arg-type]
+        boxes.send_or_receive_book_box(box=box, station=city, **how)  # type: ignore[arg-type]
+        for code, service, words in self.data["skills"]:
+            person = self.pick_adult(code)
+            called = f"老{person.name[0]}"
+            skills.publish_skill(
+                person=person, called=called, service=service, words=words, agreed=True, by=SYSTEM, now=now
+            )
+        self.stage.done += OUT + len(self.data["skills"]) + 10
+
+
+def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
+    """Seed lending from the first week of the demo year, unless community GH or ZW is left out."""
+    if not {"GH", "ZW"} <= communities:
+        return
+    town = LendingSeeder(stage)
+    yield (now := start_of_day(get_demo_date(stage.today, OPENED)) + timedelta(hours=9))
+    town.open_stations(now)
+    books = town.build_book_lines()
+    _items, copies = cataloguing.add_copies_to_catalogue(
+        lines=[*books[NEW:], *town.build_equipment_lines()], by=SYSTEM, now=now
+    )
+    yield (now := start_of_day(stage.today) + timedelta(hours=7))
+    town.seed_current_state(copies, books[:NEW], now)

@@ -1,0 +1,64 @@
+"""Two demo briefs: an answered one by a people's deputy, and an unanswered one by the sub-district office."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from mulin.apps.reports.actions import brief
+from mulin.apps.reports.actions.brief import BriefText
+from mulin.apps.voice.models import Matter
+from mulin.core.gate import Viewer
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.demo.context import DemoContext
+from mulin.demo.schedule import get_demo_date
+from mulin.demo.staff import DEPUTY
+
+MAX_MATTERS = 8
+LIGHTS = BriefText(
+    "老旧小区的公共设施，请列入明年的改造",
+    "区住房和建设局",
+    "楼道灯、门禁、长椅、扶手，同一类事一年里说了又说，修一次坏一次。请把几个没有维修资金的老小区列入明年的改造，"
+    "先办天黑以后最不安全的几处。",
+)
+STREETS = BriefText(
+    "停车和过街，请区里统一排一排",
+    "区交通运输局",
+    "车没处停，老人孩子过不了街，几个社区都有人说，社区和物业自己排不下来。"
+    "请定一家牵头，说明哪个路口、哪年、办到哪一步。",
+)
+ABOUT = {LIGHTS: "shared", STREETS: "parking"}  # what each rests on: the matters of this category
+ANSWER = "来件收到。其中三个小区已经列入明年的改造计划，四月前公布方案，请街道组织居民看图纸；其余的排在后年。"
+
+
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+
+
+def _publish_demo_briefing(stage: DemoContext, asking: BriefText, by: Viewer, now: datetime) -> str:
+    """Publish a briefing on a category's most reported matters; return its number, or "" if there are none."""
+    chosen = Matter.objects.filter(category=ABOUT[asking]).order_by("-voice_count", "thread__number")
+    matters = list(chosen.values_list("thread__number", flat=True)[:MAX_MATTERS])
+    if not matters:
+        return ""
+    number = brief.create_brief(asking=asking, place=stage.ground.street, by=by, now=now).thread.number
+    brief.add_matters_to_brief(number=number, matters=matters, by=by)
+    brief.publish_brief(number=number, by=by, now=now)
+    stage.done += 3
+    return number
+
+
+def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
+    """Seed a deputy's briefing on residents' matters, its answer four weeks later, and a recent office one."""
+    deputy = stage.cast.viewers[DEPUTY]
+    now = _get_demo_datetime(stage, 290, 600)
+    yield now
+    number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
+    if number:
+        now = _get_demo_datetime(stage, 318, 640)
+        yield now
+        brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
+        stage.done += 1
+    now = _get_demo_datetime(stage, 355, 630)
+    yield now
+    _publish_demo_briefing(stage, STREETS, stage.cast.get_office_member(0), now)

@@ -1,0 +1,241 @@
+"""Building the demo database: places, residents, staff logins and a year of history, followed by verification."""
+
+from __future__ import annotations
+
+import gc
+import json
+from collections.abc import Callable, Collection, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.db import connection, connections
+
+from mulin.core import gc_tuning
+from mulin.core.places.models import Place
+from mulin.core.records import checks, idempotency
+from mulin.core.records.days import start_of_day
+from mulin.core.records.models import Once
+from mulin.demo import (
+    articles,
+    diaries,
+    grids,
+    layout,
+    neighbourhood,
+    people,
+    personal_details,
+    routine_repairs,
+    sheets,
+    staff,
+    stories,
+    units,
+    walking_network,
+    year,
+)
+from mulin.demo.attention import settle_old_attention_marks
+from mulin.demo.context import DemoContext
+from mulin.demo.seeded_random import use_seeded_urandom
+from mulin.operations.demo_marker import BUILT_KEY, has_tables
+from mulin.operations.django_setup import preload_slow_libraries
+from mulin.operations.installing.schema_dump import migrate_database
+
+SEED, RESIDENTS = 1, 5000
+
+Progress = Callable[[str, int], None]  # what is being done, and how much of the whole in hundredths
+
+
+class DemoIsWrong(RuntimeError):  # noqa: N818 - named by what it is
+    """The error raised when the built demo fails verification or the target database is not empty."""
+
+
+@dataclass(frozen=True)
+class DemoOptions:
+    """The options of a demo build: `communities` limits the stories (for tests), `verify` runs all checks."""
+
+    today: date
+    seed: int = SEED
+    residents: int = RESIDENTS
+    communities: Collection[str] | None = None
+    verify: bool = True
+
+
+@dataclass(frozen=True)
+class DemoInfo:
+    """The date, seed and size of the demo that a database holds."""
+
+    today: date
+    seed: int
+    residents: int
+    actions: int
+
+    @property
+    def text(self) -> str:
+        """The JSON form in which the demo's date, seed and size are stored."""
+        return json.dumps([self.today.isoformat(), self.seed, self.residents, self.actions])
+
+
+def find_installed_demo() -> DemoInfo | None:
+    """Return the details of the demo in the database, or None if there is none or it has no tables."""
+    return find_demo_info() if has_tables() else None
+
+
+def find_demo_info() -> DemoInfo | None:
+    """Return the details of the demo in an already migrated database, or None."""
+    text = Once.objects.filter(key=BUILT_KEY).values_list("result", flat=True).first()
+    if not text:
+        return None
+    day, *numbers = json.loads(text)
+    return DemoInfo(date.fromisoformat(day), *numbers)
+
+
+def is_database_empty() -> bool:
+    """Return whether the database has no tables or no places, so that a demo can be built in it."""
+    return not has_tables() or not Place.objects.exists()
+
+
+def _ignore_progress(_what: str, _hundredths: int) -> None:
+    """Discard a progress report."""
+
+
+def list_selected_demo_stories(options: DemoOptions) -> list[stories.Story]:
+    """Return the demo's scripted cases (stories) to seed, limited to the communities chosen in the options."""
+    both = (
+        *stories.load_all_demo_stories(),
+        *year.load_open_matter_stories(),
+        *routine_repairs.load_routine_repair_stories(),
+    )
+    chosen = options.communities
+    return [story for story in both if chosen is None or story.first.community in chosen]
+
+
+def list_needed_demo_photos(options: DemoOptions) -> Iterator[tuple[str, str]]:
+    """Yield the caption and random seed (salt) of every photo that the demo's stories and articles need."""
+    for story in list_selected_demo_stories(options):
+        yield from ((step.text("photo"), story.key) for step in story.steps if step.text("photo"))
+    for raw in articles.load_articles():
+        yield from ((caption, "") for caption in raw.get("photos", ()))
+
+
+def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
+    """Seed the whole demo into a migrated, empty database.
+
+    Raises
+    ------
+    DemoIsWrong
+        The register, or something else, does not verify.
+
+    """
+    start = year.compute_setup_time(options.today)
+    chosen = list_selected_demo_stories(options)
+    preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
+    with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
+        progress("地方和居民 · places and people", 1)
+        town = layout.generate_town_layout(options.seed)
+        ground = neighbourhood.create_demo_places(town)
+        walking_network.seed_network_and_facilities(ground, now=start)
+        households = people.generate_households(
+            town,
+            list(stories.list_non_anonymous_story_voices(chosen)),
+            residents=options.residents,
+            seed=options.seed,
+            year=options.today.year,
+            visited=diaries.list_doors_in_demo_diaries(),
+        )
+        known = people.create_demo_residents(ground, households, now=start)
+        progress("单位和登录 · units and logins", 8)
+        groups = units.create_demo_units(ground, start)
+        stage = DemoContext(ground, known, staff.create_demo_staff(ground, groups, now=start), options.today)
+        stage.done += 2 * len(stage.cast.viewers)
+        stage.done += units.seed_report_routing_rules(ground, groups, by=stage.cast.get_office_member(0), now=start)
+        length = timedelta(days=366)
+
+        def report_month_progress(night: datetime) -> None:
+            progress(f"{night:%Y-%m}", 12 + int(80 * ((night - start) / length)))
+
+        year.seed_demo_year(stage, chosen, progress=report_month_progress)
+        built = DemoInfo(options.today, options.seed, sum(len(home) for home in households), stage.done)
+        now = start_of_day(options.today) + year.MORNING
+        personal_details.seed_resident_details(stage, seed=options.seed, now=now)
+        settle_old_attention_marks(now)
+        grids.seed_grids_and_saved_lists(stage, now)
+        sheets.seed_form_templates(stage, now)
+        idempotency.claim_form_token(BUILT_KEY, now=now)
+        idempotency.store_form_token_result(BUILT_KEY, built.text)
+    if options.verify:
+        progress("核对台账 · verifying", 94)
+        if wrong := list(checks.run_integrity_checks()):
+            raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in wrong[:20]))
+    progress("好了 · done", 100)
+    return built
+
+
+@contextmanager
+def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
+    """Point the default database and the media folder at scratch copies that replace the targets on success.
+
+    Writes are not synced to disk meanwhile: after a crash the scratch file is simply discarded.
+    """
+    entry: dict[str, Any] = connections["default"].settings_dict
+    plain, media = dict(entry), settings.MEDIA_ROOT
+    part, part_files = target.with_suffix(".building"), files.with_name(files.name + ".building")
+    _delete_database_and_media(part, part_files)
+    connections.close_all()
+    entry["NAME"] = part
+    entry["OPTIONS"] = {
+        **plain.get("OPTIONS", {}),
+        "cached_statements": 4000,  # the year asks more different things than the 128 that Python keeps prepared
+        "init_command": "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF; PRAGMA recursive_triggers=ON;"
+        "PRAGMA cache_size=-64000; PRAGMA locking_mode=EXCLUSIVE; PRAGMA temp_store=MEMORY;",
+    }
+    settings.MEDIA_ROOT = part_files
+    try:
+        yield
+        connections.close_all()
+        _delete_database_and_media(target, files)
+        part.replace(target)
+        part_files.mkdir(exist_ok=True)
+        part_files.replace(files)
+    finally:
+        connections.close_all()
+        entry.clear()
+        entry.update(plain)
+        settings.MEDIA_ROOT = media
+        _delete_database_and_media(part, part_files)
+
+
+def _delete_database_and_media(database: Path, files: Path) -> None:
+    for ending in ("", "-wal", "-shm", "-journal"):
+        database.with_name(database.name + ending).unlink(missing_ok=True)
+    for file in sorted(files.rglob("*"), reverse=True) if files.is_dir() else ():
+        file.rmdir() if file.is_dir() else file.unlink()
+    if files.is_dir():
+        files.rmdir()
+
+
+@contextmanager
+def reduce_garbage_collection() -> Iterator[None]:
+    """Run the garbage collector rarely, as each pass rescans the long-lived objects of a demo build."""
+    gc.freeze()
+    try:
+        with gc_tuning.reduce_garbage_collection():
+            yield
+    finally:
+        gc.unfreeze()
+
+
+@reduce_garbage_collection()
+def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
+    """Build the demo from nothing: in a scratch file on SQLite, otherwise directly in the empty database."""
+    if connection.vendor == "sqlite":
+        target, files = Path(str(connection.settings_dict["NAME"])), Path(settings.MEDIA_ROOT)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        with use_scratch_database(target, files):
+            migrate_database()
+            return seed_database(options, progress=progress)
+    migrate_database()
+    if not is_database_empty():
+        raise DemoIsWrong("数据库里已经有东西，演示不往里面写。 The database is not empty.")
+    return seed_database(options, progress=progress)

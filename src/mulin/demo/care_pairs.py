@@ -1,0 +1,300 @@
+"""Demo pairs of 百名党员助百老，千名义工助千困: 100 party members and 1,000 volunteers who each help somebody.
+
+Three communities began a year ago with their older residents; their volunteers joined a month ago. The
+others followed twelve days later, the most urgent households first. Everything is done as at a counter:
+lists come in, signed forms are typed in, and the visits of `rounds` follow.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from datetime import date, datetime, time, timedelta
+from functools import partial
+
+from django.db.models import Q
+
+from mulin.apps.care.actions import assessments, contacts, notices, pair_ending, pairing, portraits
+from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
+from mulin.apps.care.models import Contact, Helper, Pair, Run
+from mulin.apps.care.queries import contacts as contacts_queries
+from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS
+from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import add_group_member, create_group
+from mulin.core.groups.models import GroupKind
+from mulin.core.notifications import private_notices
+from mulin.core.people.models import Person
+from mulin.core.records.days import to_local_date
+from mulin.demo.context import DemoContext
+from mulin.demo.portraits import render_portrait
+from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, VisitScheduler
+from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.staff import WORKERS
+
+PARTY_HELPER_COUNT, VOLUNTEER_COUNT = 100, 1000
+PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began
+NAMED, BEGUN, JOINED, EVERYWHERE = 12, FIRST_ROUND - 7, YEAR - 30, YEAR - 18
+ANSWERED, AGREED = 3, 4  # days until the letters are back, and from then until the first visits are agreed on
+EARLIEST_LEAVING_DAY = 45
+CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
+SLOW_COMMUNITIES = {"HT", "PP"}  # where it once took three days
+OLD, RETIRED, ABLE = 75, 66, range(20, 72)
+MOST = 3  # of three residents one helps and one is helped, where there are few
+URGENT = 5  # of so many new pairs one began at once and has had a visit; the others began yesterday
+FACES = 1  # helpers of a branch who show their faces, beside those who visit somebody with a card
+PARTY_PAIRS = Q(helper__kind="party")
+CONSENT_WORDING = "为了结对帮扶，社区登记我需要什么帮助，告诉来帮我的人；我随时可以收回。"
+
+
+def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Iterator[datetime]]:
+    """Yield a care pairing timeline for each community, sized by its population, and one for the office."""
+    known: dict[str, list[Person]] = {}
+    for (home, _name), person in stage.people.items():
+        if person.birth_year:
+            known.setdefault(home.partition(" ")[0], []).append(person)
+    codes = sorted(known)
+    sizes = [len(known[code]) for code in codes]
+    party, volunteers = apportion_total(PARTY_HELPER_COUNT, sizes), apportion_total(VOLUNTEER_COUNT, sizes)
+    for turn, code in enumerate(codes):
+        if code in communities:
+            most = len(known[code]) // MOST
+            wanted = {"party": min(party[turn], most), "volunteer": min(volunteers[turn], most)}
+            yield PairingSeeder(stage, code, turn, known[code], wanted).run_scheduled_actions()
+    yield seed_office_care_tasks(stage)
+
+
+def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
+    """Split a total in proportion to the sizes, so that the parts add up exactly.
+
+    >>> apportion_total(10, [1, 1, 1])
+    [3, 4, 3]
+    """
+    found, given, seen = [], 0, 0
+    for size in sizes:
+        seen += size
+        until = (2 * total * seen + sum(sizes)) // (2 * sum(sizes))
+        found.append(until - given)
+        given = until
+    return found
+
+
+def compute_helper_leaving_day(today: date) -> int:
+    """Return the demo day on which one helper leaves: the latest 15 May, but not before `EARLIEST_LEAVING_DAY`."""
+    may = date(today.year, 5, 15)
+    may = may if may <= today else may.replace(year=today.year - 1)
+    return max(EARLIEST_LEAVING_DAY, YEAR - (today - may).days)
+
+
+def accept_proposed_pairs(desk: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
+    """Record that helper and recipient agree to each proposed care pair, and were told who the other is."""
+    willing = {str(pair.uuid): [pairing.HELPER, pairing.HOME] for pair in pairs}
+    pairing.record_pair_agreements(willing=willing, by=desk.worker, now=now)
+    private_notices.mark_notifications_told_in_person(
+        [notices.build_notice_reference(pair) for pair in pairs], by=desk.worker, now=now
+    )
+    desk.stage.done += 2
+
+
+def seed_office_care_tasks(stage: DemoContext) -> Iterator[datetime]:
+    """Return the office's demo care work: arranging party members' visits, recording pairs' last agreements."""
+    office = VisitScheduler(stage, stage.ground.street.path, stage.cast.get_office_member(0))
+    for day in range(FIRST_ROUND + ROUND_INTERVAL_DAYS, LAST_ROUND, ROUND_INTERVAL_DAYS):
+        office.schedule_on_day(day, time(9), partial(office.arrange_visit_round, PARTY_PAIRS))
+    asked = Pair.objects.filter(state=Pair.State.PROPOSED).only("uuid")
+    office.schedule_on_day(YEAR - 1, time(16), lambda now: accept_proposed_pairs(office, list(asked), now))
+    return office.run_scheduled_actions()
+
+
+class PairingSeeder(VisitScheduler):
+    """The seeder of one community's helpers, people in need and pairs."""
+
+    def __init__(
+        self, stage: DemoContext, community: str, turn: int, people: list[Person], wanted: dict[str, int]
+    ) -> None:
+        super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
+        self.community, self.wanted = community, wanted
+        self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
+        self.free = self.chance.sample(people, len(people))
+        self.schedule_on_day(NAMED, time(9, turn), self._appoint_resident_contact_staff)
+        self.schedule_on_day(CONTACT_REQUEST_DAY + turn, time(10), self._seed_contact_request)
+        if community in PILOT_COMMUNITIES:
+            self.schedule_on_day(BEGUN, time(14, turn), partial(self._enrol_participants, ["party"]))
+            self.schedule_on_day(JOINED, time(14, turn), partial(self._enrol_participants, ["volunteer"]))
+            self.schedule_on_day(LAST_ROUND, time(9, turn), partial(self.arrange_visit_round, PARTY_PAIRS, last=True))
+        else:
+            self.schedule_on_day(
+                EVERYWHERE + turn % 2, time(14, turn), partial(self._enrol_participants, ["party", "volunteer"])
+            )
+        if community == PILOT_COMMUNITIES[0]:
+            self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
+
+    def _appoint_resident_contact_staff(self, now: datetime) -> None:
+        """Appoint the community worker and grid worker whom residents can contact; some of the latter get no photo."""
+        place = self.stage.ground.communities[self.community]
+        names = WORKERS[self.community]
+        for role, name in ((Contact.Role.WORKER, names[0]), (Contact.Role.GRID, names[-1])):
+            hours = "周一到周五 8:30-17:00"
+            contacts.appoint_contact(
+                place=place,
+                role=role,
+                name=name,
+                phone=place.phone,
+                hours=hours,
+                photo=render_portrait(name)
+                if self.community in PILOT_COMMUNITIES or role == Contact.Role.WORKER
+                else b"",
+                agreed=True,
+                by=self.worker,
+                now=now,
+            )
+            self.stage.done += 1
+
+    def _seed_contact_request(self, now: datetime) -> None:
+        """Seed a resident's request for a call, answered after five hours or, in slow communities, three days."""
+        person = next((row for row in self.free if self._compute_age(row) > RETIRED), None)
+        if person is None:  # a small town, where everybody old has a helper
+            return
+        contact = contacts_queries.list_nearest_contacts(person.place_path)[person.pk % 2]
+        asked = contacts.create_contact_request(contact=contact, person=person, by=self.worker, now=now)
+        wait = timedelta(days=3) if self.community in SLOW_COMMUNITIES else timedelta(hours=5)
+        self.stage.done += 2
+        self.schedule_at(
+            now + wait, lambda then: contacts.mark_contact_request_answered(asked=asked, by=self.worker, now=then)
+        )
+
+    def _compute_age(self, person: Person) -> int:
+        return self.stage.today.year - (person.birth_year or self.stage.today.year)
+
+    def _take_people_by_age(self, wanted: int, *wishes: Callable[[int], bool]) -> list[Person]:
+        """Take up to `wanted` unassigned people, trying the age conditions in order."""
+        found: dict[int, Person] = {}
+        for wish in wishes:
+            willing = [row for row in self.free if row.pk not in found and wish(self._compute_age(row))]
+            found |= {row.pk: row for row in willing[: wanted - len(found)]}
+        self.free = [row for row in self.free if row.pk not in found]
+        return list(found.values())
+
+    def _choose_helpers_and_recipients(self, kind: str) -> tuple[list[Person], list[Person]]:
+        """Return the people who will help and the people who will be helped."""
+        spare = (
+            kind == "party" and self.community == PILOT_COMMUNITIES[0]
+        )  # one more than there are old people: one helper leaves in May
+        cards = {viewer.person for (home, _name), viewer in self.stage.cards.items() if home == self.community}
+        self.free.sort(key=lambda row: str(row.uuid) not in cards)  # card holders first: they can see their pair online
+        helpers = self._take_people_by_age(self.wanted[kind] + spare, lambda age: age in ABLE)
+        wanted = len(helpers) - spare
+        if kind == "party":
+            homes = self._take_people_by_age(wanted, lambda age: age >= OLD, lambda age: age >= RETIRED)
+            both = [row for row in helpers if str(row.uuid) in cards]  # a card holder both helps and is helped
+            homes[: len(both)] = both
+        else:
+            homes = self._take_people_by_age(
+                wanted, lambda age: age >= RETIRED, lambda age: age >= ABLE.stop, lambda age: age > 16
+            )
+        return helpers, homes
+
+    def _enrol_participants(self, kinds: Sequence[str], now: datetime) -> None:
+        """Enrol the helpers, assess the people in need, and schedule a pairing run."""
+        today = to_local_date(now)
+        offers: list[tuple[Person, HelperOffer]] = []
+        needed: list[tuple[Person, AssessmentInput]] = []
+        for kind in kinds:
+            helpers, homes = self._choose_helpers_and_recipients(kind)
+            offers += [(person, self._build_helper_offer(kind, today)) for person in helpers]
+            needed += [(person, self._build_needs_assessment(person, today)) for person in homes]
+        rows = assessments.enlist_helpers(listed=offers, by=self.worker, now=now)
+        if "volunteer" not in kinds:
+            self._create_party_branch(rows, now)
+        assessments.record_assessments(listed=needed, wording=CONSENT_WORDING, by=self.worker, now=now)
+        self.stage.done += 2
+        self.schedule_at(now + timedelta(hours=1), self._propose_care_pairs)
+
+    def _build_helper_offer(self, kind: str, today: date) -> HelperOffer:
+        return HelperOffer(
+            kind,
+            today + timedelta(days=366),
+            skills=self.chance.sample(list(NEEDS), 4),
+            dialects=["local", "mandarin"],
+            slots=self.chance.choice([(), (), ("week-pm", "weekend"), ("evening", "weekend", "week-am")]),
+        )
+
+    def _create_party_branch(self, rows: Sequence[Helper], now: datetime) -> None:
+        """Create the community's party branch with the given helpers as members."""
+        place = self.stage.ground.communities[self.community]
+        name, english = f"{place.name}党支部", f"{place.name_en} Party Branch"
+        branch = create_group(
+            key=f"{self.community}:branch",
+            kind=GroupKind.BRANCH,
+            name=name,
+            name_en=english,
+            place=place,
+            by=SYSTEM,
+            now=now,
+        )
+        for row in rows:
+            add_group_member(group=branch, person=row.person, by=SYSTEM, now=now)
+        self.stage.done += 1 + len(rows)
+
+    def _propose_care_pairs(self, now: datetime) -> None:
+        """Propose the best pairs among everybody enrolled, and schedule the review."""
+        self._schedule_pairing_review(pairing.create_pairing_run(path=self.path, by=self.worker, now=now), now)
+
+    def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
+        """Build random needs: company and daily help for older people, lessons and paperwork for others."""
+        chance, old = self.chance, self._compute_age(person) >= RETIRED
+        usual = ["company", "errands", "clinic", "phone", "cleaning", "washing"] if old else ["lessons", "papers"]
+        return AssessmentInput(
+            needs=chance.sample(usual, 2),
+            risk=chance.choice([2, 2, 3, 3, 4] if self._compute_age(person) >= OLD else [1, 1, 2]),
+            every=30,
+            expires_on=today + timedelta(days=chance.randint(350, 366)),
+            tips=chance.sample(list(TIPS), chance.randint(0, 2)) if old else (),
+            slots=chance.choice([(), (), (), tuple(SLOTS)[:2]]),
+        )
+
+    def _schedule_pairing_review(self, run: Run, now: datetime) -> None:
+        """Schedule a colleague's review of the proposed care pairs before any resident is asked to agree."""
+        self.schedule_at(now + timedelta(minutes=20), partial(self._adopt_proposed_care_pairs, run))
+
+    def _adopt_proposed_care_pairs(self, run: Run, now: datetime) -> None:
+        """Adopt a run's proposed care pairs; schedule the answers of all, or a first batch, three days later."""
+        made = pairing.adopt_pairing_run(run=run, by=self.colleague, now=now)
+        self.stage.done += 2
+        all_at_once = self.community == PILOT_COMMUNITIES[0] or to_local_date(now) < get_demo_date(
+            self.stage.today, JOINED
+        )
+        stack = len(made) if all_at_once else -(-len(made) // URGENT)
+        self.schedule_at(now + timedelta(days=ANSWERED), partial(self._start_agreed_care_pairs, run, made[:stack]))
+
+    def _start_agreed_care_pairs(self, run: Run, made: Sequence[Pair], now: datetime) -> None:
+        """Record the pairs' agreement and schedule their first visits."""
+        accept_proposed_pairs(self, made, now)
+        if self.community in PILOT_COMMUNITIES:
+            self._add_helper_photos(run, now)
+            self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)  # some took the place of others
+        self.schedule_at(now + timedelta(days=AGREED), partial(self.arrange_visit_round, Q(run=run)))
+
+    def _add_helper_photos(self, run: Run, now: datetime) -> None:
+        """Add photos of some party helpers, who agree to show them to the people they visit."""
+        cards = {viewer.person for viewer in self.stage.cards.values()}
+        pairs = run.pairs.filter(PARTY_PAIRS, helper__photo=None).select_related("person", "helper__person")
+        for number, pair in enumerate(pairs.order_by("pk")):
+            if number < FACES or cards & {str(pair.person.uuid), str(pair.helper.person.uuid)}:
+                portraits.set_portrait(
+                    row=pair.helper,
+                    photo=render_portrait(pair.helper.person.name),
+                    agreed=True,
+                    by=self.worker,
+                    now=now,
+                )
+                self.stage.done += 1
+
+    def _seed_helper_leaving(self, now: datetime) -> None:
+        """Make one active helper leave, and schedule the review of the proposed replacement."""
+        own = {viewer.person for viewer in self.stage.cards.values()}
+        busy = Helper.objects.filter(pairs__state=Pair.State.ACTIVE, person__place_path__startswith=self.path)
+        helper = next(row for row in busy.select_related("person").order_by("pk") if str(row.person.uuid) not in own)
+        run = pair_ending.retire_helper(helper=helper, by=self.worker, now=now)
+        self.stage.done += 1
+        self.schedule_at(now + timedelta(hours=1), self.finish_follow_ups)
+        if run is not None:
+            self._schedule_pairing_review(run, now)

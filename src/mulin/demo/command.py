@@ -1,0 +1,155 @@
+"""The `mulin demo` command: build the demo if needed, print how to sign in, and serve it."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+import time
+from typing import TYPE_CHECKING
+
+from mulin.operations.django_setup import prepare
+
+if TYPE_CHECKING:
+    from mulin.demo.build import DemoInfo
+
+WIDTH = 30
+
+
+def run_demo_command(args: argparse.Namespace) -> int:
+    """Build the demo if needed, then serve it; return the exit status."""
+    if os.environ.setdefault("MULIN_MODE", "demo") != "demo":
+        return _print_error("mulin demo 只在演示模式运行。 MULIN_MODE is not demo.")
+    prepare()
+    # Imported here because Django can only be set up after MULIN_MODE is set.
+    from django.db import connection, connections  # noqa: PLC0415
+
+    from mulin.demo import build, newspaper_issues  # noqa: PLC0415
+
+    built = build.find_installed_demo()
+    why = _describe_database_problem(built, fresh=args.fresh, sqlite=connection.vendor == "sqlite")
+    if why:
+        return _print_error(why)
+    if built is not None and not args.fresh:
+        _migrate_old_demo()
+        _print_line(_describe_existing_demo(built, args))
+    else:
+        try:
+            _build_demo_and_print_summary(args)
+        except build.DemoIsWrong as wrong:
+            return _print_error(f"演示没有通过核对。 The demo does not verify.\n{wrong}")
+    if args.newspapers:
+        _print_line(newspaper_issues.print_year_of_issues(f"http://127.0.0.1:{args.port}"))
+    if not args.no_serve:
+        from mulin.demo import serving  # noqa: PLC0415
+
+        port = serving.find_free_port(args.port)
+        newspaper_issues.enqueue_latest_issue(port)
+        connections.close_all()
+        _print_line(format_welcome_message(port))
+        serving.serve_demo(port)
+    connections.close_all()
+    return 0
+
+
+def _describe_database_problem(built: DemoInfo | None, *, fresh: bool, sqlite: bool) -> str:
+    """Return why the demo cannot use this database, or an empty string if it can."""
+    from mulin.demo import build  # noqa: PLC0415
+    from mulin.operations.serving.preflight import check_unknown_migrations  # noqa: PLC0415
+
+    if built is None:
+        if build.is_database_empty():
+            return ""
+        return "数据库里已经有别的东西，演示不动它。 The database holds something else; the demo leaves it alone."
+    if fresh:
+        return "" if sqlite else "请先清空这个数据库，再用 --fresh。 Empty the database first."
+    return check_unknown_migrations()
+
+
+def _print_line(text: str) -> None:
+    sys.stdout.write(f"{text}\n")
+    sys.stdout.flush()
+
+
+def _print_error(why: str) -> int:
+    sys.stderr.write(f"{why}\n")
+    return 2
+
+
+def _migrate_old_demo() -> None:
+    from django.core.management import call_command  # noqa: PLC0415
+
+    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+
+    if count_pending_migrations():
+        _print_line("演示是旧版本建的，正在升级。 Upgrading the demo of an earlier version.")
+        call_command("migrate", verbosity=0, interactive=False)
+
+
+def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.demo import build, pictures, year  # noqa: PLC0415
+
+    began = time.monotonic()
+    today = year.compute_demo_end_time(timezone.now())
+    # A demo that is served is verified by its worker at once, as last night's job.
+    options = build.DemoOptions(to_local_date(today), seed=args.seed, residents=args.residents, verify=args.no_serve)
+    pictures.prerender_photos(build.list_needed_demo_photos(options))
+    built = build.build_demo(options, progress=_draw_progress_bar if sys.stderr.isatty() else _ignore_progress)
+    if sys.stderr.isatty():
+        sys.stderr.write("\r" + " " * 78 + "\r")
+    seconds = time.monotonic() - began
+    checked, done = ("核对无误，", "Built and verified") if options.verify else ("", "Built")
+    _print_line(
+        f"演示建好了：{built.residents} 位居民，{built.actions} 次办理，{checked}用了 {seconds:.0f} 秒。\n"
+        f"{done}: {built.residents} residents, {built.actions} actions, {seconds:.0f} s."
+    )
+
+
+def _ignore_progress(_what: str, _hundredths: int) -> None:
+    pass
+
+
+def _draw_progress_bar(what: str, hundredths: int) -> None:
+    part = WIDTH * hundredths // 100
+    sys.stderr.write(f"\r[{'█' * part}{' ' * (WIDTH - part)}] {hundredths:3}%  {what:<36}")
+    sys.stderr.flush()
+
+
+def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.demo.build import RESIDENTS, SEED  # noqa: PLC0415
+    from mulin.demo.year import compute_demo_end_time  # noqa: PLC0415
+
+    line = f"演示是 {built.today} 建的。 Built on {built.today}."
+    if built.today < to_local_date(compute_demo_end_time(timezone.now())):
+        line += "\n换成到今天为止的一年：mulin demo --fresh builds the year up to today."
+    if (args.seed, args.residents) not in {(SEED, RESIDENTS), (built.seed, built.residents)}:
+        line += "\n--seed 和 --residents 只在新建时有用。 --seed and --residents need --fresh."
+    return line
+
+
+def format_welcome_message(port: int) -> str:
+    """Return the terminal message with the demo's addresses and the sign-in details of each role."""
+    from mulin.demo.staff import PASSWORD  # noqa: PLC0415
+
+    home = f"http://127.0.0.1:{port}"
+    return f"""
+  睦邻 · Mulin
+
+  打开 Open              {home}/
+  一分钟导览 Tour (en)   {home}/tour/
+  一键换身份 Any role    {home}/demo/
+
+  也可以自己登录 Or sign in yourself, password {PASSWORD}
+    工作人员 staff       {home}/in/staff/   gh-worker 社工 worker · gh-secretary 书记 secretary
+                         office-1 街道办 office · callback 回访员 call-back · steward 管理员 steward
+    单位 units           {home}/in/unit/    gh-property 物业 property · construction 城建办 · police 派出所
+    居民 residents       凭回执或邻里卡，号码和密码在 {home}/demo/ with a slip or card, see there
+
+  停下 Stop              Ctrl-C
+"""

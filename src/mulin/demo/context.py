@@ -1,0 +1,41 @@
+"""The state that the demo's seeders share, and the reference numbers of seeded stories."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import date
+
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.records.models import Once
+from mulin.demo.neighbourhood import DemoPlaces
+from mulin.demo.staff import DemoStaff
+from mulin.demo.stories import StoryVoice
+
+FORM_KEY_PREFIX = "demo"
+
+
+@dataclass
+class DemoContext:
+    """The places, residents and staff of a demo build, with `done` counting the actions run."""
+
+    ground: DemoPlaces
+    people: dict[tuple[str, str], Person]
+    cast: DemoStaff
+    today: date
+    cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
+    done: int = 0
+
+    def get_speaker(self, said: StoryVoice) -> Person:
+        """Return the resident who makes a given report (voice) in a demo story."""
+        return self.people[(f"{said.community} {said.door}", said.speaker)]
+
+
+def build_story_form_token(story: str, voice: int = 0) -> str:
+    """Return the form token of a demo story's report, which determines its number and receipt secret."""
+    return f"{FORM_KEY_PREFIX}:{story}:{voice}"
+
+
+def get_story_reference_number(story: str, voice: int = 0) -> str:
+    """Return the reference number of a demo story's voice, or an empty string if it was not seeded."""
+    return Once.objects.filter(key=build_story_form_token(story, voice)).values_list("result", flat=True).first() or ""

@@ -1,0 +1,160 @@
+"""A year of two demo workers' diaries: entries, their follow-ups, and the voices created from them."""
+
+from __future__ import annotations
+
+import heapq
+import uuid
+from collections.abc import Callable, Iterator
+from datetime import datetime, time, timedelta
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+from mulin.apps.diary.actions import entries as diary
+from mulin.apps.diary.actions.entries import DiaryInput, Resolution
+from mulin.apps.diary.models import DiaryEntry, Way
+from mulin.apps.diary.queries.entries import list_residents_at_diary_address
+from mulin.apps.voice.actions import intake, matters, unit_actions
+from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
+from mulin.core.records.days import ZONE
+from mulin.demo import stories
+from mulin.demo.context import DemoContext, build_story_form_token
+from mulin.demo.schedule import get_demo_date
+
+WRITERS = ("GH", "YX")
+FOLDER = Path(__file__).parent / "everyday"
+KLASS = "ordinary"
+
+Act = Callable[[datetime], object]
+
+
+def load_diary_entries(community: str) -> list[dict[str, Any]]:
+    """Load the diary entries of a community's worker from TOML."""
+    return list(stories.read_toml_file(FOLDER / f"diary_{community.lower()}.toml")["entry"])
+
+
+def list_doors_in_demo_diaries() -> dict[str, list[str]]:
+    """Return the flats (doors) that workers visit in the demo's diaries, by community code."""
+    return {community: [raw["door"] for raw in load_diary_entries(community) if "door" in raw] for community in WRITERS}
+
+
+def seed_diaries(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:
+    """Return one timeline for each diary of the given communities."""
+    return [DiarySeeder(stage, community).seed_entries() for community in WRITERS if community in communities]
+
+
+class DiarySeeder:
+    """The seeder of one worker's diary for the demo year."""
+
+    def __init__(self, stage: DemoContext, community: str) -> None:
+        self.stage, self.community = stage, community
+        self.worker: Viewer = stage.cast.get_worker(community, 0)
+        self.agenda: list[tuple[datetime, int, Act]] = []
+        self.count = 0
+
+    def seed_entries(self) -> Iterator[datetime]:
+        """Write each diary entry and run its follow-up actions, in time order."""
+        for index, raw in enumerate(load_diary_entries(self.community)):
+            self._schedule_action(self._get_diary_entry_datetime(raw, 0), partial(self._write_diary_entry, raw, index))
+        while self.agenda:
+            at, _order, act = heapq.heappop(self.agenda)
+            yield at
+            act(at)
+            self.stage.done += 1
+
+    def _schedule_action(self, at: datetime, act: Act) -> None:
+        self.count += 1
+        # The counter breaks ties, so the heap never compares two callables.
+        heapq.heappush(self.agenda, (at, self.count, act))
+
+    def _get_diary_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
+        """Return the time of a diary entry, or 17:40 the given number of days later."""
+        day = get_demo_date(self.stage.today, raw["day"] + days)
+        return datetime.combine(day, time(17, 40) if days else time.fromisoformat(raw["time"]), tzinfo=ZONE)
+
+    def _write_diary_entry(self, raw: dict[str, Any], index: int, now: datetime) -> None:
+        day = now.date()
+        due = day + timedelta(days=raw["due"]) if "due" in raw else None
+        note = DiaryInput(
+            uuid=uuid.uuid5(uuid.NAMESPACE_OID, f"diary {self.community} {index}"),
+            text=raw["words"],
+            community=self.stage.ground.communities[self.community],
+            door=raw.get("door", ""),
+            heard_at=now,
+            written_at=now,
+            follow_on=day + timedelta(days=raw["look"]) if "look" in raw else None,
+            settled=Resolution(raw["way"], whom=raw.get("whom", ""), due_on=due) if "way" in raw else None,
+        )
+        entry = diary.save_diary_entry(note=note, by=self.worker, now=now)
+        person = self._tag_oldest_resident_in_diary(entry, now) if raw.get("tag") else None
+        if "done" in raw:
+            thing = entry.things.get(way=Way.WATCHED).uuid
+            self._schedule_follow_up(raw, raw["done"], lambda then: self._mark_follow_up_done(entry, thing, then))
+        if "looked" in raw:
+            self._schedule_follow_up(raw, raw["looked"], lambda then: self._mark_follow_up_done(entry, None, then))
+        for days, text in raw.get("add", ()):
+            self._schedule_follow_up(raw, days, lambda then, text=text: self._append_to_diary_entry(entry, text, then))  # type: ignore[misc]
+        if "voice" in raw:
+            self._create_voice_from_diary_entry(raw, index, entry, person, now)
+
+    def _schedule_follow_up(self, raw: dict[str, Any], days: int, act: Act) -> None:
+        self._schedule_action(self._get_diary_entry_datetime(raw, days), act)
+
+    def _mark_follow_up_done(self, entry: DiaryEntry, thing: uuid.UUID | None, now: datetime) -> None:
+        diary.mark_diary_item_done(uuid=entry.uuid, thing=thing, by=self.worker, now=now)
+
+    def _append_to_diary_entry(self, entry: DiaryEntry, text: str, now: datetime) -> None:
+        diary.append_to_diary_entry(uuid=entry.uuid, text=text, by=self.worker, now=now)
+
+    def _tag_oldest_resident_in_diary(self, entry: DiaryEntry, now: datetime) -> Person | None:
+        """Tag in a diary entry the oldest resident of the flat visited, and return that person, if any."""
+        people = list_residents_at_diary_address(entry, self.worker)[1][:1]
+        if people:
+            diary.tag_diary_entry(uuid=entry.uuid, people=[str(people[0].uuid)], household="", by=self.worker, now=now)
+            self.stage.done += 1
+        return people[0] if people else None
+
+    def _create_voice_from_diary_entry(
+        self, raw: dict[str, Any], index: int, entry: DiaryEntry, person: Person | None, now: datetime
+    ) -> None:
+        """Create a resident's report (voice) from a diary entry; schedule its answer or matter for the next day."""
+        slip = diary.create_voice_from_diary_entry(
+            uuid=entry.uuid,
+            words=raw["voice"],
+            place=entry.place,
+            person=person,
+            by=self.worker,
+            now=now,
+            key=build_story_form_token(f"diary-{self.community}-{index}"),
+        )
+        number = slip.voice.thread.number
+        self.stage.done += 1
+        if "answer" in raw:
+            self._schedule_follow_up(
+                raw,
+                1,
+                lambda then: intake.answer_voice_directly(number=number, text=raw["answer"], by=self.worker, now=then),
+            )
+        elif "title" in raw:
+            self._schedule_follow_up(raw, 1, lambda then: self._open_matter_for_property_company(raw, number, then))
+
+    def _open_matter_for_property_company(self, raw: dict[str, Any], number: str, now: datetime) -> None:
+        company = self.stage.cast.groups[f"{self.community}:property"]
+        matters.open_matter(
+            number=number,
+            title=raw["title"],
+            description=raw["public"],
+            category=raw["category"],
+            klass=KLASS,
+            by=self.worker,
+            now=now,
+            ask=company,
+            key=f"{build_story_form_token(number)}:open",
+        )
+        by = self.stage.cast.get_unit_responder(company, 0)
+
+        def accept_as_property_company(then: datetime) -> None:
+            unit_actions.accept_matter(number=number, by=by, now=then, text="收到，先派人去看。")
+
+        self._schedule_action(now + timedelta(minutes=50), accept_as_property_company)

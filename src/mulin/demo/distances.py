@@ -1,0 +1,111 @@
+"""Demo data for the four distance indicators: monthly snapshots, and the yearly survey early and late in the year.
+
+In 桂花新村 residents feel more at home the second time. In 银杏里 nothing has changed, and one worker
+there types forty forms in an hour.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from mulin import canon
+from mulin.apps.surveys.actions import lifecycle, sampling, yearly
+from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer
+from mulin.apps.surveys.rules.questions import list_age_groups
+from mulin.apps.surveys.rules.yearly import OUTCOMES
+from mulin.core.indicators import compute
+from mulin.core.people.models import Household
+from mulin.core.places import actions as places
+from mulin.core.places.models import Estate, Kind, Place
+from mulin.core.places.queries import get_community_path
+from mulin.core.records.days import start_of_day
+from mulin.core.records.indicator_definitions import shift_month
+from mulin.demo.context import DemoContext
+from mulin.demo.schedule import get_demo_date
+
+Door = SurveyAnswer.Door
+BETTER, SAME = "GH", "YX"
+RESETTLED = ("XS", "LP")
+OLD_ESTATE_SUFFIXES = ("宿舍", "新村", "弄", "巷", "老街")
+DAYS = (2, 300)  # on which a survey is begun; the second is over before the last month that is kept
+MIN_HOUSEHOLDS, ANSWERED, BURST = 600, 72, 40  # households that make a survey worth asking; of a hundred; forms
+YES = (66, 52, 64, 60)  # of a hundred, question by question
+
+
+def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
+    """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
+    chance, rows, answered = random.Random(f"yearly {turn}"), [], []  # noqa: S311
+    # Zero in the first survey: only the second one contains the burst of hastily typed forms.
+    rushed = BURST * turn
+    for pk, path, stratum in survey.invitations.order_by("pk").values_list("pk", "place_path", "stratum"):
+        if chance.randrange(100) >= ANSWERED:
+            continue
+        code = path.split("/")[1]
+        new, landless = chance.randrange(100) < 22, chance.randrange(100) < (70 if code in RESETTLED else 8)
+        mood = {BETTER: 36 * turn - 24, SAME: -6}.get(code, 2 * turn) - 16 * new + 3
+        values = {
+            one.key: [1 if chance.randrange(100) < yes + mood else chance.choice((2, 2, 3))]
+            for one, yes in zip(OUTCOMES.values(), YES, strict=True)
+        }
+        door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE), (40, 46, 14))[0]
+        at = now + timedelta(days=chance.randrange(12), minutes=chance.randrange(480))
+        if code == SAME and rushed:
+            door, at, rushed = Door.PHONE, now + timedelta(minutes=rushed), rushed - 1
+        answered.append(pk)
+        rows.append(
+            SurveyAnswer(
+                survey=survey,
+                door=door,
+                place_path=get_community_path(path),
+                stratum=stratum,
+                age=chance.choices(list_age_groups(18, 120), (22, 38, 26, 14))[0],
+                adults=chance.choice((1, 2, 2, 2, 3)),
+                values=canon.to_canonical_json(values | {"q5": [1 if new else 2], "q6": [1 if landless else 3]}),
+                proxy=door == Door.PHONE,
+                by="" if door == Door.WEB else stage.cast.get_worker(code, 0).ref,
+                at=at,
+            )
+        )
+    SurveyAnswer.objects.bulk_create(rows)
+    Invitation.objects.filter(pk__in=answered).update(outcome=Invitation.Outcome.ANSWERED)
+
+
+def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
+    """Seed both yearly surveys, unless the demo has too few households."""
+    by = stage.cast.get_office_member(0)
+    for turn, day in enumerate(DAYS):
+        yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
+        if (households := Household.objects.count()) < MIN_HOUSEHOLDS:
+            return
+        survey = yearly.prepare_yearly_survey(by=by, now=now)
+        number = survey.thread.number
+        sampling.announce_sampling_method(
+            number=number, seed="年年问一声", total=households * 2 // 5, fixed=False, by=by, now=now
+        )
+        yield (now := now + timedelta(days=1))
+        sampling.draw_survey_sample(number=number, by=by, now=now)
+        lifecycle.open_survey(number=number, by=by, now=now)
+        yield (end := now + timedelta(days=22))
+        _bulk_create_answers(stage, survey, turn, now)
+        lifecycle.close_survey(number=number, by=by, now=end)
+        lifecycle.publish_survey_results(number=number, by=by, now=end)
+        stage.done += 7
+
+
+def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
+    """Classify the housing estates, then store each month's indicators as the nightly job would."""
+    first = get_demo_date(stage.today, 0)
+    yield (now := start_of_day(first) + timedelta(hours=9))
+    for one in Place.objects.filter(kind=Kind.COMPOUND).order_by("path"):
+        resettled = one.path.split("/")[1] in RESETTLED
+        if estate := Estate.RESETTLED if resettled else Estate.OLD if one.name.endswith(OLD_ESTATE_SUFFIXES) else "":
+            places.rename_place(place=one, name=one.name, estate=estate, by=stage.cast.get_office_member(0), now=now)
+    month = shift_month(first, 1)
+    while month <= stage.today:
+        yield (now := start_of_day(month) + timedelta(minutes=30))
+        # Called directly, because no job worker runs while the demo is built.
+        compute.store_monthly_indicators(now=now)
+        stage.done += 1
+        month = shift_month(month, 1)

@@ -1,0 +1,235 @@
+"""Two demo elections: a village's, held two days ago, and a community's that the visitor can run today."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from datetime import datetime, timedelta
+from typing import Any
+
+from mulin.apps.election.actions import ballot_boxes, candidates, counting, results, scheduling, voters
+from mulin.apps.election.models import Election, Seat
+from mulin.apps.election.queries import voter_register
+from mulin.apps.election.queries.election_file import load_election_with_state
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.queries.electorate import list_adult_residents
+from mulin.core.people.models import Person
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.writing import write_to_register
+from mulin.demo import names
+from mulin.demo.context import DemoContext
+from mulin.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
+from mulin.engines import tally
+
+VILLAGE, COMMUNITY = "ZW", "GH"
+SPARE_BALLOTS = 10  # ballots, all at the first station
+LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
+FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
+# The post, whether the candidate is a woman, the speech, the promise and its days, and the support in percent.
+CandidateSpec = tuple[str, bool, str, str, int, int]
+VILLAGE_CANDIDATES: Sequence[CandidateSpec] = (
+    ("head", False, "路和渠是村里的两条腿，先把这两样弄好。", "把东头到竹园的机耕路铺上碎石", 90, 64),
+    ("head", False, "账目每个月贴一次，谁都可以来问。", "村里的账每月上墙", 0, 30),
+    ("deputy", True, "老人的事我来跑。", "八十岁以上的老人挨户看一遍", 45, 70),
+    ("deputy", False, "想把笋干卖到城里去。", "", 0, 24),
+    ("member", True, "孩子放学以后要有个去处。", "", 0, 90),
+    ("member", False, "水电上的事找我。", "换掉晒场边三盏不亮的路灯", 30, 85),
+    ("member", False, "两家有话说不开，我去坐坐。", "", 0, 75),
+    ("member", False, "年轻人回来，要有活干。", "", 0, 30),
+)
+COMMUNITY_CANDIDATES: Sequence[CandidateSpec] = (
+    ("head", True, "大家说的事，件件有回音。", "给七号楼和九号楼的楼梯装上扶手", 60, 0),
+    ("head", False, "停车和绿地不是只能要一样。", "把北院的车位重新划一遍", 90, 0),
+    ("member", True, "独居的老人，每周有人敲一次门。", "排出敲门的值班表，贴在每个门厅", 30, 0),
+    ("member", False, "物业的账要让人看得懂。", "公共收益每季度公布一次", 0, 0),
+    ("member", False, "租房的邻居也是邻居。", "办一次新邻居见面会", 45, 0),
+    ("member", True, "孩子们要有地方玩。", "", 0, 0),
+    ("member", False, "我会修东西，也坐得住。", "", 0, 0),
+)
+
+
+def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
+    """Return one adult per door, so that no election worker lives with a candidate."""
+    year = stage.today.year
+    rows = list_adult_residents(stage.ground.communities[code].path, stage.today).filter(
+        birth_year__range=(year - 68, year - 28)
+    )
+    found = {one.place_id: one for one in rows.select_related("place").order_by("pk")}.values()
+    return list({one.name: one for one in found}.values())
+
+
+def _nominate_candidates(
+    stage: DemoContext, row: Election, people: list[Person], runners: Sequence[CandidateSpec], how: dict[str, Any]
+) -> None:
+    """Nominate the candidates, taking from `people` the first person whose given name fits the sex."""
+    for order, (post, woman, speech, pledge, days, _liked) in enumerate(runners, 1):
+        given = " ".join((names.WOMEN if woman else names.MEN).values()).split()
+        person = next((one for one in people if one.name[1:] in given), people[0])
+        people.remove(person)
+        proposed: dict[str, Any] = (
+            {"proposer": "voters", "proposers": 10 + order} if order > 1 else {"proposer": "party"}
+        )
+        candidates.nominate_candidate(who=person, posts=[post], woman=woman, checker="选举委员会", **proposed, **how)
+        pledges = [(pledge, to_local_date(row.starts_at) + timedelta(days=days) if days else None)] if pledge else []
+        candidates.update_candidate_profile(order=order, woman=woman, speech=speech, pledges=pledges, **how)
+    stage.done += 2 * len(runners)
+
+
+def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
+    """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
+    chance, ballot, made = random.Random("ballots"), load_election_with_state(row).state.votes[-1].ballot, []  # noqa: S311
+    for _ in range(many - 2):
+        marks = ""
+        for post in ballot.posts:
+            liking = {key: VILLAGE_CANDIDATES[int(key) - 1][-1] - chance.randrange(80) for key in post.names}
+            best = sorted(post.names, key=liking.__getitem__, reverse=True)[: post.seats]
+            marks += "".join("o" if key in best and liking[key] > -25 else chance.choice("x--") for key in post.names)
+        made.append(tally.Reading(marks))
+    return [*made, tally.Reading(void=True), tally.Reading("o" * len(ballot.lines))]
+
+
+def _count_one_tables_ballots(seats: dict[str, Seat], papers: Sequence[tally.Reading], now: datetime) -> None:
+    """Count one table's ballots by double entry, with one typing error that the scrutineer resolves."""
+    heard = dict(enumerate(papers, 1))
+    counting.record_typed_ballots(seat=seats["first"], readings=heard, now=now)
+    counting.record_typed_ballots(
+        seat=seats["second"], readings=heard | {3: tally.Reading("?" + papers[2].marks[1:])}, now=now
+    )
+    counting.rule_on_ballot(seat=seats["scrutineer"], number=3, reading=papers[2], now=now)
+    counting.close_counting_table(seat=seats["scrutineer"], now=now)
+
+
+def _seed_election_day(
+    stage: DemoContext, row: Election, crew: Sequence[Person], how: dict[str, Any]
+) -> Iterator[datetime]:
+    """Seed election day: three polling stations and a mobile box, mixed and counted at two tables."""
+    keepers = [one.name for one in crew]
+    yield (now := row.starts_at - timedelta(minutes=30))
+    for box in (1, 2, 3, 4):
+        ballot_boxes.record_ballot_box_custody(
+            box=box, seal=f"ZW-0{box}", keepers="、".join(keepers[box * 3 - 3 : box * 3]), now=now, **how
+        )
+    yield (now := row.starts_at + timedelta(hours=7))
+    ballot_boxes.record_ballot_box_custody(box=4, seal="ZW-04", keepers="、".join(keepers[:3]), now=now, **how)
+    file = load_election_with_state(row)
+    stations = voter_register.StationAssigner(file)
+    served = [stations.find_voter_box(one.holder or one) for one in voter_register.list_voters_by_door(file)]
+    returned = 0
+    for order, station in file.boxes.items():
+        voting = served.count(station)
+        issued, first = voting - voting // 7, order == 1
+        figures: dict[str, Any] = {
+            "issued": issued,
+            "spoiled": int(first),
+            "left": voting - issued + (SPARE_BALLOTS - 1) * first,
+            "returned": issued - first,
+        }
+        ballot_boxes.record_ballot_box_opened(box=order, seal=f"ZW-0{order}", now=now, **figures, **how)
+        returned += figures["returned"]
+    ballot_boxes.begin_ballot_count(mixed=True, now=now, **how)
+    for four in (crew[:4], crew[4:8]):
+        seats: dict[str, Any] = dict(zip(Seat.Role.values, four, strict=True))
+        counting.create_counting_table(declared=True, now=now, **seats, **how)
+    yield (now := now + timedelta(hours=1))
+    papers = _generate_ballots(row, returned)
+    for table in row.tables.all():
+        _count_one_tables_ballots({one.role: one for one in table.seats.all()}, papers[table.order - 1 :: 2], now)
+    results.announce_vote_result(now=now, **how)
+    if not load_election_with_state(row).state.open_seats:
+        results.install_elected_officers(where="村务公开栏", now=now, **how)
+    stage.done += 22
+
+
+def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
+    """Seed a direct village election with a voter list objection, proxies, stations and a mobile box."""
+    people, starts_at = (
+        _list_one_adult_per_door(stage, VILLAGE),
+        start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8),
+    )
+    if len(people) < FEWEST_DOORS:
+        return
+    by, place = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"], stage.ground.communities[VILLAGE]
+    yield (now := starts_at - timedelta(days=31, hours=-2))
+    row = scheduling.open_election(
+        group=stage.cast.groups[f"{VILLAGE}:committee"],
+        code="villagers",
+        starts_at=starts_at,
+        room="村文化礼堂",
+        deputies=1,
+        members=3,
+        by=by,
+        now=now,
+    )
+    how: dict[str, Any] = {"number": row.thread.number, "by": by}
+
+    def post_notices(*kinds: str) -> None:
+        for kind in kinds:
+            scheduling.post_election_notices(kind=kind, on=to_local_date(now), where="村务公开栏", now=now, **how)
+
+    post_notices("day")
+    yield (now := now + timedelta(days=10))
+    forgotten, everybody = people[-1], list(list_adult_residents(place.path, stage.today).order_by("pk"))
+    voters.register_voters(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
+    post_notices("list")
+    yield (now := now + timedelta(days=2))
+    voters.object_to_voter_list(person=forgotten, text="我在城里做工，户口还在村里，名单上没有我。", now=now, **how)
+    voters.rule_on_voter_list_objection(
+        order=1, upheld=True, text="户籍在本村，本人表示参加，补进名单。", now=now, **how
+    )
+    voters.register_voters(people=[forgotten], ground="away", now=now, **how)
+    post_notices("rulings", "list")
+    yield (now := starts_at - timedelta(days=6))
+    with write_to_register(by=by, now=now):
+        _nominate_candidates(stage, row, people, VILLAGE_CANDIDATES, {**how, "now": now})
+    parts = [one for one, _title in voter_register.list_community_subplaces(load_election_with_state(row))]
+    for name, served in (("文化礼堂投票站", []), ("晒场投票站", parts[-4:-2]), ("桥头投票站", parts[-2:])):
+        ballot_boxes.add_ballot_box(name=name, mobile=False, places=served, now=now, **how)
+    ballot_boxes.add_ballot_box(name="流动票箱", mobile=True, now=now, **how)
+    line = dict(row.voters.values_list("person", "uuid"))
+    for giver, holder in ((-1, 0), (-2, 0), (-3, 1)):
+        voters.record_proxy(
+            voter=line[people[giver].pk], holder=line[people[holder].pk], on=to_local_date(now), now=now, **how
+        )
+    for oldest in row.voters.order_by("person__birth_year", "pk")[:4]:
+        voters.assign_mobile_ballot_box(voter=oldest.uuid, box=4, now=now, **how)
+    post_notices("candidates", "proxies", "voting")
+    ballot_boxes.record_ballots_printed(printed=len(line) + SPARE_BALLOTS, now=now, **how)
+    stage.done += 24
+    yield from _seed_election_day(stage, row, people[:12], how)
+
+
+def seed_election_today(stage: DemoContext, now: datetime) -> None:
+    """Seed a demo election by residents' representatives at 8:00 today, so a visitor can run it at any hour.
+
+    All notices were posted in time and all but three representatives have signed in. The ballots are still
+    to be printed.
+    """
+    people = _list_one_adult_per_door(stage, COMMUNITY)
+    if len(people) < FEWEST_DOORS:
+        return
+    by = stage.cast.viewers[f"{COMMUNITY.lower()}-secretary"]
+    row = scheduling.open_election(
+        group=stage.cast.groups[f"{COMMUNITY}:committee"],
+        code="representatives",
+        starts_at=start_of_day(stage.today) + timedelta(hours=8),
+        room="桂花新村居民议事厅",
+        deputies=0,
+        members=4,
+        by=by,
+        now=now,
+    )
+    how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": now}
+    with write_to_register(by=by, now=now):
+        _nominate_candidates(stage, row, people, COMMUNITY_CANDIDATES, how)
+        for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
+            scheduling.post_election_notices(
+                kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **how
+            )
+    if row.meeting:
+        how["number"] = row.meeting.thread.number
+        meetings.record_notice_posted(posted_at=now - timedelta(days=5), where=NOTICE_LOCATION, **how)
+        lines = [meetings.SignInLine(listed=one.uuid) for one in row.meeting.roll.order_by("capacity", "pk")][
+            :-LATE_REPRESENTATIVES
+        ]
+        MeetingSeeder(stage, COMMUNITY, row.starts_at, how["number"]).enter_sign_in_sheet(lines, now)
+    stage.done += 6

@@ -1,0 +1,73 @@
+"""Demo self-government in one community and one village: their bodies, a mandate, a demand and a mediation."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import Any
+
+from django.utils.translation import gettext_noop
+
+from mulin.apps.governance.actions import demands, mandates
+from mulin.apps.mediation import actions as mediation
+from mulin.core.groups.actions import add_group_member, appoint_to_office, create_group
+from mulin.core.groups.models import GroupKind
+from mulin.core.meetings.queries.electorate import list_adult_residents
+from mulin.demo.context import DemoContext
+
+COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
+SUPERVISORS = {"GH": ("严守正", "明镜", "简直清"), "HT": ("郑公道", "查仔细", "廉生")}
+REPRESENTATIVES = {"GH": 41, "HT": 15}
+TOPICS = {"GH": "修改居民公约里养狗的规定", "HT": "荷塘的租金怎么用"}
+
+
+def seed_self_government(stage: DemoContext, now: datetime) -> None:
+    """Seed residents' governing bodies and a mandate, with a demand and a mediation left for the demo's user."""
+    since = stage.today - timedelta(days=300)
+    for code, count in REPRESENTATIVES.items():
+        place = stage.ground.communities[code]
+        how: dict[str, Any] = {"by": stage.cast.viewers[f"{code.lower()}-secretary"], "now": now}
+        supervisors, delegates = (
+            create_group(
+                key=f"{code}:{kind}",
+                kind=kind,
+                name=place.name + name,
+                name_en=f"{place.name_en} {english}",
+                place=place,
+                **how,
+            )
+            for kind, name, english in (
+                (GroupKind.SUPERVISORS, "监督委员会", "Supervising Committee"),
+                (GroupKind.DELEGATES, "代表", "Representatives"),
+            )
+        )
+        for group, names in ((stage.cast.groups[f"{code}:committee"], COMMITTEE), (supervisors, SUPERVISORS)):
+            for name in names[code]:
+                appoint_to_office(group=group, title=gettext_noop("委员"), holder_name=name, starts_on=since, **how)
+        grown = (
+            list_adult_residents(place.path, stage.today).filter(birth_year__lt=stage.today.year - 30).order_by("-pk")
+        )
+        people = list({one.place_id: one for one in grown}.values())[:count]
+        for person in people:
+            add_group_member(group=delegates, person=person, on=since, **how)
+        mandates.record_mandate(
+            place=place,
+            subjects=["report"],
+            record="会议记录本第 12 页",
+            starts_on=since,
+            ends_on=since + timedelta(days=1460),
+            **how,
+        )
+        if len(people) == count:  # a demo with few residents has too few for the rest
+            demand = demands.start_meeting_demand(
+                place=place, body="assembly", topic=TOPICS[code], person=people[0], **how
+            )
+            demands.sign_meeting_demand(number=demand.thread.number, people=people[: count // 4], **how)
+            case = mediation.open_mediation_case(
+                place=place,
+                first=people[-1],
+                second=people[-2],
+                text="倒车碰坏了对方的三轮车，两家对修车的钱该出多少说不拢。",
+                mediator=how["by"].name,
+                **how,
+            )
+            mediation.record_party_consent(number=case.thread.number, party=1, answer="private", **how)

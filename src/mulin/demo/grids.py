@@ -1,0 +1,66 @@
+"""The demo's grids, a few saved lists, and a round of visits that is half done."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+
+from django.urls import reverse
+
+from mulin.apps.care.actions.rounds import create_visiting_rounds, record_round_stop_outcomes
+from mulin.core.access.actions.grids import create_grid
+from mulin.core.access.actions.saved_views import create_saved_view
+from mulin.core.people.facts import Condition, Selection
+from mulin.core.places.models import Grid, Kind, Place
+from mulin.core.places.normalization import build_natural_sort_key
+from mulin.demo.context import DemoContext
+
+GRIDS, HOME = 3, "GH"
+VERY_OLD = Condition("age", ("80",))
+
+
+def _create_management_grids(stage: DemoContext, code: str, now: datetime) -> list[Grid]:
+    """Divide a community's buildings into grids of neighbouring ones, assigned to its workers in turn."""
+    community = stage.ground.communities[code]
+    rows = Place.objects.filter(kind=Kind.BUILDING, path__below=community.path).defer("shape")
+    buildings = sorted(rows, key=lambda place: build_natural_sort_key(place.path))
+    count = min(GRIDS, len(buildings))
+    return [
+        create_grid(
+            community=community,
+            name=f"第{turn + 1}网格",
+            places=buildings[turn * len(buildings) // count : (turn + 1) * len(buildings) // count],
+            worker=stage.cast.get_worker(code, turn).ref,
+            by=stage.cast.get_office_member(0),
+            now=now,
+        )
+        for turn in range(count)
+    ]
+
+
+def _build_management_grid_filter(grid: Grid) -> Condition:
+    return Condition("grid", (str(grid.uuid),))
+
+
+def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
+    """Divide each community into management grids; seed saved lists and a round of visits in the first."""
+    grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
+    worker, yesterday = stage.cast.get_worker(HOME, 0), now - timedelta(days=1)
+    lists = {
+        f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
+        "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),
+        "今年满 60 岁": (Condition("birthday", ("60-year",)),),
+    }
+    for viewer in (worker, stage.cast.viewers[f"{HOME.lower()}-secretary"]):
+        for name, conditions in lists.items():
+            create_saved_view(
+                name=name, path=reverse("people:list"), query=Selection(conditions).to_query().urlencode(), by=viewer
+            )
+    if people := list(Selection((VERY_OLD, _build_management_grid_filter(grids[0]))).run(worker, yesterday).people):
+        due = stage.today + timedelta(days=6)
+        (made,) = create_visiting_rounds(
+            kind="visit", title="高龄老人探访", people=people, due_on=due, by=worker, now=yesterday
+        )
+        stops = list(made.stops.select_related("round").order_by("pk"))
+        record_round_stop_outcomes(
+            stops=stops[: len(stops) // 2], outcome="reached", by=worker, now=yesterday + timedelta(hours=3)
+        )

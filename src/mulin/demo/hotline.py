@@ -1,0 +1,118 @@
+"""Demo tickets of the 12345 hotline: one answered, one finished, one promised past its deadline, one confidential."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
+from mulin.apps.voice.actions.photos import Photo
+from mulin.core.records.days import end_of_day, start_of_day
+from mulin.demo.context import DemoContext
+from mulin.demo.pictures import get_demo_photo
+from mulin.demo.staff import CALLBACK
+
+COMMUNITY, UNIT = "GH", "GH:property"
+HOUR, DAY = timedelta(hours=1), timedelta(days=1)
+
+
+class TicketSpec(NamedTuple):
+    """A demo hotline ticket: how many days ago it came, the days allowed for a reply, and its outcome."""
+
+    ago: int
+    days: int
+    caller: str
+    words: str
+    where: str
+    title: str = ""
+    promise: str = ""
+    result: str = ""
+    assessed: bool = False
+    confidential: bool = False
+
+
+CALLS = (
+    TicketSpec(
+        9,
+        5,
+        "钟先生",
+        "市民反映小区东门外的窨井盖松动，车子压过去整夜响，要求尽快处理。",
+        "东门外",
+        title="东门外窨井盖松动有响声",
+        promise="更换井盖并加胶垫",
+        result="井盖已经换新，加了胶垫，车辆通过不再有响声。",
+        assessed=True,
+    ),
+    TicketSpec(
+        3,
+        5,
+        "葛女士",
+        "市民反映小区中心花园的长凳断了一根木条，老人坐着不安全。",
+        "中心花园",
+        title="中心花园长凳木条断裂",
+        promise="更换长凳的木条",
+        result="断的木条已经换掉，其余几张长凳也检查加固了。",
+    ),
+    TicketSpec(
+        2,
+        5,
+        "邬先生",
+        "市民反映小区西侧围墙的栏杆锈断，常有人从缺口钻进来。",
+        "西侧围墙",
+        title="西侧围墙栏杆锈断",
+        promise="订做栏杆并焊接复原",
+    ),
+    TicketSpec(
+        1, 4, "祁女士", "市民反映楼顶有人搭棚养鸽子，气味很大，怕伤邻里和气，要求保密。", "6 幢楼顶", confidential=True
+    ),
+)
+MATTERS = sum(bool(call.title) for call in CALLS)
+
+
+def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[datetime]:
+    day = stage.today - timedelta(days=call.ago)
+    now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
+    yield now
+    worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
+    due = end_of_day(day + timedelta(days=call.days))
+    number = tickets.record_hotline_ticket(
+        ticket=tickets.HotlineTicket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
+        words=call.words,
+        community=stage.ground.communities[COMMUNITY],
+        where=call.where,
+        name=call.caller,
+        phone=f"000-0000 12{index:02}",
+        heard_at=now - 2 * HOUR,
+        by=worker,
+        now=now,
+    ).thread.number
+    stage.done += 1
+    if not call.title:
+        return
+    wording = {"title": call.title, "description": f"{call.title}，由热线交办。", "where": call.where}
+    matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
+    yield (now := now + 4 * HOUR)
+    by, promised = stage.cast.get_unit_responder(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
+    unit_actions.accept_matter(number=number, by=by, now=now)
+    matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
+    stage.done += 3
+    if call.result:
+        yield (now := now + DAY)
+        proof = [Photo(get_demo_photo(call.title, "hotline"), call.title)]
+        owed = matter.commitments.get().uuid
+        unit_actions.deliver_commitment(number=number, commitment=owed, text=call.result, photos=proof, by=by, now=now)
+        stage.done += 1
+    if call.assessed:
+        yield (now := now + DAY)
+        ringer = stage.cast.viewers[CALLBACK]
+        evaluations.record_evaluation(
+            voice=number, heard=True, solved=True, satisfied=5, how="phone", by=ringer, now=now
+        )
+        tickets.mark_ticket_replied(number=number, by=worker, now=now)
+        stage.done += 2
+
+
+def seed_hotline_tickets(stage: DemoContext, communities: set[str]) -> list[Iterator[datetime]]:
+    """Return one timeline for each demo hotline ticket."""
+    return [_seed_ticket(stage, index, call) for index, call in enumerate(CALLS)] if COMMUNITY in communities else []

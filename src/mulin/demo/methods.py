@@ -1,0 +1,40 @@
+"""Demo working methods: three written by communities, and three adaptations by other communities."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from pathlib import Path
+
+from mulin.apps.press.actions import working_methods
+from mulin.apps.press.rules.working_methods import parse_working_method_card
+from mulin.core.records.days import start_of_day
+from mulin.demo.context import DemoContext
+from mulin.demo.schedule import get_demo_date
+
+FILE = Path(__file__).with_suffix(".toml")
+AT = timedelta(minutes=640)
+
+
+def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
+    """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
+    numbers: dict[str, str] = {}
+    for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
+        code, card, now = (
+            said["community"],
+            parse_working_method_card(said),
+            start_of_day(get_demo_date(stage.today, said["day"])) + AT,
+        )
+        yield now
+        by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
+        if "from" in said:
+            number = working_methods.copy_working_method(
+                number=numbers[said["from"]], place=place, by=by, now=now
+            ).thread.number
+            working_methods.update_working_method(number=number, card=card, based_on=1, by=by, now=now)
+        else:
+            number = working_methods.create_working_method(card=card, place=place, by=by, now=now).thread.number
+        working_methods.publish_working_method(number=number, by=by, now=now)
+        numbers[said["key"]] = number
+        stage.done += 2 + ("from" in said)

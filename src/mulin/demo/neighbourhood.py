@@ -1,0 +1,157 @@
+"""Creating the demo's `Place` rows from the town layout: sub-district, communities, compounds, buildings, doors.
+
+The rows are inserted in bulk, because they are not part of the register (see `core.places.actions`).
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+
+from mulin.core.places.actions import format_door_name
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
+from mulin.demo.layout import (
+    PARTS_EN,
+    Building,
+    CommunityLayout,
+    CompoundLayout,
+    Ring,
+    Spot,
+    Town,
+    compute_latitude_e7,
+    compute_longitude_e7,
+)
+
+STREET_CODE, STREET_NAME, STREET_NAME_EN = "BG", "百果街道", "Baiguo Sub-district"
+DUTY_PHONE = "000-0000-0001"  # no telephone network has such a number
+
+
+@dataclass
+class DemoPlaces:
+    """The demo's `Place` rows, keyed by the codes that the stories use."""
+
+    town: Town
+    street: Place
+    communities: dict[str, Place]
+    buildings: dict[tuple[str, int], Place]
+    doors: dict[tuple[str, str], Place] = field(default_factory=dict)
+
+    def get_place(self, community: str, door: str) -> Place:
+        """Return the place of a door such as `3-201`, or the community itself if no door is given."""
+        return self.doors[(community, door)] if door else self.communities[community]
+
+
+def format_geojson_polygon(ring: Ring) -> str:
+    """Format an outline as a GeoJSON polygon with coordinates exact to seven decimals."""
+
+    def e7_to_degrees(value: int) -> float:
+        return float(f"{value // 10**7}.{value % 10**7:07d}")
+
+    points = [
+        [e7_to_degrees(compute_longitude_e7(spot)), e7_to_degrees(compute_latitude_e7(spot))]
+        for spot in (*ring, ring[0])
+    ]
+    return json.dumps({"type": "Polygon", "coordinates": [points]}, separators=(",", ":"))
+
+
+def _build_place(
+    parent: Place | None, kind: Kind, code: str, name: str, at: Spot | None, *, name_en: str = "", shape: str = ""
+) -> Place:
+    return Place(
+        parent=parent,
+        kind=kind,
+        code=code,
+        path=f"{parent.path if parent else ''}{code}/",
+        name=name,
+        name_key=build_name_key(name, 80),
+        name_en=name_en,
+        lat_e7=compute_latitude_e7(at) if at else None,
+        lon_e7=compute_longitude_e7(at) if at else None,
+        shape=shape,
+    )
+
+
+def _compute_centre(ring: Ring) -> Spot:
+    return sum(x for x, _ in ring) // len(ring), sum(y for _, y in ring) // len(ring)
+
+
+def create_demo_places(town: Town) -> DemoPlaces:
+    """Create the demo's places from the sub-district down to the buildings."""
+    width, height = town.size
+    street = _build_place(
+        None,
+        Kind.STREET,
+        STREET_CODE,
+        STREET_NAME,
+        (width // 2, height // 2),
+        name_en=STREET_NAME_EN,
+        shape=format_geojson_polygon(town.outline),
+    )
+    street.phone = DUTY_PHONE
+    street.save()
+    communities = {area.plan.code: _build_community_place(street, area, index) for index, area in enumerate(town.areas)}
+    Place.objects.bulk_create(communities.values())
+    parts = [
+        (area, part, _build_compound_place(communities[area.plan.code], area, index))
+        for area in town.areas
+        for index, part in enumerate(area.parts)
+    ]
+    Place.objects.bulk_create(row for _area, _part_, row in parts)
+    buildings = {
+        (area.plan.code, building.number): _build_building_place(row, area, building)
+        for area, part, row in parts
+        for building in part.buildings
+    }
+    Place.objects.bulk_create(buildings.values())
+    return DemoPlaces(town, street, communities, buildings)
+
+
+def _build_community_place(street: Place, area: CommunityLayout, index: int) -> Place:
+    plan = area.plan
+    kind = Kind.VILLAGE if plan.village else Kind.COMMUNITY
+    row = _build_place(
+        street,
+        kind,
+        plan.code,
+        plan.name,
+        area.middle,
+        name_en=plan.name_en,
+        shape=format_geojson_polygon(area.outline),
+    )
+    row.phone = f"000-0000-{index + 101:04d}"
+    return row
+
+
+def _build_compound_place(community: Place, area: CommunityLayout, index: int) -> Place:
+    part: CompoundLayout = area.parts[index]
+    kind = Kind.HAMLET if area.plan.village else Kind.COMPOUND
+    outline = part.outline
+    return _build_place(
+        community,
+        kind,
+        f"{'ABC'[index]}",
+        part.name,
+        _compute_centre(outline),
+        name_en=PARTS_EN[part.name],
+        shape=format_geojson_polygon(outline),
+    )
+
+
+def _build_building_place(part: Place, area: CommunityLayout, building: Building) -> Place:
+    name = f"{building.number}{'组' if area.plan.village else '幢'}"
+    return _build_place(part, Kind.BUILDING, str(building.number), name, building.at)
+
+
+def create_door_places(ground: DemoPlaces, wanted: Iterable[tuple[str, str]]) -> None:
+    """Bulk-create doors from (community code, `building-door`) pairs."""
+    new = {}
+    for community, text in dict.fromkeys(wanted):
+        number, _, code = text.partition("-")
+        building = ground.buildings[(community, int(number))]
+        new[(community, text)] = _build_place(
+            building, Kind.DOOR, code, format_door_name(building.name, "", code), None
+        )
+    Place.objects.bulk_create(new.values(), batch_size=2000)
+    ground.doors |= new

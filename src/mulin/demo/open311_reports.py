@@ -1,0 +1,87 @@
+"""Demo reports submitted through Open311 by an invented hotline app, and one revoked API key."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from typing import NamedTuple
+
+from mulin.apps.voice.actions import intake, open311_intake
+from mulin.apps.voice.actions.open311_intake import Open311Request, compute_request_fingerprint
+from mulin.apps.voice.queries.location import resolve_location
+from mulin.core.access.actions import create_api_key, revoke_api_key
+from mulin.core.access.models import ApiKey
+from mulin.core.places.geometry import Point
+from mulin.core.places.models import Place
+from mulin.core.places.queries import find_subdistrict
+from mulin.core.records.days import start_of_day
+from mulin.demo.context import DemoContext
+from mulin.demo.staff import STEWARD
+
+HOTLINE, REVOKED_KEY_NAME = "百果市民热线 · 小程序", "随手拍 · 试用"
+
+
+class Open311ReportSpec(NamedTuple):
+    """A demo Open311 report: its age in days, community, content and the answer it gets."""
+
+    days: int
+    community: str
+    service_code: str
+    words: str
+    answers: dict[str, list[str]]
+    answer: str = ""
+
+
+REPORTS = (
+    Open311ReportSpec(
+        96, "GH", "clean", "菜场后门的泔水桶没有盖，苍蝇一团一团。", {}, "当天盖好了，环卫所以后每天傍晚来收一次。"
+    ),
+    Open311ReportSpec(
+        31,
+        "XZ",
+        "utilities",
+        "二期单元门口闻得到一股煤气味。",
+        {"supply": ["gas"]},
+        "燃气公司一小时内到了，换了调压箱的垫圈。",
+    ),
+    Open311ReportSpec(0, "GH", "shared", "新村北门进来第二盏路灯一闪一闪。", {"parts": ["lamp"]}),
+)
+
+
+def _get_place_point(place: Place) -> Point | None:
+    return None if place.lat_e7 is None or place.lon_e7 is None else (place.lon_e7, place.lat_e7)
+
+
+def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
+    """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
+    whole, steward = find_subdistrict(), stage.cast.viewers[STEWARD]
+    if whole is None:
+        return
+    hotline = create_api_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)
+    trial = create_api_key(whole, name=REVOKED_KEY_NAME, scope=ApiKey.Scope.TEST, by=steward, now=start)
+    revoke_api_key(trial.row, whole, by=steward, now=start)
+    stage.done += 3
+    for report in REPORTS:
+        if report.community not in communities:
+            continue
+        home = stage.ground.communities[report.community]
+        at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
+        yield at
+        place, _sure = resolve_location(whole, point=_get_place_point(home), address=home.name, address_id="")
+        sent = Open311Request(
+            service_code=report.service_code,
+            words=report.words,
+            place=place,
+            point=_get_place_point(home),
+            address=home.name,
+            answers=report.answers,
+            print=compute_request_fingerprint({"description": [report.words]}),
+        )
+        slip, _new = open311_intake.record_open311_request(sent=sent, key=hotline.row, now=at)
+        stage.done += 1
+        if report.answer:
+            yield at + timedelta(minutes=50)
+            worker = stage.cast.get_worker(report.community, 0)
+            number = slip.voice.thread.number
+            intake.answer_voice_directly(number=number, text=report.answer, by=worker, now=at + timedelta(minutes=50))
+            stage.done += 1

@@ -1,0 +1,398 @@
+"""The demo story of parking in a resettlement estate: forty voices, a talk, a hearing and a council without quorum.
+
+The council is called again and passes a resolution. Three units take on duties, and one is late. The
+residents who spoke assess the result, and the matter is reopened.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterator
+from datetime import datetime, timedelta
+from typing import NamedTuple
+from uuid import UUID
+
+from mulin.apps.deliberation import actions as deliberation
+from mulin.apps.deliberation.models import Duty, Opinion
+from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Commitment, Evaluation
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.records.days import start_of_day
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
+from mulin.demo.context import DemoContext, get_story_reference_number
+from mulin.demo.meeting_seeder import (
+    NEXT_MORNING,
+    NOTICE_LOCATION,
+    MeetingSeeder,
+    get_demo_evening,
+    sample_adult_residents,
+)
+from mulin.demo.pictures import get_demo_photo
+from mulin.demo.schedule import get_demo_date
+from mulin.demo.staff import CALLBACK
+from mulin.demo.stories import BadStory, Story
+
+STORY, XZ = "estate-parking", "XZ"
+TALK_DAY, HEARING_DAY, FIRST_COUNCIL_DAY, SECOND_COUNCIL_DAY, POSTING_DAY, IN_FORCE_DAY, APPRAISAL_DAY = (
+    109,
+    122,
+    130,
+    137,
+    138,
+    154,
+    177,
+)  # days of the year
+MEMBERS, FIRST_CAME, LEFT = 21, 15, 2  # two thirds of twenty-one are fourteen
+CALLS_PER_BATCH = 10  # that are typed in together
+
+TALK_SPEECHES = (
+    ("for", "三百二十个位子，九百辆车，谁都没有错，错在加起来。"),
+    ("against", "没有车的人说，绿地是交了钱的，不能一夜变成车位。"),
+    ("ask", "开三轮的问，三轮算不算车，满场安静了一下，都说算。"),
+    ("for", "先把救护车那条路让出来，别的慢慢争。"),
+)
+OPINIONS = (
+    ("for", "救命通道刷红漆，谁停谁拖走，不讲情面。", "adopted", "写进方案第一条，大门到最远一幢全程刷红。"),
+    ("for", "每户头一辆抽签，第二辆停到外面去。", "adopted", "写进方案第二条，每三个月重抽一次。"),
+    ("against", "按出钱多少来排。", "refused", "听证会上反对的人多；车位是大家的地，不按钱分。"),
+    ("ask", "三轮和电瓶车也要有一个带顶的地方。", "adopted", "雨棚两排，各留一排，写进方案第三条。"),
+    ("against", "外场太远，夜里黑，女同志不敢走。", "partly", "灯和夜里值守写进去了；路程缩短要动围墙，另行商议。"),
+    ("for", "每年春节留二十个位子给回家的孩子。", "partly", "先留十个，过了春节看够不够。"),
+)
+MOTION = "救命通道刷红漆，违停即拖；每户头一辆抽签，第二辆停外场；三轮、电瓶车各留一排雨棚；外场装灯，夜里有人值守。"
+DEBATE = (
+    ("for", "抽签不认人，抓阄分鱼塘分到今天没有翻过脸。"),
+    ("against", "老人住一楼，车停外场，送医院要多走十二分钟。"),
+    ("for", "那就把送医院写明白：急用可以先停红线外，二十分钟。"),
+)
+
+
+class DutySpec(NamedTuple):
+    """A unit's promise in the parking story: days until due, days taken, result text and photo caption."""
+
+    unit: str
+    what: str
+    days: int
+    took: int
+    text: str
+    shown: str
+
+
+DUTIES = (
+    DutySpec(
+        "XZ:property",
+        "从大门到最远一幢刷红线，装两处拖车提示牌",
+        9,
+        5,
+        "红线一千一百米刷完，提示牌立好。",
+        "弯弯的一道红线",
+    ),
+    DutySpec(
+        "XZ:committee",
+        "办好头一次抽签，贴出名单和下一次的日子",
+        12,
+        9,
+        "三百七十二个号当众抽完，名单贴满一面墙。",
+        "抽签箱",
+    ),
+    DutySpec(
+        "street:construction",
+        "外场铺石子、装灯，安排夜里值守",
+        14,
+        19,  # five days late, and it says so
+        "石子铺平，灯装了两盏；变压器晚到，迟了五天。",
+        "石子地上停进第一排车",
+    ),
+)
+DUTY_AFTER_REOPENING = DutySpec(
+    "street:office",
+    "从外场到一期的围墙上开一道小门，路上加四盏灯",
+    13,
+    10,
+    "小门开了，走回家五分钟；四盏灯，一路不黑。",
+    "围墙上新开的小门",
+)
+
+
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+
+
+def seed_parking_story(stage: DemoContext, story: Story) -> Iterator[datetime]:
+    """Seed the meetings, duties and assessments that follow the forty parking complaints."""
+    yield get_demo_evening(stage, TALK_DAY) - timedelta(days=3, hours=2)
+    matter = get_story_reference_number(STORY)
+    yield from _seed_parking_discussion_meeting(stage, matter)
+    hearing = MeetingSeeder(stage, XZ, get_demo_evening(stage, HEARING_DAY))
+    yield from _seed_parking_hearing(stage, hearing, matter)
+    council = MeetingSeeder(stage, XZ, get_demo_evening(stage, FIRST_COUNCIL_DAY))
+    yield from _seed_parking_council_meeting(stage, council, matter)
+    yield from _seed_fulfilled_parking_duties(stage, matter)
+    yield from _seed_appraisal_meeting(stage, story, matter)
+
+
+def _seed_parking_discussion_meeting(stage: DemoContext, matter: str) -> Iterator[datetime]:
+    talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
+    now = talk.begins - timedelta(days=3, hours=2)
+    talk.create_meeting("talk", "停车，先把话说完", now)
+    with talk.batch_writes(now):
+        talk.add_agenda_items([matter], "hear", now)
+        talk.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
+        talk.announce_meeting(
+            "香樟家园篮球场", "有车的、没车的、开三轮的都来。今晚不定办法，只把每个人的难处说完。", now
+        )
+    yield (now := talk.begins - timedelta(days=1))
+    talk.answer_invitations(now)
+    yield (now := talk.begins - timedelta(minutes=10))
+    seats = talk.sign_in_attendees(sample_adult_residents(stage, XZ, 18, "parking talk"), now)
+    yield (now := talk.begins)
+    talk.open_meeting_session(now)
+    for seat, (side, gist) in zip(seats, TALK_SPEECHES, strict=False):
+        yield (now := now + timedelta(minutes=4))
+        talk.record_speech(seat, side, gist, now)
+    yield (now := now + timedelta(minutes=20))
+    with talk.batch_writes(now):
+        talk.record_item_outcome(
+            1, "四十个人说的并成三句：让出救命的路，公平地分，给三轮和电瓶车一个位置。办法写成草案，开听证会。", now
+        )
+        talk.close_meeting(now)
+    yield (now := talk.begins + NEXT_MORNING)
+    talk.post_drafted_minutes(now)
+
+
+def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: str) -> Iterator[datetime]:
+    """Seed a hearing of twelve representatives in which every opinion gets a reasoned answer."""
+    people = sample_adult_residents(stage, XZ, 12, "parking hearing")
+    yield (now := hearing.begins - timedelta(days=8))
+    hearing.create_meeting("hearing", "香樟家园停车办法听证会", now)
+    with hearing.batch_writes(now):
+        hearing.add_agenda_items([matter], "hear", now)
+        hearing.add_to_roll(people, "representative", now, affected=7)
+        hearing.invite_units(["XZ:property", "street:construction"], [], now)
+        meetings.publish_agenda_item_material(number=hearing.number, order=1, text=MOTION, by=hearing.by, now=now)
+        hearing.announce_meeting(
+            "香樟家园活动室", "草案贴在门口，听证以前谁都可以在边上写字。代表每幢楼推选，有车没车各半。", now
+        )
+    yield (now := hearing.begins - timedelta(days=1))
+    hearing.answer_invitations(now)
+    yield (now := hearing.begins - timedelta(minutes=8))
+    seats = hearing.sign_in_attendees(people, now)
+    yield (now := hearing.begins)
+    hearing.open_meeting_session(now)
+    given: list[tuple[Opinion, str, str]] = []
+    for seat, (side, text, answer, reason) in zip(seats, OPINIONS, strict=False):
+        yield (now := now + timedelta(minutes=5))
+        opinion = deliberation.record_opinion(
+            number=hearing.number, item=1, seat=seat, side=side, text=text, by=hearing.by, now=now
+        )
+        given.append((opinion, answer, reason))
+    yield (now := now + timedelta(minutes=9))
+    with hearing.batch_writes(now):
+        hearing.record_item_outcome(1, "六条意见记下，三天内逐条答复，再交议事会表决。", now)
+        hearing.close_meeting(now)
+    yield (now := _get_demo_datetime(stage, HEARING_DAY + 2, 600))
+    with hearing.batch_writes(now):
+        for opinion, answer, reason in given:
+            deliberation.answer_opinion(
+                number=hearing.number, opinion=opinion.uuid, answer=answer, reason=reason, by=hearing.by, now=now
+            )
+        hearing.post_drafted_minutes(now)
+    stage.done += 2 * len(given) + 1
+
+
+def _seed_parking_council_meeting(stage: DemoContext, council: MeetingSeeder, matter: str) -> Iterator[datetime]:
+    """Seed a council that loses its quorum at 19:42 and passes the motion a week later."""
+    members = sample_adult_residents(stage, XZ, MEMBERS, "parking council")
+    yield (now := council.begins - timedelta(days=4))
+    council.create_meeting("council", "香樟家园停车议事会", now)
+    with council.batch_writes(now):
+        council.add_agenda_items([matter], "decide", now)
+        council.add_to_roll(members, "member", now)
+        council.invite_units(["XZ:property", "street:construction"], ["street:police"], now)
+        meetings.publish_agenda_item_material(number=council.number, order=1, text=MOTION, by=council.by, now=now)
+        council.announce_meeting(
+            "香樟家园议事厅", "听证会的六条意见都有了答复，附在后面。今晚表决。", now, "公告栏上的议事会通知"
+        )
+    yield (now := council.begins - timedelta(days=1))
+    council.answer_invitations(now)
+    yield (now := council.begins - timedelta(minutes=5))
+    seats = council.sign_in_attendees(members[:FIRST_CAME], now)
+    yield council.begins
+    council.open_meeting_session(council.begins)
+    motion = yield from _seed_motion_debate(stage, council, seats)
+    lost = council.begins + timedelta(minutes=42)
+    yield lost
+    for seat in seats[-LEFT:]:
+        meetings.sign_out_attendee(number=council.number, seat=seat, by=council.by, now=lost)
+    yield (now := lost + timedelta(minutes=2))
+    _expect_quorum_refusal(council, motion, now)
+    meetings.adjourn_without_quorum(number=council.number, by=council.by, now=now)
+    yield (now := _get_demo_datetime(stage, FIRST_COUNCIL_DAY + 1, 560))
+    council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
+    council.announce_meeting(
+        "香樟家园议事厅", "上一回走了两位，人数不够，没有表决。这一回请说好能坐到最后。", now, "单元门上重新贴的通知"
+    )
+    yield (now := council.begins - timedelta(minutes=5))
+    council.sign_in_attendees(members[: MEMBERS - 4], now)
+    yield council.begins
+    council.open_meeting_session(council.begins)
+    yield (now := council.begins + timedelta(minutes=9))
+    with council.batch_writes(now):
+        deliberation.close_debate(number=council.number, motion=motion, by=council.by, now=now)
+        deliberation.record_vote_count(
+            number=council.number, motion=motion, counts=[ChannelCount("hand", 13, 3, 1)], by=council.by, now=now
+        )
+        council.record_item_outcome(1, "表决通过。谁来办、哪天办完，写在决议里，张贴十五天。", now)
+        council.close_meeting(now + timedelta(minutes=2))
+    yield from _seed_parking_resolution(stage, council, motion, matter)
+
+
+def _seed_motion_debate(
+    stage: DemoContext, council: MeetingSeeder, seats: list[UUID]
+) -> Generator[datetime, None, UUID]:
+    """Move, second and debate the parking motion, close the debate and return the motion's UUID."""
+    number, by, now = council.number, council.by, council.begins + timedelta(minutes=6)
+    yield now
+    motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
+    deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+    for seat, (side, gist) in zip(seats[2:], DEBATE, strict=False):
+        yield (now := now + timedelta(minutes=5))
+        council.record_speech(seat, side, gist, now)
+    yield (now := now + timedelta(minutes=4))
+    deliberation.close_debate(number=number, motion=motion, by=by, now=now)
+    stage.done += 3
+    return motion
+
+
+def _expect_quorum_refusal(council: MeetingSeeder, motion: UUID, now: datetime) -> None:
+    """Try to count a vote without a quorum; fail the demo build unless the refusal says it was lost at 19:42."""
+    try:
+        deliberation.record_vote_count(
+            number=council.number, motion=motion, counts=[ChannelCount("hand", 12, 1, 0)], by=council.by, now=now
+        )
+    except Refusal as refusal:
+        if "19:42" not in str(refusal):
+            raise
+    else:
+        raise BadStory("the quorum was lost, and yet it was counted")
+
+
+def _seed_parking_resolution(
+    stage: DemoContext, council: MeetingSeeder, motion: UUID, matter: str
+) -> Iterator[datetime]:
+    """Record the resolution and its duties, post it for fifteen days, and put it in force."""
+    by, groups = council.by, stage.cast.groups
+    yield (now := _get_demo_datetime(stage, POSTING_DAY, 590))
+    row = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
+    number = row.thread.number
+    for owed in DUTIES:
+        due = get_demo_date(stage.today, IN_FORCE_DAY + owed.days)
+        deliberation.add_resolution_duty(
+            number=number, owner=groups[owed.unit], what=owed.what, due=due, matter=matter, by=by, now=now
+        )
+    deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
+    council.post_drafted_minutes(now)
+    yield (now := _get_demo_datetime(stage, IN_FORCE_DAY, 570))
+    deliberation.put_resolution_in_force(number=number, by=by, now=now)
+    stage.done += 3 + len(DUTIES)
+
+
+def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
+    """Record the parking resolution's three duties as fulfilled, two on time and one late."""
+    for owed in DUTIES:
+        yield (now := _get_demo_datetime(stage, IN_FORCE_DAY + owed.took, 900))
+        _record_commitment_fulfilled(stage, matter, owed, now)
+
+
+def _record_commitment_fulfilled(stage: DemoContext, matter: str, owed: DutySpec, now: datetime) -> None:
+    unit_actions.deliver_commitment(
+        number=matter,
+        commitment=Commitment.objects.get(matter__thread__number=matter, what=owed.what).uuid,
+        text=owed.text,
+        photos=[Photo(get_demo_photo(owed.shown, STORY), owed.shown)],
+        by=stage.cast.get_unit_responder(stage.cast.groups[owed.unit], 0),
+        now=now,
+    )
+    stage.done += 1
+
+
+def _seed_appraisal_meeting(stage: DemoContext, story: Story, matter: str) -> Iterator[datetime]:
+    """Seed the review meeting at which residents rate one duty unsolved, reopening the matter a level higher."""
+    people = [stage.get_speaker(said) for said in (story.first, *story.also)]
+    meeting = MeetingSeeder(stage, XZ, get_demo_evening(stage, APPRAISAL_DAY))
+    yield (now := meeting.begins - timedelta(days=3, hours=1))
+    meeting.create_meeting("appraisal", "停车办法，说的人来评", now)
+    with meeting.batch_writes(now):
+        meeting.add_agenda_items([matter], "evaluate", now)
+        meeting.invite_units(["XZ:property", "street:construction"], [], now)
+        meeting.announce_meeting(
+            "香樟家园篮球场", "当初说过话的四十位都请到。三件事一件一件评，办的人坐在边上听。", now
+        )
+    yield (now := meeting.begins - timedelta(days=1))
+    meeting.answer_invitations(now)
+    yield (now := meeting.begins - timedelta(minutes=10))
+    seats = meeting.sign_in_attendees(people[:12], now)
+    yield (now := meeting.begins)
+    meeting.open_meeting_session(now)
+    duties = [Duty.objects.get(number=matter, what=owed.what) for owed in DUTIES]
+    yield (now := now + timedelta(minutes=len(seats)))
+    with meeting.batch_writes(now):
+        for index, seat in enumerate(seats):
+            lit = index % 3 == 0  # a third of them have light enough
+            _record_attendee_rating_of_duty(meeting, seat, duties[2], now, solved=lit)
+        for duty in duties[:2]:
+            for seat in seats[:3]:
+                _record_attendee_rating_of_duty(meeting, seat, duty, now, solved=True)
+    yield (now := now + timedelta(minutes=6))
+    meeting.record_item_outcome(1, "红线和抽签，说好；外场太黑太远，说没有解决。重新打开，高一级来办。", now)
+    meeting.close_meeting(now)
+    yield (now := meeting.begins + NEXT_MORNING)
+    meeting.post_drafted_minutes(now)
+    yield from _seed_final_parking_solution(stage, matter, len(people))
+
+
+def _record_attendee_rating_of_duty(
+    meeting: MeetingSeeder, seat: UUID, duty: Duty, now: datetime, *, solved: bool
+) -> None:
+    deliberation.record_duty_appraisal(
+        number=meeting.number,
+        item=1,
+        seat=seat,
+        duty=duty.uuid,
+        heard=True,
+        solved=solved,
+        satisfied=4 if solved else 2,
+        by=meeting.by,
+        now=now,
+    )
+    meeting.stage.done += 1
+
+
+def _seed_final_parking_solution(stage: DemoContext, matter: str, voices: int) -> Iterator[datetime]:
+    """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
+    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11, 620))
+    due = get_demo_date(stage.today, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.days)
+    unit_actions.make_commitment(
+        number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.cast.get_office_member(0), now=now
+    )
+    yield (now := _get_demo_datetime(stage, APPRAISAL_DAY + 11 + DUTY_AFTER_REOPENING.took, 950))
+    _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
+    now = _get_demo_datetime(stage, APPRAISAL_DAY + 12 + DUTY_AFTER_REOPENING.took, 540)
+    by = stage.cast.viewers[CALLBACK]
+    for first in range(0, voices, CALLS_PER_BATCH):
+        yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))
+        with write_to_register(by=by, now=now):
+            for index in range(first, min(first + CALLS_PER_BATCH, voices)):
+                solved = index % 9 != 4
+                evaluations.record_evaluation(
+                    voice=get_story_reference_number(STORY, index),
+                    heard=True,
+                    solved=solved,
+                    satisfied=4 if solved else 3,
+                    how=Evaluation.How.PHONE,
+                    by=by,
+                    now=now,
+                )
+    stage.done += voices

@@ -1,0 +1,171 @@
+"""The demo's photos: flat illustrations drawn reproducibly from their captions, with no real photographs."""
+
+from __future__ import annotations
+
+import io
+import random
+import signal
+from collections.abc import Iterable
+from concurrent.futures import Future, ProcessPoolExecutor
+
+from PIL import Image, ImageDraw
+
+from mulin.demo import things_indoors as indoors
+from mulin.demo import things_outdoors as outdoors
+from mulin.demo.drawing import GLOW, Brush, ObjectPainter
+
+SIZE = (1600, 1200)  # drawn twice as large as it is kept
+_pending_photos: dict[tuple[str, str], Future[bytes]] = {}
+
+# what a caption names, and what is drawn for it; longer words first where one contains the other
+PAINTERS_BY_KEYWORD: tuple[tuple[str, ObjectPainter], ...] = (
+    ("救护车 ", outdoors.draw_ambulance),
+    ("轮椅 婴儿车 坡板 坡道 推着车", outdoors.draw_wheelchair_ramp),
+    ("粉笔", indoors.draw_chalk_marked_stairs),
+    ("灯座", indoors.draw_burnt_lamp_socket),
+    ("弯头", indoors.draw_hand_on_rail),
+    ("扶手", indoors.draw_lit_stairwell),
+    ("手印 小手 的手 拉手 左袖 伸手 指印", indoors.draw_hand_on_rail),
+    ("三盏灯 路灯 灯杆 灯连成 夜里的小路", outdoors.draw_street_lamps),
+    ("表箱 压力表 变压器 报警器 换电 插座 按钮 电机 新表 插线 屏幕", indoors.draw_meter_box),
+    ("井盖 坑 取样口 圆圈", outdoors.draw_manhole_cover),
+    ("管子 新管 陶管 胶管 管", indoors.draw_pipe),
+    ("喇叭 音箱 音响 鼓 铃", indoors.draw_loudspeaker),
+    ("头盔 布鞋 胶鞋 帽 老花镜 草帽", indoors.draw_helmets),
+    ("猫 狗 鸭", outdoors.draw_sitting_cat),
+    ("晒架 棉被 被面 床垫 竹匾", outdoors.draw_quilts),
+    ("栏杆 围挡 木板 龙骨 限高杆 地锁 草绳 锁", outdoors.draw_fence),
+    ("瓶 锅 缸 水里露 试水", indoors.draw_bottles),
+    ("桶 盆 垃圾 浮萍", outdoors.draw_rubbish_bins),
+    ("台阶 石阶 楼梯 阶 水面", indoors.draw_stairs),
+    ("屋脊 屋面 新瓦 瓦 梁 蚕架 高窗 灶", outdoors.draw_repaired_roof),
+    ("船 长篙", outdoors.draw_boat),
+    ("长凳 竹椅 凳", outdoors.draw_park_bench),
+    ("茶叶箱 抽签箱 信封 筐 箱 竹捆 书包 箩 篓 格", indoors.draw_stacked_boxes),
+    ("借书证 底册 书架 看报 证 书 簿 台板 卡", indoors.draw_books),
+    (
+        "清单 告知 租约 收支表 分账表 冲洗表 通知 复印件 回执 约定 图纸 平面图 时刻 单子 账目 表 纸 信 图 字",
+        indoors.draw_posted_notice,
+    ),
+    ("木牌 牌子 牌 箭头", outdoors.draw_arrow_sign),
+    ("竹 菖蒲 茶垄 韭菜 豆", outdoors.draw_bamboo),
+    ("树 枇杷 香樟 枝 荫", outdoors.draw_fruit_tree),
+    ("石头 石 瓦砾 碎玻璃 砖", outdoors.draw_stacked_stones),
+    ("灯", indoors.draw_hanging_lamp),
+    ("门 窗 巷底 墙根", indoors.draw_door),
+    ("人影 几个人 脑袋 孩子 书包 骑手 队 人 老", outdoors.draw_people),
+    ("线 道 路 车位 通道 停车场 斑马线 弄 走廊 空地 晒场", outdoors.draw_lane),
+    ("货车 车 挖机", outdoors.draw_van),
+    ("河 塘 池", outdoors.draw_water),
+)
+INCLUDED_PAINTERS = {
+    indoors.draw_hand_on_rail: {outdoors.draw_people, outdoors.draw_lane, indoors.draw_lit_stairwell},
+    indoors.draw_lit_stairwell: {
+        indoors.draw_hanging_lamp,
+        indoors.draw_stairs,
+        outdoors.draw_people,
+        outdoors.draw_lane,
+    },
+    indoors.draw_chalk_marked_stairs: {indoors.draw_stairs},
+    indoors.draw_burnt_lamp_socket: {indoors.draw_hanging_lamp},
+}
+INDOORS = "扶手 粉笔 灯座 桌 柜台 楼梯 楼 门厅 台板 墙 证 信 表 书 柜 锅 灶 屏幕 水池 女厕 淋浴 村部 活动室 衣领"
+DARK = "夜 灯 亮起来 车灯 光圈 换电格"
+WET = "河 塘 池 船 水面 埠 浮萍 沟 堤 鸭"
+
+
+def _find_first_keyword(words: str, caption: str) -> int:
+    """Return the position of the first keyword in a caption, or the caption's length if none occurs."""
+    found = [caption.find(word) for word in words.split() if word in caption]
+    return min(found) if found else len(caption)
+
+
+def choose_drawing_functions_for_caption(caption: str) -> list[ObjectPainter]:
+    """Return the drawing functions for at most three objects named in a caption, in order of mention."""
+    named = [(_find_first_keyword(words, caption), index) for index, (words, _) in enumerate(PAINTERS_BY_KEYWORD)]
+    chosen = [PAINTERS_BY_KEYWORD[index][1] for at, index in sorted(named) if at < len(caption)]
+    for whole, parts in INCLUDED_PAINTERS.items():
+        if whole in chosen:
+            chosen = [whole, *(thing for thing in chosen if thing not in parts and thing is not whole)]
+    return list(dict.fromkeys(chosen))[:3] or [indoors.draw_door, outdoors.draw_people]
+
+
+def _draw_background(b: Brush, caption: str) -> float:
+    """Draw the background that suits a caption, and return the y coordinate on which objects stand."""
+    width, height = SIZE
+    dark = _find_first_keyword(DARK, caption) < len(caption)
+    if _find_first_keyword(INDOORS, caption) < len(caption):
+        wall, floor = ("#d9c9a8", "#a98d6c") if dark else ("#f1e7d3", "#d2bd9b")
+        b.draw_box(0, 0, width, 880, wall)
+        b.draw_box(0, 880, width, height, floor)
+        b.draw_box(0, 610, width, 622, "#cdbb98")
+        b.draw_box(0, 868, width, 884, "#9b7f5e")
+        return 960
+    sky = (
+        ("#33454f", "#46606a")
+        if dark
+        else b.chance.choice((("#d5e5e2", "#e9efe6"), ("#e6e4d4", "#f2ecdc"), ("#dfe6df", "#f1efe3")))
+    )
+    b.draw_box(0, 0, width, 375, sky[0])
+    b.draw_box(0, 375, width, 860, sky[1])
+    b.draw_disc(b.chance.choice((260, 1320)), 210, 74, "#f3e3b0" if dark else "#f6d9a8")
+    for step in range(7):
+        left = step * 240 - b.chance.randint(0, 120)
+        top = b.chance.randint(430, 620)
+        b.draw_box(
+            left,
+            top,
+            left + b.chance.randint(170, 250),
+            900,
+            "#5a6f74" if dark else b.chance.choice(("#d8c8ae", "#cfc3b2", "#e0cdb0")),
+        )
+        for row in range(3):
+            for column in range(3):
+                lit = dark and b.chance.random() < 0.4
+                pane = GLOW if lit else "#42555c" if dark else "#b9aa94"
+                b.draw_box(
+                    left + 28 + column * 54, top + 40 + row * 78, left + 58 + column * 54, top + 84 + row * 78, pane, 4
+                )
+    b.draw_box(0, 860, width, height, "#5d6a60" if dark else b.chance.choice(("#c9c0ab", "#bfc4a9", "#d3c3a4")))
+    if _find_first_keyword(WET, caption) < len(caption):
+        outdoors.draw_water(b, width / 2, 1010, 420)
+        return 1040
+    return 1010
+
+
+def prerender_photos(wanted: Iterable[tuple[str, str]]) -> None:
+    """Start drawing the photos for (caption, salt) pairs in a second process, which exits when done."""
+    # The child ignores Ctrl-C, so only the main process handles the interrupt.
+    pool = ProcessPoolExecutor(1, initializer=signal.signal, initargs=(signal.SIGINT, signal.SIG_IGN))
+    _pending_photos.update({one: pool.submit(_render_photo, *one) for one in wanted})
+    pool.shutdown(wait=False)
+
+
+def get_demo_photo(caption: str, salt: str = "") -> bytes:
+    """Return the JPEG for a caption; the same caption and salt always give the same bytes."""
+    drawn = _pending_photos.pop((caption, salt), None)
+    return drawn.result() if drawn else _render_photo(caption, salt)
+
+
+def _render_photo(caption: str, salt: str) -> bytes:
+    chance = random.Random(f"{salt} {caption}")  # noqa: S311
+    image = Image.new("RGB", SIZE)
+    b = Brush(image, ImageDraw.Draw(image), chance)
+    floor = _draw_background(b, caption)
+    chosen = [thing for thing in choose_drawing_functions_for_caption(caption) if thing is not outdoors.draw_water] or [
+        outdoors.draw_bamboo
+    ]
+    middle = SIZE[0] / 2
+    spots = {
+        1: ((middle, floor, 430.0),),
+        2: ((middle - 330, floor - 10, 350.0), (middle + 400, floor + 30, 290.0)),
+        3: ((middle, floor - 30, 360.0), (middle - 560, floor + 40, 230.0), (middle + 570, floor + 50, 230.0)),
+    }[len(chosen)]
+    flat = {outdoors.draw_lane, outdoors.draw_manhole_cover, indoors.draw_stairs, indoors.draw_lit_stairwell}
+    # Roads, covers and stairs are drawn first, so that the other objects stand in front of them.
+    for thing, (x, y, s) in sorted(zip(chosen, spots, strict=True), key=lambda pair: pair[0] not in flat):
+        thing(b, x + chance.randint(-30, 30), y, s)
+    kept = image.reduce(2)
+    out = io.BytesIO()
+    kept.save(out, "JPEG", quality=88)
+    return out.getvalue()

@@ -1,0 +1,45 @@
+"""Drawn portraits of the demo's contacts and helpers, one for each name, with no real photographs."""
+
+from __future__ import annotations
+
+import io
+import random
+
+from PIL import Image, ImageDraw
+
+from mulin.demo.drawing import BLUE, GREEN, INK, MOSS, PAPER, SKIN, WARM, Brush
+
+SIDE = 960  # drawn three times as large as it is kept
+BACKGROUND_COLOURS = ("#e3ddcc", "#d9e4dc", "#eadfd0", "#dbe2e6")
+HAIR = ("#2b2724", "#3b322c", "#4a3f37", "#6f6a66")
+
+
+def render_portrait(name: str) -> bytes:
+    """Draw a JPEG portrait for a name; the same name always gives the same bytes."""
+    chance = random.Random(f"face {name}")  # noqa: S311
+    image = Image.new("RGB", (SIDE, SIDE), chance.choice(BACKGROUND_COLOURS))
+    b = Brush(image, ImageDraw.Draw(image), chance)
+    hair, middle, long = chance.choice(HAIR), SIDE / 2, chance.random() < 0.5
+    if long:
+        b.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
+    b.draw_disc(middle, 1060, 400, chance.choice((GREEN, MOSS, BLUE, WARM)), 0.85)
+    b.draw_box(middle - 70, 600, middle + 70, 790, "#c99a76", 60)
+    b.draw_polygon([(middle - 110, 735), (middle, 860), (middle + 110, 735)], PAPER)
+    b.draw_disc(middle, 460, 195, hair, 1.12)
+    b.draw_disc(middle, 490, 180, SKIN, 1.12)
+    parting = chance.choice((-70, 0, 70))
+    b.draw.pieslice((middle - 192, 250, middle + 192, 590), 180, 360, fill=hair)
+    b.draw_disc(middle + parting, 440, 105, SKIN, 0.5)
+    for side in (-1, 1):
+        b.draw_disc(middle + side * 72, 500, 15, INK)
+        b.draw_line([(middle + side * 45, 462), (middle + side * 100, 456)], hair, 11)
+        b.draw_disc(middle + side * 108, 562, 27, "#e0a184", 0.8)
+    if chance.random() < 0.4:
+        for side in (-1, 1):
+            eye = (middle + side * 72 - 52, 450, middle + side * 72 + 52, 550)
+            b.draw.rounded_rectangle(eye, 40, outline=INK, width=9)
+        b.draw_line([(middle - 20, 495), (middle + 20, 495)], INK, 9)
+    b.draw.arc((middle - 70, 520, middle + 70, 625), 25, 155, fill="#9a4a36", width=13)
+    out = io.BytesIO()
+    image.reduce(3).save(out, "JPEG", quality=88)
+    return out.getvalue()

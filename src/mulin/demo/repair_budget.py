@@ -1,0 +1,88 @@
+"""A demo council with money for only some repairs: members tick their choices, then vote on one motion."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from mulin.apps.deliberation import actions as deliberation
+from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.rules import ChannelCount
+from mulin.core.meetings.rules.statutory import POSTING_DAYS
+from mulin.core.parsing import amounts
+from mulin.core.records.days import to_local_date
+from mulin.demo.context import DemoContext
+from mulin.demo.meeting_seeder import (
+    NEXT_MORNING,
+    NOTICE_LOCATION,
+    MeetingSeeder,
+    get_demo_evening,
+    sample_adult_residents,
+)
+
+DAY, MONEY = 300, 600_000
+TITLE = "六千元先办哪几样"
+OPTIONS = "楼道扶手 2400\n凉亭补漏 3800\n晾衣架 1500\n乒乓球台 2800\n门口坡道 1800"
+TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", "2 3")
+
+
+def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
+    """Seed the repair budget council, from its notice to the finished work."""
+    held = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
+    members, by = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs"), held.by
+    if len(members) < len(TICKED_BALLOTS):
+        return
+    yield (now := held.begins - timedelta(days=5, hours=4))
+    held.create_meeting("council", "今年的零修费怎么用", now)
+    number = held.number
+    with held.batch_writes(now):
+        meetings.add_agenda_item(number=number, title=TITLE, purpose="decide", by=by, now=now)
+        meetings.publish_agenda_item_material(number=number, order=1, text=OPTIONS, by=by, now=now)
+        held.add_to_roll(members, "member", now)
+        held.announce_meeting("银杏里社区议事厅", "五样都问过价，钱不够都办。先勾一勾，再表决。", now)
+    yield (now := held.begins)
+    with held.batch_writes(now):
+        seats = held.sign_in_attendees(members, now)
+        held.open_meeting_session(now)
+    yield (now := now + timedelta(minutes=25))
+    with held.batch_writes(now):
+        deliberation.set_spending_options(
+            number=number,
+            item=1,
+            money=MONEY,
+            options=amounts.parse_costed_options(OPTIONS, MONEY),
+            most=3,
+            by=by,
+            now=now,
+        )
+        text = OptionBallotSummary(
+            TITLE,
+            deliberation.record_option_ballots(number=number, item=1, text="\n".join(TICKED_BALLOTS), by=by, now=now),
+        ).motion
+        motion = deliberation.propose_motion(number=number, item=1, text=text, mover=seats[0], by=by, now=now).uuid
+        deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
+        deliberation.close_debate(number=number, motion=motion, by=by, now=now)
+        deliberation.record_vote_count(
+            number=number, motion=motion, counts=[ChannelCount("hand", 8, 0, 1)], by=by, now=now
+        )
+        held.record_item_outcome(1, text, now)
+        held.close_meeting(now)
+    yield (now := held.begins + NEXT_MORNING)
+    resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
+    decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
+    due = to_local_date(now) + timedelta(days=30)
+    deliberation.add_resolution_duty(
+        number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now
+    )
+    deliberation.post_resolution(number=decision, where=NOTICE_LOCATION, by=by, now=now)
+    held.post_drafted_minutes(now)
+    yield (now := now + timedelta(days=4))
+    held.sign_minutes(seats, now)
+    yield (now := now + timedelta(days=POSTING_DAYS - 3))
+    deliberation.put_resolution_in_force(number=decision, by=by, now=now)
+    yield (now := now + timedelta(days=10))
+    deliberation.record_duty_done(
+        number=decision, duty=resolved.duties.get().uuid, text="都做好了，发票贴在公告栏。", by=by, now=now
+    )
+    stage.done += 13

@@ -1,0 +1,151 @@
+"""Visits of the demo's care pairs in rounds: arranged, made within three days and entered on the fourth."""
+
+from __future__ import annotations
+
+import heapq
+import random
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
+from datetime import date, datetime, time, timedelta
+from functools import partial
+
+from django.db.models import Q
+
+from mulin.apps.care.actions import follow_ups, visits, weekly_visits
+from mulin.apps.care.actions.weekly_visits import HOUR, AgreedVisit, VisitSlip
+from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
+from mulin.apps.care.queries.weekly_visits import HOURS, SATURDAY
+from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
+from mulin.core.gate import Viewer
+from mulin.core.records.days import ZONE, to_local_date
+from mulin.core.refusals import Refusal
+from mulin.demo.context import DemoContext
+from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.staff import CALLBACK
+
+ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
+LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
+FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
+OVERDUE_PAIRS = 2  # pairs that are left out of the last round, and overdue today
+MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
+FINDING_PROBABILITY, ABSENCE_PROBABILITY = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
+
+Act = Callable[[datetime], object]
+
+
+def list_visit_times(today: date) -> list[tuple[str, datetime]]:
+    """Return the possible visiting times of the next days, each with the code of its weekly time slot."""
+    return [
+        (code, datetime.combine(day, time(hour), ZONE))
+        for day in (today + timedelta(days=ahead) for ahead in range(1, DAYS + 1))
+        for code in SLOTS
+        if code == "evening" or (code == "weekend") == (day.weekday() >= SATURDAY)
+        for hour in HOURS[code]
+    ]
+
+
+class VisitScheduler:
+    """A queue of timed demo actions, including the care visits that one worker arranges under a place."""
+
+    def __init__(self, stage: DemoContext, path: str, worker: Viewer) -> None:
+        self.stage, self.path, self.worker = stage, path, worker
+        self.chance = random.Random(f"helping {path}")  # noqa: S311 - a made-up town
+        self.agenda: list[tuple[datetime, int, Act]] = []
+        self.count = 0
+
+    def run_scheduled_actions(self) -> Iterator[datetime]:
+        """Run the queued actions in time order, yielding each one's time first."""
+        while self.agenda:
+            at, _order, act = heapq.heappop(self.agenda)
+            yield at
+            act(at)
+
+    def schedule_on_day(self, day: int, hour: time, act: Act) -> None:
+        """Queue an action for a time on a numbered day of the demo year."""
+        self.schedule_at(datetime.combine(get_demo_date(self.stage.today, day), hour, tzinfo=ZONE), act)
+
+    def schedule_at(self, at: datetime, act: Act) -> None:
+        """Queue an action for the given datetime."""
+        self.count += 1
+        # The counter breaks ties, so the heap never compares two callables.
+        heapq.heappush(self.agenda, (at, self.count, act))
+
+    def arrange_visit_round(self, which: Q, now: datetime, *, last: bool = False) -> None:
+        """Plan visits for the matching active care pairs; the demo's final round leaves some overdue today."""
+        rows = Pair.objects.filter(which, state=Pair.State.ACTIVE, person__place_path__below=self.path)
+        pairs = list(rows.select_related("person", "helper__person").order_by("next_due", "pk"))
+        if last and len(pairs) > 2 * OVERDUE_PAIRS:
+            del pairs[:OVERDUE_PAIRS]
+        if made := self._plan_visits(pairs, list_visit_times(to_local_date(now)), now):
+            typed = datetime.combine(to_local_date(now) + timedelta(days=DAYS + 1), time(11), ZONE)
+            self.schedule_at(typed, partial(self._enter_visit_receipts, made, last=last))
+
+    def _plan_visits(self, pairs: Sequence[Pair], times: Sequence[tuple[str, datetime]], now: datetime) -> list[Visit]:
+        """Plan each pair's visit at a time that suits both, retrying if a helper is already booked."""
+        if not pairs:
+            return []
+        standing = Assessment.objects.filter(person__in=[pair.person_id for pair in pairs], ended_at=None)
+        homes = {person: (needs, slots) for person, needs, slots in standing.values_list("person", "needs", "slots")}
+        choices = []
+        for pair in pairs:
+            needs, slots = homes[pair.person_id]
+            both = set(split_codes(slots) or SLOTS) & set(split_codes(pair.helper.slots) or SLOTS)
+            choices.append((pair, [at for code, at in times if code in both], split_codes(needs)))
+        self.stage.done += 1
+        for _try in range(MAX_PLANNING_ATTEMPTS):
+            agreed = [
+                AgreedVisit(pair, self.chance.choice(at), self.chance.choice(needs)) for pair, at, needs in choices
+            ]
+            with suppress(Refusal):
+                return weekly_visits.plan_weekly_visits(agreed=agreed, by=self.worker, now=now)
+        raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
+
+    def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
+        """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
+        chance, outcomes = self.chance, dict[int, str]()
+        for outcome, often in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
+            others = [visit for visit in made if visit.pk not in outcomes]
+            if others and (last or chance.random() < often):
+                outcomes[chance.choice(others).pk] = outcome
+        slips = [
+            VisitSlip(
+                visit,
+                visit.starts_at + timedelta(minutes=chance.randint(0, 9)),
+                visit.ends_at - timedelta(minutes=chance.randint(0, 20)),
+                outcomes.get(visit.pk, "well"),
+                signed=True,
+            )
+            for visit in made
+        ]
+        weekly_visits.record_paper_visit_reports(slips=slips, by=self.worker, now=now)
+        self.stage.done += 1
+        if outcomes and not last:
+            self.schedule_at(now + HOUR, self.finish_follow_ups)
+            for slip in slips:
+                if slip.outcome == NOT_MET:
+                    self.schedule_at(now + 2 * HOUR, partial(self._reschedule_missed_visit, slip.visit.pair_id))
+
+    def finish_follow_ups(self, now: datetime) -> None:
+        """Complete all open follow-ups of visits and ended pairs, as the worker."""
+        for row in FollowUp.objects.filter(done_at=None, pair__person__place_path__below=self.path).order_by("pk"):
+            follow_ups.record_follow_up_result(row=row, result=FollowUp.Result.SPOKE, by=self.worker, now=now)
+            self.stage.done += 1
+
+    def _reschedule_missed_visit(self, pair: int, now: datetime) -> None:
+        rows = Pair.objects.filter(pk=pair, state=Pair.State.ACTIVE).select_related("person", "helper__person")
+        for visit in self._plan_visits(list(rows), list_visit_times(to_local_date(now)), now):
+            self.schedule_at(visit.starts_at + timedelta(minutes=3), partial(self._record_visit_by_phone, visit))
+
+    def _record_visit_by_phone(self, visit: Visit, now: datetime) -> None:
+        """Record a visit that the helper reports by phone, and schedule its confirmation for the next day."""
+        if not Visit.objects.filter(pk=visit.pk, state=Visit.State.PLANNED).exists():
+            return
+        visits.begin_visit(visit=visit, how="phone", by=self.worker, now=now)
+        left = now + timedelta(minutes=self.chance.randint(30, 55))
+        visits.end_visit(visit=visit, outcome="well", by=self.worker, now=left)
+        self.stage.done += 2
+        self.schedule_at(left + timedelta(days=1), partial(self._confirm_visit, visit))
+
+    def _confirm_visit(self, visit: Visit, now: datetime) -> None:
+        visits.confirm_or_deny_visit(visit=visit, happened=True, by=self.stage.cast.viewers[CALLBACK], now=now)
+        self.stage.done += 1

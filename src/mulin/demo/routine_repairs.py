@@ -1,0 +1,59 @@
+"""Small demo repairs spread over the year, so that every month and every community has statistics."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import cache
+from itertools import cycle
+from pathlib import Path
+
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.demo import stories
+from mulin.demo.stories import Story, StoryStep, StoryVoice
+from mulin.demo.units import PROPERTY_NAMES
+
+FILE = Path(__file__).parent / "everyday" / "routine.toml"
+DUE = 6  # days from the promise
+DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and "overdue" are not delivered
+
+
+def _list_named_story_residents(community: str) -> list[StoryVoice]:
+    """Return the named residents who report in a community's demo stories, except in the tour's story."""
+    told = (story.first for story in stories.load_all_demo_stories() if story is not stories.get_tour_story())
+    return [said for said in told if said.community == community and said.speaker and said.door and not said.unit]
+
+
+def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tuple[StoryStep, ...]:
+    steps = [StoryStep("promise", 1, {"what": promised, "due": DUE})]
+    if course in DELIVERED_AFTER:
+        steps.append(StoryStep("deliver", DELIVERED_AFTER[course], {"text": done, "photo": done}))
+    if course in {"solved", "late"}:
+        satisfied = 3 if course == "late" else 4 + day % 2
+        steps.append(
+            StoryStep("judge", 1, {"who": 0, "heard": True, "solved": True, "satisfied": satisfied, "how": "phone"})
+        )
+    return tuple(steps)
+
+
+@cache
+def load_routine_repair_stories() -> tuple[Story, ...]:
+    """Load the demo's small routine repairs as scripted cases (stories)."""
+    rows, categories = stories.read_toml_file(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
+    speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
+    found = []
+    for community, day, category, course, title, _english, words, promised, done in rows:
+        channel = ("counter", "phone", "visit")[day % 3]
+        said = replace(next(speakers[community]), channel=channel, day=day, words=words, where="", consent=False)
+        found.append(
+            Story(
+                key=f"routine-{community}-{day}",
+                first=replace(said, kind="complaint", anonymous=False),
+                title=title,
+                public=f"居民反映：{title}。",
+                klass="ordinary",
+                category=categories[category],
+                ask=f"{community}:{'property' if community in PROPERTY_NAMES else 'committee'}",
+                steps=_build_repair_steps(course, promised, done, day),
+            )
+        )
+    return tuple(found)

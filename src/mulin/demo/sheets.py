@@ -1,0 +1,122 @@
+"""Three saved form templates of the demo: an allowance list, a count table and a Word application form."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Sequence
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import Any
+
+from mulin.apps.sheets.actions import fills
+from mulin.apps.sheets.queries.fills import open_stored_form_file
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.demo.context import DemoContext
+
+ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
+SIGNATURES = "负责人：                填表人：                联系电话："
+ALLOWANCE_HEADS = ("序号", "姓名", "性别", "身份证号码", "出生年月", "年龄", "家庭住址", "月标准（元）", "银行账号")
+COUNT_HEADS = ("村（社区）", "总人口", "60周岁及以上", "80周岁及以上", "独居老人", "低保户数")
+APPLICATION = (
+    ("姓名", "", "性别", ""),
+    ("出生日期", "    年  月  日", "民族", ""),
+    ("身份证号", "", "联系电话", ""),
+    ("现住址", "", "有关情况", "□独居 □低保 □残疾"),
+    ("代办人姓名", "", "联系电话", ""),
+    ("社区意见", "（盖章）", "街道意见", "（盖章）"),
+)
+
+
+def _save_document_with_fixed_timestamps(document: Any) -> bytes:
+    """Return an Office document's bytes with fixed timestamps, so that every build gives the same file."""
+    made, out = io.BytesIO(), io.BytesIO()
+    document.save(made)
+    with zipfile.ZipFile(made) as source, zipfile.ZipFile(out, "w") as target:
+        for name in source.namelist():
+            data = re.sub(rb"\d{4}-\d\d-\d\dT[\d:]{8}Z", b"2026-01-01T00:00:00Z", source.read(name))
+            target.writestr(zipfile.ZipInfo(name), data, zipfile.ZIP_DEFLATED)
+    return out.getvalue()
+
+
+def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, widths: Sequence[int]) -> Any:
+    import openpyxl  # noqa: PLC0415 - loaded on first use
+    from openpyxl.styles import Alignment, Border, Font, Side  # noqa: PLC0415
+
+    book, ruled, centred = openpyxl.Workbook(), Border(*[Side(style="thin")] * 4), Alignment("center", "center")
+    sheet, last = book.active, len(rows) + 4
+    for number, text in ((1, title), (2, "填报单位（盖章）："), (last - 1, note), (last, SIGNATURES)):
+        sheet.cell(number, 1, text)
+        sheet.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(widths))
+    sheet["A1"].font, sheet["A1"].alignment = Font(size=16, bold=True), centred
+    for column, width in enumerate(widths, 1):
+        for number, row in enumerate(rows, 3):
+            cell = sheet.cell(number, column, row[column - 1] if column <= len(row) else None)
+            cell.border, cell.alignment = ruled, centred
+        sheet.column_dimensions[sheet.cell(3, column).column_letter].width = width
+    sheet.page_setup.orientation, sheet.print_area = "landscape", f"A1:{sheet.cell(3, len(widths)).column_letter}{last}"
+    return book
+
+
+def build_old_age_allowance_spreadsheet() -> bytes:
+    """Build the old-age allowance spreadsheet, with a drop-down, a formula in each row and a total."""
+    from openpyxl.worksheet.datavalidation import DataValidation  # noqa: PLC0415
+
+    free = [(*[None] * 7, f'=IF(F{row}="","",IF(F{row}>=90,200,100))') for row in range(4, 9)]
+    rows = [ALLOWANCE_HEADS, *free, ("合计", *[None] * 6, "=SUM(H4:H8)")]
+    book = _build_workbook(ALLOWANCE, rows, "说明：出生年月写成1940.03的样子。", (6, 10, 6, 22, 11, 6, 24, 14, 20))
+    sexes = ",".join("男女")
+    book.active.add_data_validation(DataValidation(type="list", formula1=f'"{sexes}"', sqref="C4:C8"))
+    return _save_document_with_fixed_timestamps(book)
+
+
+def build_blank_population_spreadsheet(communities: Sequence[str]) -> bytes:
+    """Build a blank population spreadsheet with a row for each community."""
+    total = ("合计", *(f"=SUM({letter}4:{letter}{len(communities) + 3})" for letter in "BCDEF"))
+    rows = [COUNT_HEADS, *((name,) for name in communities), total]
+    return _save_document_with_fixed_timestamps(
+        _build_workbook("人口情况统计表", rows, "说明：没有数据的不填。", (20, 10, 15, 15, 11, 11))
+    )
+
+
+def build_application_form() -> bytes:
+    """Build a blank Word application form for one person's old-age allowance."""
+    import docx  # noqa: PLC0415 - loaded on first use
+
+    document = docx.Document()
+    document.add_heading("高龄津贴申请审批表", 1)
+    table = document.add_table(len(APPLICATION), 4, "Table Grid")
+    for row, texts in zip(table.rows, APPLICATION, strict=True):
+        for cell, text in zip(row.cells, texts, strict=True):
+            cell.text = text
+    document.add_paragraph("申请人签字：")
+    return _save_document_with_fixed_timestamps(document)
+
+
+def seed_form_templates(stage: DemoContext, now: datetime) -> None:
+    """Save the three demo form templates, and record the allowance list as handed in three months ago."""
+    home, worker = stage.ground.communities["GH"], stage.cast.viewers["gh-worker"]
+    names = [place.name for place in stage.ground.communities.values()]
+    plans = [
+        ("高龄津贴申请审批表.docx", build_application_form(), 120),
+        ("人口情况统计表.xlsx", build_blank_population_spreadsheet(names), 100),
+        ("高龄津贴花名册.xlsx", build_old_age_allowance_spreadsheet(), 91),
+    ]
+    for name, data, days in plans:
+        then = now - timedelta(days=days)
+        fill = fills.start_form_fill(upload=fills.Upload(name, data), place=home, by=worker, now=then)
+        opened = open_stored_form_file(fill, worker, then)
+        assert opened is not None  # noqa: S101 - it was made this moment
+        going = {"recipient": "街道民政办", "purpose": "发放高龄津贴"}
+        opened = replace(opened, setup=replace(opened.setup, **going) if "津贴" in name else opened.setup)  # type: ignore[arg-type]
+        if fill.title == ALLOWANCE:
+            plan = compute_form_fill_values(opened)
+            fills.log_form_handover(opened, plan, **going)
+            fills.mark_form_fill_done(fill, opened, plan)
+        fills.remember_form_setup(fill=fill, opened=opened, by=worker, now=then)
+        if fill.done_at is None:
+            fill.delete()
+        else:  # as the night after has left it
+            fill.file, fill.file_name = b"", ""
+            fill.save(update_fields=["file", "file_name"])

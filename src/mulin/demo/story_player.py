@@ -1,0 +1,109 @@
+"""Running a demo story through the real actions, in time order."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from datetime import datetime, timedelta
+
+from mulin.apps.voice.actions import intake, linking, matters
+from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
+from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.queries import categories
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.core.gate import ANONYMOUS as PASSER_BY
+from mulin.core.gate import Viewer
+from mulin.demo.context import FORM_KEY_PREFIX, build_story_form_token
+from mulin.demo.schedule import StoryEvent, pick_time_report_was_made, schedule_story_events
+from mulin.demo.stories import BadStory, StoryStep, StoryVoice
+from mulin.demo.story_steps import StorySteps, get_code_for_label
+
+
+class StoryPlayer(StorySteps):
+    """The runner of one demo story: it records the voices, opens the matter and dispatches each step."""
+
+    def run_story(self) -> Iterator[datetime]:
+        """Yield the time of each story event, and perform the event when resumed."""
+        for beat in schedule_story_events(self.story, self.stage.today):
+            at = self._delay_past_rating_period(beat.at) if beat.step and beat.step.do == "silence" else beat.at
+            yield at
+            self.now = at
+            self._perform_story_event(beat)
+
+    def _delay_past_rating_period(self, planned: datetime) -> datetime:
+        """Delay a demo event until a day after residents' time to rate a matter ends; holidays can extend it."""
+        return max(planned, self.held.window_ends + timedelta(days=1)) if self.held.window_ends else planned
+
+    def _perform_story_event(self, beat: StoryEvent) -> None:
+        if beat.what == "voice":
+            self._record_voice(beat.voice)
+        elif beat.what == "open":
+            self._open_matter()
+        elif beat.what == "join":
+            matter = linking.link_voice_to_matter(
+                voice=self.numbers[beat.voice],
+                matter=self.number,
+                by=self._get_worker(),
+                now=self.now,
+                reason="同一件事",
+            )
+            self._update_matter(matter)
+        elif beat.step is not None:
+            step = beat.step
+            # A step's `do` value in the TOML file names its handler: "accept" runs _step_accept.
+            doing: Callable[[StoryStep, StoryEvent], None] | None = getattr(self, f"_step_{step.do}", None)
+            if doing is None:
+                raise BadStory(f"{self.story.key}: {step.do}")
+            doing(step, beat)
+
+    def _record_voice(self, index: int) -> None:
+        said = self.story.also[index - 1] if index else self.story.first
+        place = self.stage.ground.get_place(said.community, said.door)
+        by, speaker = self._choose_recorder_and_speaker(said, index)
+        slip = intake.record_voice(
+            by=by,
+            now=self.now,
+            words=said.words.strip(),
+            channel=said.channel,
+            kind=said.kind,
+            place=place,
+            speaker=speaker,
+            where=parse_problem_location(said.where, home=place),
+            heard_at=pick_time_report_was_made(said, self.now, self.chance),
+            words_public=said.consent,
+            with_slip=speaker is not ANONYMOUS,
+            key=build_story_form_token(self.story.key, index),
+        )
+        self.numbers[index], self.recorders[index] = slip.voice.thread.number, by.ref
+        self.stage.done += 1
+
+    def _choose_recorder_and_speaker(self, said: StoryVoice, index: int) -> tuple[Viewer, Speaker]:
+        """Return who records a voice and who speaks it; on the web, residents record their own."""
+        worker = self.cast.get_worker(said.community, self.turn + index)
+        if said.unit:
+            return worker, Speaker(group=self.cast.groups[said.unit])
+        if said.anonymous or not said.speaker:
+            return worker, ANONYMOUS
+        person = self.stage.get_speaker(said)
+        if said.channel != "web":
+            return worker, Speaker(person=person)
+        card = self.stage.cards.get((said.community, said.speaker))
+        if card is not None:
+            return card, Speaker(person=person)
+        return PASSER_BY, Speaker(name=said.speaker, phone=person.phone)
+
+    def _open_matter(self) -> None:
+        story = self.story
+        matter = matters.open_matter(
+            number=self.number,
+            title=story.title,
+            description=story.public,
+            where=story.first.where,
+            category=get_code_for_label({row.code: row.name for row in DEFAULT_CATEGORIES}, story.category),
+            suggested=next((one.code for one in categories.suggest_categories(story.first.words)), ""),
+            klass=story.klass,
+            by=self._get_worker(),
+            now=self.now,
+            ask=self.cast.groups[story.ask],
+            key=f"{FORM_KEY_PREFIX}:{story.key}:open",
+        )
+        self._update_matter(matter)

@@ -1,0 +1,230 @@
+"""Two demo surveys: a published one on residents' needs, and one on a canteen that is still open."""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from datetime import datetime, timedelta
+
+from django.utils.translation import gettext_noop
+
+from mulin.apps.surveys.actions import answers, lifecycle, population, sampling
+from mulin.apps.surveys.actions.answers import FilledForm
+from mulin.apps.surveys.actions.lifecycle import SurveyPlan
+from mulin.apps.surveys.models import CountingUnit, Invitation, SurveyAnswer
+from mulin.apps.surveys.queries.surveys import get_invitation_code
+from mulin.apps.surveys.rules import questions as rules
+from mulin.apps.surveys.rules.questions import Question
+from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
+from mulin.core.gate import ANONYMOUS, Viewer
+from mulin.core.people.models import Household, Person
+from mulin.core.places.models import Place
+from mulin.core.records.days import start_of_day
+from mulin.demo.context import DemoContext
+from mulin.demo.schedule import get_demo_date
+
+Timeline = Iterator[datetime]
+Door = SurveyAnswer.Door
+ANSWER_PERCENT, REFUSAL_PERCENT = 67, 10  # of a hundred households asked; most of the others are not at home
+NEEDS_QUESTIONS = (
+    Question("", "one", "家里现在最需要什么？", options=("做饭送饭", "看病拿药", "有人说说话", "带孩子", "修修补补")),
+    Question("", "many", "哪些地方要近一点？", options=("菜场", "药店", "公园", "图书室", "公交站"), most=3),
+    Question("", "scale", "办事方便吗？", ends=("很不方便", "很方便")),
+    Question("", "number", "一星期自己做几顿饭？", unit="顿"),
+    Question("", "rank", "明年先办哪一样？", options=("装电梯", "修路灯", "开食堂", "添停车位")),
+    Question("", "one", "食堂多远您走得到？", options=("五分钟", "十分钟", "一刻钟"), when="q1", among=(1,)),
+    Question("", "text", "还想说什么？"),
+    Question(
+        "",
+        "budget",
+        "服务中心的一楼，先放哪几间？",
+        options=("老年食堂", "卫生站", "阅览室", "唱歌跳舞", "孩子放学后做功课", "小小孩照看"),
+        costs=(30_000, 20_000, 15_000, 25_000, 12_000, 10_000),
+        money=80_000,
+        unit="m²",
+        rule=rules.SHARES,
+    ),
+    Question(
+        "",
+        "agree",
+        "这几句话，您同意吗？",
+        options=("楼道里不该停电瓶车", "广场舞八点半结束", "小区停车该收费", "绿地改成车位"),
+    ),
+)
+TICKED = ((30, 40, 35, 10, 55, 50), (45, 55, 25, 20, 40, 15), (80, 70, 20, 55, 10, 5), (85, 80, 10, 20, 5, 5))  # by age
+AGREED = ((88, 6, 6), (62, 18, 20), (45, 42, 13), (8, 86, 6))  # yes, no, pass
+CANTEEN_QUESTIONS = (
+    Question("", "one", "食堂几点开饭合适？", options=("十点半", "十一点", "十一点半")),
+    Question("", "scale", "一顿十五块，您觉得价钱合适吗？", ends=("太贵了", "很合适")),
+    Question("", "text", "想吃什么？"),
+    Question(
+        "",
+        "budget",
+        "开张的钱先添哪几样？",
+        options=("带扶手的椅子", "保温送餐箱", "消毒柜", "空调"),
+        costs=(360_000, 120_000, 280_000, 550_000),
+        money=900_000,
+        rule=rules.TICKS,
+    ),
+    Question("", "agree", "这几句话，您同意吗？", options=("菜要少油少盐", "周末也要开")),
+)
+FREE_TEXT_ANSWERS = ("楼下有个食堂就好了", "想有人教教手机", "晚上路灯再亮一点", "孩子放学没人接", "药店周末也开就好了")
+
+
+def _get_demo_datetime(stage: DemoContext, day: int, minutes: int) -> datetime:
+    return start_of_day(get_demo_date(stage.today, day)) + timedelta(minutes=minutes)
+
+
+def _create_survey(
+    stage: DemoContext,
+    place: Place,
+    *,
+    by: Viewer,
+    now: datetime,
+    words: tuple[str, str],
+    asked: Sequence[Question],
+    days: tuple[int, int],
+    counting: str = CountingUnit.HOUSEHOLD,
+) -> str:
+    first, last = (get_demo_date(stage.today, day) for day in days)
+    plan = SurveyPlan(words[0], words[1], place, first, last, counting=counting, open_door=True)
+    number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
+    for one in asked:
+        lifecycle.add_survey_question(number=number, asked=one, by=by)
+    stage.done += 1 + len(asked)
+    return number
+
+
+def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> None:
+    """Record the demo's population by community and age group, and its number of households."""
+    groups = dict(zip(rules.list_age_groups(0, 120), rules.AGES, strict=True))
+    counts: Counter[tuple[str, str]] = Counter()
+    for path, born in Person.objects.values_list("place_path", "birth_year"):
+        old = now.year - born if born else 40
+        age = next((age for age, (low, high) in groups.items() if low <= old <= high), "35-59")
+        counts[path.split("/")[1], age] += 1
+    for door in Household.objects.values_list("door__path", flat=True):
+        counts[door.split("/")[1], population.HOUSEHOLDS] += 1
+    rows = "\n".join(f"{code} {group} {count}" for (code, group), count in sorted(counts.items()))
+    population.set_population_figures(
+        within=stage.ground.street.path,
+        rows=rows,
+        starts_on=get_demo_date(stage.today, 0),
+        source=gettext_noop("街道居民登记（演示）"),
+        by=by,
+        now=now,
+    )
+    stage.done += 1
+
+
+def _generate_answers(questions: Sequence[Question], chance: random.Random, ticking: random.Random) -> FilledForm:
+    """Generate one household's survey answers, with preferences that depend on age."""
+    ages = rules.list_age_groups(18, 120)
+    old = chance.choices(range(4), (22, 38, 26, 14))[0]
+    leaning = ((1, 2, 1, 6, 3), (3, 3, 1, 5, 3), (6, 5, 3, 1, 2), (7, 6, 4, 0, 1))[old]
+    values: dict[str, list[int]] = {}
+    words: dict[str, str] = {}
+    for number, one in enumerate(questions, 1):
+        key = f"q{number}"
+        match one.kind:
+            case rules.TEXT:
+                if chance.random() < 0.12:
+                    words[key] = chance.choice(FREE_TEXT_ANSWERS)
+            case rules.MANY:
+                values[key] = sorted(chance.sample(range(1, one.top + 1), chance.randint(1, one.most)))
+            case rules.BUDGET:
+                values[key] = [n for n in range(1, one.top + 1) if ticking.randrange(100) < TICKED[old][n - 1]]
+            case rules.AGREE:
+                values[key] = [ticking.choices((1, 2, 3), odds)[0] for odds in AGREED[: one.top]]
+            case rules.RANK:
+                values[key] = chance.sample(range(1, one.top + 1), one.top)
+            case rules.NUMBER:
+                values[key] = [chance.randint(2, 21)]
+            case _:
+                values[key] = chance.choices(range(1, one.top + 1), [*leaning, 1, 1][: one.top])
+    return FilledForm(ages[old], values, words, adults=chance.choices((1, 2, 3, 4), (28, 46, 16, 10))[0])
+
+
+def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
+    """Work through a survey's invitations day by day, recording answers, refusals and absences."""
+    chance, ticking = random.Random(f"survey {number}"), random.Random(number)  # noqa: S311
+    rows = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
+    chance.shuffle(rows)
+    each = -(-len(rows) // len(days))
+    for turn, day in enumerate(days):
+        now = _get_demo_datetime(stage, day, 600)
+        yield now
+        for row in rows[turn * each : (turn + 1) * each]:
+            worker = stage.cast.get_worker(row.place_path.split("/")[1], turn)
+            luck = chance.randrange(100)
+            stage.done += 1
+            if luck >= ANSWER_PERCENT:
+                outcome = (
+                    Invitation.Outcome.REFUSED if luck < ANSWER_PERCENT + REFUSAL_PERCENT else Invitation.Outcome.AWAY
+                )
+                sampling.record_visit_outcome(pk=row.pk, outcome=outcome, by=worker, now=now)
+                continue
+            door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE, Door.COUNTER), (36, 44, 12, 8))[0]
+            answers.record_survey_answer(
+                number=number,
+                code=get_invitation_code(row),
+                filled=_generate_answers(questions, chance, ticking),
+                door=door,
+                by=ANONYMOUS if door == Door.WEB else worker,
+                now=now,
+                proxy=door in {Door.PHONE, Door.COUNTER},
+            )
+
+
+def seed_needs_survey(stage: DemoContext) -> Timeline:
+    """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
+    office, street = stage.cast.get_office_member(0), stage.ground.street
+    now = _get_demo_datetime(stage, 249, 545)
+    yield now
+    _seed_population_figures(stage, office, now)
+    words = ("街坊们需要什么", "定明年先办什么。结果公布，开会一件一件议。")
+    number = _create_survey(stage, street, by=office, now=now, words=words, asked=NEEDS_QUESTIONS, days=(250, 264))
+    sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
+    now = _get_demo_datetime(stage, 250, 541)
+    yield now
+    sampling.draw_survey_sample(number=number, by=office, now=now)
+    lifecycle.open_survey(number=number, by=office, now=now)
+    yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, range(251, 263))
+    yield _get_demo_datetime(stage, 265, 541)
+    stage.done += 5
+    lifecycle.close_survey(number=number, by=office, now=_get_demo_datetime(stage, 265, 541))
+    yield _get_demo_datetime(stage, 265, 570)
+    if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
+        lifecycle.publish_survey_results(number=number, by=office, now=_get_demo_datetime(stage, 265, 570))
+
+
+def seed_canteen_survey(stage: DemoContext) -> Timeline:
+    """Seed an open survey on one community's canteen, with half of the sample visited so far."""
+    office, place = stage.cast.get_office_member(1), stage.ground.communities["GH"]
+    now = _get_demo_datetime(stage, 358, 550)
+    yield now
+    words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")
+    number = _create_survey(
+        stage,
+        place,
+        by=office,
+        now=now,
+        words=words,
+        asked=CANTEEN_QUESTIONS,
+        days=(359, 375),
+        counting=CountingUnit.PERSON,
+    )
+    if not Person.objects.filter(place_path__startswith=place.path).exists():
+        return
+    sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
+    now = _get_demo_datetime(stage, 359, 541)
+    yield now
+    sampling.draw_survey_sample(number=number, by=office, now=now)
+    lifecycle.open_survey(number=number, by=office, now=now)
+    stage.done += 3
+    for count, at in enumerate(_seed_survey_responses(stage, number, CANTEEN_QUESTIONS, range(360, 370))):
+        # Stop after five of the ten days, so that the survey is half done today.
+        if count == 5:
+            return
+        yield at

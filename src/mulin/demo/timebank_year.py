@@ -1,0 +1,272 @@
+"""A demo year of the time bank: neighbours help each other, and one attempt to forge hours fails."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+from datetime import datetime, timedelta
+
+from mulin.apps.timebank.actions import applications, claims, helping, settlements, transfers, volunteer_system
+from mulin.apps.timebank.actions.helping import HelpPlan
+from mulin.apps.timebank.models import Application, Help, Holder
+from mulin.apps.timebank.queries import community_balances
+from mulin.core.gate import Viewer
+from mulin.core.groups import actions as groups
+from mulin.core.people.models import Person
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.refusals import Refusal
+from mulin.demo.context import DemoContext
+from mulin.demo.rounds import FIRST_ROUND, ROUND_INTERVAL_DAYS
+from mulin.demo.schedule import YEAR, get_demo_date
+
+Timeline = Iterator[datetime]
+HOUR = timedelta(hours=1)
+HELP_DURATION = 1.5 * HOUR
+KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
+EVERY, FIRST, FORGED = 54, 40, 300  # days; the last help falls on yesterday
+APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
+EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
+
+
+class TimebankSeeder:
+    """The seeder of time bank activity between one recipient and three helpers of a community."""
+
+    def __init__(self, stage: DemoContext, community: str, served: Person, turn: int = 0) -> None:
+        self.stage, self.community, self.served, self.turn = stage, community, served, turn
+        self.path = stage.ground.communities[community].path
+        this = stage.today.year
+        able = [
+            person
+            for person in stage.people.values()
+            if person.place_path.startswith(self.path)
+            and person.pk != served.pk
+            and person.birth_year
+            and this - 70 < person.birth_year < this - 30
+        ]
+        self.helpers = able[turn :: len(able) // 3][:3]
+
+    def get_staff_member(self, turn: int) -> Viewer:
+        """Return one of the community's staff by index: its workers first, then its secretary."""
+        names = (f"{self.community.lower()}-{what}" for what in ("worker", "worker2", "secretary"))
+        return self.stage.cast.viewers[[name for name in names if name in self.stage.cast.viewers][turn]]
+
+    def plan_help(
+        self, helper: Person, served: Person, kind: str, begun: datetime, now: datetime, *, from_card: bool = False
+    ) -> Help:
+        """Arrange a ninety-minute session of help, earlier in the day if the helper is already booked."""
+        self.stage.done += 1
+        for start in (begun, begun - HELP_DURATION, begun - 2 * HELP_DURATION, begun - 3 * HELP_DURATION):
+            said = HelpPlan(kind, helper, served, start, start + HELP_DURATION, from_card)
+            with suppress(Refusal):
+                return helping.schedule_help_session(
+                    plan=said, place_path=served.place_path, by=self.get_staff_member(0), now=now
+                )
+        raise RuntimeError(f"{helper.name} has no hour left on {begun:%d %B}")
+
+    def record_help_given(self, row: Help, now: datetime) -> Help:
+        """Record that a planned session of help took place, with a signed receipt."""
+        self.stage.done += 1
+        began, ended = row.planned_from or now, row.planned_until or now
+        return helping.record_help_given(
+            row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now
+        )
+
+    def approve_help(self, row: Help, now: datetime) -> Help:
+        """Approve a helper's claimed time bank hours, acting as a second community worker."""
+        self.stage.done += 1
+        return claims.approve_help(row=row, by=self.get_staff_member(1), now=now)
+
+    def seed_regular_help(self) -> Timeline:
+        """Seed a session of help about every two months, from plan to credit; the last claims stay unapproved."""
+        first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
+        for turn, day in enumerate(range(first, YEAR + 3, every)):
+            begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+            helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
+            yield begun - 28 * HOUR
+            row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
+            yield begun + 3 * HOUR
+            row = self.record_help_given(row, begun + 3 * HOUR)
+            if self.turn or day > YEAR - EVERY:
+                continue  # left to the office, or still to be approved this morning
+            yield begun + 20 * HOUR
+            row = self.approve_help(row, begun + 20 * HOUR)
+            if row.state == Help.State.HELD:  # the two help each other
+                yield begun + 21 * HOUR
+                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 21 * HOUR)
+
+    def seed_returned_help(self) -> Timeline:
+        """Seed help from the recipient to one of the helpers, which is held for a second review."""
+        for day, looked in ((220, True), (YEAR - 4, False)):
+            begun = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
+            yield begun - 20 * HOUR
+            row = self.plan_help(self.served, self.helpers[0], "company", begun, begun - 20 * HOUR)
+            yield begun + 4 * HOUR
+            row = self.record_help_given(row, begun + 4 * HOUR)
+            yield begun + 25 * HOUR
+            row = self.approve_help(row, begun + 25 * HOUR)
+            if looked and row.state == Help.State.HELD:
+                yield begun + 26 * HOUR
+                claims.review_help_on_hold(row=row, accept=True, by=self.get_staff_member(2), now=begun + 26 * HOUR)
+
+    def seed_forged_claim(self) -> Timeline:
+        """Seed a claim that overlaps another visit, and its refusal by the ledger and by the secretary."""
+        day = FIRST + (FORGED - FIRST) // EVERY * EVERY
+        begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+        helper = self.helpers[(day - FIRST) // EVERY % len(self.helpers)]
+        other = next(person for person in self.helpers if person.pk != helper.pk)
+        yield begun - 7 * HOUR
+        row = self.plan_help(helper, other, "visit", begun + HELP_DURATION, begun - 7 * HOUR)
+        yield begun + 21 * HOUR
+        true = Help.objects.filter(helper=helper, served=self.served, planned_from__lte=begun).latest("planned_from")
+        hours = [at for one in (true, row) for at in (one.planned_from, one.planned_until) if at]
+        row = helping.record_help_given(
+            row=row, began=min(hours), ended=max(hours), signed=True, by=self.get_staff_member(0), now=begun + 21 * HOUR
+        )
+        with suppress(Refusal):
+            self.approve_help(row, begun + 21 * HOUR)
+            # Reached only if the forged claim was accepted, which must stop the demo build.
+            raise RuntimeError("hours were made up and credited")
+        yield begun + 22 * HOUR
+        why = "那个时候他在别家帮忙，有签过名的条子。"
+        claims.reject_help(row=row, reason=why, by=self.get_staff_member(2), now=begun + 22 * HOUR)
+
+    def apply_for_hour(self, person: Person, kind: str, words: str, now: datetime, service: str = "") -> Application:
+        """File a resident's one-hour time bank application for them, as staff at the service desk."""
+        self.stage.done += 1
+        return applications.create_card_application(
+            person=person, kind=kind, minutes=60, words=words, service=service, by=self.get_staff_member(0), now=now
+        )
+
+    def seed_hour_spending(self) -> Timeline:
+        """Seed a donation, a grant from the pool, help paid from saved hours, and a pending redemption."""
+        now = start_of_day(get_demo_date(self.stage.today, YEAR - 60)) + 10 * HOUR
+        yield now
+        holder = Holder.objects.select_related("person").get(person=self.helpers[0])
+        key = f"demo-{self.community}"
+        transfers.donate_minutes_to_public_pool(
+            holder=holder, minutes=90, by=self.get_staff_member(0), now=now, key=key
+        )
+        now += 48 * HOUR
+        yield now
+        row = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
+        applications.approve_card_application(row=row, by=self.get_staff_member(1), now=now + HOUR)
+        begun = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
+        yield begun - 20 * HOUR
+        paid = self.plan_help(self.helpers[1], self.served, "errands", begun, begun - 20 * HOUR, from_card=True)
+        yield begun + 2 * HOUR
+        paid = self.record_help_given(paid, begun + 2 * HOUR)
+        yield begun + 25 * HOUR
+        self.approve_help(paid, begun + 25 * HOUR)
+        now = start_of_day(self.stage.today) - 7 * HOUR
+        yield now
+        self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, "hair")
+        self.stage.done += 2
+
+    def seed_request_and_offer(self) -> Timeline:
+        """Seed one request for help and one offer of help, both made yesterday."""
+        now = start_of_day(self.stage.today) - 8 * HOUR
+        yield now
+        by = self.get_staff_member(0)
+        words = "星期四上午要去社区医院，想请人陪一下。"
+        helping.request_or_offer_help(person=self.served, service="clinic", words=words, is_offer=False, by=by, now=now)
+        words = "周末有空，水龙头、灯泡都会修。"
+        helping.request_or_offer_help(
+            person=self.helpers[1], service="repairs", words=words, is_offer=True, by=by, now=now
+        )
+        self.stage.done += 2
+
+
+def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[Person]) -> Timeline:
+    """Create a community's volunteer team with its time bank helpers as members."""
+    now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
+    yield now
+    place = stage.ground.communities[some.community]
+    by, name = stage.cast.get_office_member(0), f"{place.name.removesuffix('社区')}义工队"
+    english = f"{place.name_en} volunteers" if place.name_en else ""
+    key = f"{some.community}:team"
+    row = groups.create_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)
+    for person in members:
+        groups.add_group_member(group=row, person=person, by=by, now=now)
+    stage.done += 1 + len(members)
+
+
+def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
+    """Seed the office's batch approvals of confirmed hours, leaving the last few days pending.
+
+    Two plans for the same afternoon are not a forgery, but only one of them is credited.
+    """
+    by = stage.cast.get_office_member(1)
+    for day in APPROVED:
+        now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
+        yield now
+        pile = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
+        for row, why in claims.approve_help_batch(uuids=list(pile), by=by, now=now):
+            claims.reject_help(row=row, reason=why, by=by, now=now)
+            stage.done += 1
+        volunteer_system.mark_hours_reported(before=to_local_date(now), by=by, now=now)
+        stage.done += 1
+
+
+def seed_cross_community_help(one: TimebankSeeder, other: TimebankSeeder) -> Timeline:
+    """Seed help given in another community, once before the settlement and once after it."""
+    for day in (YEAR - 100, YEAR - 40):
+        begun = start_of_day(get_demo_date(one.stage.today, day)) + 18 * HOUR
+        yield begun - 20 * HOUR
+        row = other.plan_help(one.helpers[2], other.served, "repairs", begun, begun - 20 * HOUR)
+        yield begun + 15 * HOUR
+        row = other.record_help_given(row, begun + 15 * HOUR)
+        yield begun + 16 * HOUR
+        other.approve_help(row, begun + 16 * HOUR)
+
+
+def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
+    """Seed one settlement of the time bank hours that the communities owe each other."""
+    now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
+    yield now
+    if not any(one.open for one in community_balances.compute_community_balances()):
+        return  # a street of one community
+    row = settlements.create_settlement(by=stage.cast.get_office_member(0), now=now)
+    for code, place in stage.ground.communities.items():
+        if place.path in community_balances.parse_settlement_lines(row):
+            settlements.sign_settlement(row=row, path=place.path, by=stage.cast.get_worker(code, 0), now=now)
+    settlements.post_settlement_to_ledger(row=row, by=stage.cast.get_office_member(1), now=now + HOUR)
+    stage.done += 2
+
+
+def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
+    """Yield the time bank timelines of every community in which a story's resident has a neighbour card."""
+    yield seed_timebank_batch_approvals(stage)
+    yield seed_timebank_hours_settlement(stage)
+    before: TimebankSeeder | None = None
+    for (community, name), viewer in stage.cards.items():
+        served = next(
+            person
+            for (home, known), person in stage.people.items()
+            if known == name and home.startswith(f"{community} ") and str(person.uuid) == viewer.person
+        )
+        some = TimebankSeeder(stage, community, served)
+        yield some.seed_regular_help()
+        yield some.seed_returned_help()
+        yield some.seed_request_and_offer()
+        yield some.seed_hour_spending()
+        if before is not None:
+            yield seed_cross_community_help(before, some)
+        before = some
+        old = [
+            person
+            for person in stage.people.values()
+            if person.place_path.startswith(some.path)
+            and person.pk != served.pk
+            and person.birth_year
+            and person.birth_year < stage.today.year - 75
+        ]
+        others = [
+            TimebankSeeder(stage, community, person, turn)
+            for turn, person in enumerate(old[:EXTRA_RECIPIENTS], start=1)
+        ]
+        for one in others:
+            yield one.seed_regular_help()
+        helpers = {person.pk: person for one in (some, *others) for person in one.helpers}
+        yield seed_volunteer_team(stage, some, [*helpers.values()])
+        if community == "GH":
+            yield some.seed_forged_claim()

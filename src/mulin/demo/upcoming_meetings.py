@@ -1,0 +1,62 @@
+"""Two demo meetings that have not been held yet, so that a visitor can run the first one today."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from mulin.core.meetings import actions as meetings
+from mulin.core.records.days import start_of_day
+from mulin.demo.context import DemoContext, get_story_reference_number
+from mulin.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
+
+NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
+MEMBERS = 9  # six of them are enough
+REPAIR_BUDGET_TEXT = (
+    "街道今年给桂花新村留了八千元零修费，不够都做：\n"
+    "一、小花园添两张带靠背的长凳，四千六百元；\n"
+    "二、北院的石板路重铺十二米，七千八百元；\n"
+    "三、七号楼门口搭一段雨棚，三千二百元；\n"
+    "四、车棚加两盏灯，九百元。"
+)
+
+
+def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
+    """Seed a council meeting at 9:30 today, announced in time and open for check-in."""
+    council = MeetingSeeder(stage, "GH", start_of_day(stage.today) + timedelta(hours=9, minutes=30))
+    yield (now := council.begins - timedelta(days=4, hours=-1))
+    council.create_meeting("council", "八千元零修费，先修哪一样", now)
+    with council.batch_writes(now):
+        meetings.add_agenda_item(
+            number=council.number, title="八千元先修哪一样", purpose="decide", by=council.by, now=now
+        )
+        council.add_agenda_items([get_story_reference_number("locker-beep")], "hear", now)
+        meetings.publish_agenda_item_material(
+            number=council.number, order=1, text=REPAIR_BUDGET_TEXT, by=council.by, now=now
+        )
+        council.add_to_roll(sample_adult_residents(stage, "GH", MEMBERS, "small repairs"), "member", now)
+        council.invite_units(["GH:property"], [], now)
+        council.announce_meeting(
+            "桂花新村居民议事厅",
+            "钱不够都做，哪些先做，大家先勾一勾，再举手定。说得清为什么的，请早点来。",
+            now,
+            NOTICE_PHOTO_CAPTION,
+        )
+    stage.done += 2
+    yield (now := council.begins - timedelta(days=1))
+    council.answer_invitations(now)
+
+
+def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
+    """Seed a discussion meeting four days from now whose notice was posted yesterday."""
+    talk = MeetingSeeder(stage, "YX", start_of_day(stage.today) + timedelta(days=4) + EVENING)
+    yield (now := talk.begins - timedelta(days=5, hours=3))
+    talk.create_meeting("talk", "年三十的锣鼓，敲到几点", now)
+    with talk.batch_writes(now):
+        meetings.add_agenda_item(
+            number=talk.number, title="守岁的和早睡的，各让一步在哪里", purpose="hear", by=talk.by, now=now
+        )
+        talk.announce_meeting(
+            "银杏里社区议事厅", "爱热闹的、怕吵的、家里有小孩和病人的，都请来。自带茶杯。", now, NOTICE_PHOTO_CAPTION
+        )
+    stage.done += 1

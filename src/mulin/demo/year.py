@@ -1,0 +1,330 @@
+"""Simulating the demo year: all stories and everyday voices run in time order, and each day is sealed at night."""
+
+from __future__ import annotations
+
+import heapq
+import random
+import uuid
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime, timedelta
+from functools import cache
+from pathlib import Path
+from typing import Any
+
+from mulin.apps.voice.actions import deadlines, evaluations, intake
+from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.rules.deadlines import STEPS
+from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.access.actions.cards import get_or_create_resident_login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import ANONYMOUS
+from mulin.core.notifications import actions as notifications
+from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Pace
+from mulin.core.people.models import Person
+from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
+from mulin.demo import (
+    activities,
+    articles,
+    associations,
+    borrowing,
+    briefs,
+    care_pairs,
+    centre,
+    circle,
+    collective_assets,
+    community_branding,
+    diaries,
+    distances,
+    elections,
+    governance,
+    hotline,
+    methods,
+    open311_reports,
+    parking,
+    repair_budget,
+    stories,
+    surveys,
+    talks,
+    timebank_year,
+    upcoming_meetings,
+)
+from mulin.demo.context import DemoContext, build_story_form_token
+from mulin.demo.schedule import YEAR, get_demo_date
+from mulin.demo.stories import Story
+from mulin.demo.story_player import StoryPlayer
+from mulin.operations.tick import run_minute_tick
+
+EVERYDAY = Path(__file__).parent / "everyday"
+CARD_PINS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
+MORNING = timedelta(hours=7, minutes=30)
+AFTER_MIDNIGHT = timedelta(minutes=1)
+FULL_TICK_INTERVAL, FINAL_FULL_TICKS = 28, 7  # nights between two whole ticks; last nights that all get a whole one
+
+Timeline = Iterator[datetime]
+
+
+@dataclass
+class Simulation:
+    """A scheduler that merges demo timelines in time order and runs the nightly jobs between days."""
+
+    now: datetime
+    today: date
+    queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)
+    count: int = 0
+
+    def add_timeline(self, play: Timeline) -> None:
+        """Queue a timeline: a generator that yields the time of its next step and acts when resumed."""
+        self.count += 1
+        first = next(play, None)
+        if first is not None:
+            # The counter orders timelines that are due at the same time; generators cannot be compared.
+            heapq.heappush(self.queue, (first, self.count, play))
+
+    def run_until(self, until: datetime, progress: Callable[[datetime], None]) -> None:
+        """Run all timeline steps and nightly jobs that fall before `until`."""
+        while self.queue and self.queue[0][0] < until:
+            at, order, play = heapq.heappop(self.queue)
+            self._run_nightly_jobs(at, progress)
+            self.now = max(self.now, at)
+            following = next(play, None)
+            if following is not None:
+                # A timeline that yields an earlier time is not allowed to turn the clock back.
+                heapq.heappush(self.queue, (max(following, at), order, play))
+        self._run_nightly_jobs(until, progress)
+
+    def _run_nightly_jobs(self, at: datetime, progress: Callable[[datetime], None]) -> None:
+        while to_local_date(self.now) < to_local_date(at):
+            night = start_of_day(to_local_date(self.now) + timedelta(days=1)) + AFTER_MIDNIGHT
+            self.now = night
+            left = (self.today - to_local_date(night)).days
+            if left < FINAL_FULL_TICKS or left % FULL_TICK_INTERVAL == 0 or left == YEAR - 1:
+                run_minute_tick(night)
+            else:
+                run_essential_demo_nightly_jobs(night)
+            progress(night)
+
+
+def run_essential_demo_nightly_jobs(now: datetime) -> None:
+    """Run only the nightly jobs that leave a dated register entry; the rest wait for the next full run."""
+    today = to_local_date(now)
+    running = Matter.objects.filter(closed_at=None).values_list("window_ends", "paused_until", "due_at", "told")
+    if any(ends and ends <= now for ends, _paused, _due, _told in running):
+        evaluations.close_evaluation_windows(now=now)
+    if any(paused and paused < today for _ends, paused, _due, _told in running):
+        deadlines.resume_expired_pauses(now=now)
+    if any(due and due <= now and told < len(STEPS) for _ends, _paused, due, told in running):
+        deadlines.escalate_overdue_matters(now=now)
+    record_daily_checksum(today - timedelta(days=1), now=now)
+
+
+@cache
+def load_everyday_voices(name: str) -> list[dict[str, Any]]:
+    """Load one TOML file of the demo's minor everyday reports (voices) from residents."""
+    return list(stories.read_toml_file(EVERYDAY / f"{name}.toml")["voice"])
+
+
+@cache
+def load_open_matter_stories() -> tuple[Story, ...]:
+    """Load the stories of matters still open today and of recent bursts of similar voices."""
+    return tuple(
+        story for name in ("running", "bursts") for story in stories.parse_demo_story_file(EVERYDAY / f"{name}.toml")
+    )
+
+
+def seed_demo_year(stage: DemoContext, told: Sequence[Story], *, progress: Callable[[datetime], None]) -> None:
+    """Simulate the whole demo year, up to 7:30 on the day of the build."""
+    today = stage.today
+    clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
+    issue_demo_neighbour_cards(stage, told, now=clock.now)
+    for story in told:
+        clock.add_timeline(StoryPlayer(story, stage).run_story())
+    small = EverydayVoiceSeeder(stage, {story.first.community for story in told})
+    associations.seed_associations(stage, small.communities, clock.now)
+    for index, raw in enumerate(load_everyday_voices("answered")):
+        if raw["community"] in small.communities:
+            clock.add_timeline(small.seed_handled_voice(index, raw))
+    for index, raw in enumerate(load_everyday_voices("waiting")):
+        if raw["community"] in small.communities:
+            clock.add_timeline(small.seed_unhandled_voice(index, raw))
+    clock.add_timeline(seed_weekly_calls_and_visits(stage, clock.now))
+    clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, small.communities))
+    for play in (
+        *diaries.seed_diaries(stage, small.communities),
+        *hotline.seed_hotline_tickets(stage, small.communities),
+    ):
+        clock.add_timeline(play)
+    for play in (
+        *seed_meetings(stage, told, small.communities),
+        *collective_assets.seed_collective_assets(stage, small.communities),
+    ):
+        clock.add_timeline(play)
+    clock.add_timeline(surveys.seed_needs_survey(stage))
+    clock.add_timeline(surveys.seed_canteen_survey(stage))
+    clock.add_timeline(briefs.seed_briefings_on_matters(stage))
+    clock.add_timeline(distances.seed_yearly_surveys(stage))
+    clock.add_timeline(distances.seed_monthly_indicators(stage))
+    clock.add_timeline(elections.seed_village_election(stage))
+    clock.add_timeline(methods.seed_demo_working_methods(stage))
+    clock.add_timeline(circle.seed_facility_events(stage, small.communities))
+    clock.add_timeline(borrowing.seed_lending(stage, small.communities))
+    clock.add_timeline(community_branding.seed_branding_and_signs(stage, small.communities))
+    for play in (
+        *care_pairs.seed_care_pairs(stage, small.communities),
+        *timebank_year.seed_timebank(stage),
+        *articles.seed_articles(stage, small.communities),
+    ):
+        clock.add_timeline(play)
+    for play in (
+        *associations.seed_year_of_association_events(stage, small.communities),
+        *activities.seed_activities(stage, small.communities),
+    ):
+        clock.add_timeline(play)
+    clock.run_until(start_of_day(today) + MORNING, progress)
+    governance.seed_self_government(stage, start_of_day(today) + MORNING)
+    elections.seed_election_today(stage, start_of_day(today) + MORNING)
+    run_minute_tick(start_of_day(today) + MORNING)
+
+
+def seed_meetings(stage: DemoContext, told: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
+    """Yield the timelines of the communities' talks, upcoming meetings and two long meeting stories."""
+    for talk in talks.load_demo_forum_meetings():
+        if talk.community in communities:
+            yield talks.seed_forum_meeting(stage, talk)
+    if "GH" in communities:
+        yield upcoming_meetings.seed_todays_council_meeting(stage)
+    if "YX" in communities:
+        yield upcoming_meetings.seed_upcoming_forum_meeting(stage)
+        yield repair_budget.seed_repair_budget_council(stage)
+    for story in told:
+        if story.key == parking.STORY:
+            yield parking.seed_parking_story(stage, story)
+        elif story.key == centre.STORY:
+            yield centre.seed_community_centre(stage)
+
+
+def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timeline:
+    """Seed the Friday rounds in which workers phone or visit residents who are waiting for news."""
+    friday = to_local_date(start) + timedelta(days=(4 - to_local_date(start).weekday()) % 7)
+    workers = [viewer for name, viewer in sorted(stage.cast.viewers.items()) if name.endswith("-worker")]
+    oldest = [one for one in stage.people.values() if one.birth_year and one.birth_year < friday.year - 90]
+    for worker in workers:  # those over ninety like it better when somebody comes
+        for person in oldest:
+            if worker.can("people.edit", person.place_path):
+                notifications.set_notification_preference(
+                    person=person, way=Channel.VISIT, address="", pace=Pace.ONCE, by=worker, now=start
+                )
+                stage.done += 1
+    while friday < stage.today:
+        now = start_of_day(friday) + timedelta(hours=16)
+        yield now
+        waiting = Notification.objects.filter(
+            RECIPIENT_NOT_DEPARTED, done_at=None, way__in=notifications.MANUAL_CHANNELS
+        )
+        homes = dict(waiting.values_list("number", "place_path"))
+        for worker in workers:
+            if numbers := [number for number, path in homes.items() if worker.can("people.edit", path)]:
+                notifications.record_contact_attempt(numbers=numbers, reached=True, by=worker, now=now)
+                stage.done += 1
+        friday += timedelta(days=14 if (stage.today - friday).days < 90 else 28)
+
+
+def issue_demo_neighbour_cards(stage: DemoContext, told: Sequence[Story], *, now: datetime) -> None:
+    """Issue a neighbour card to the first resident who writes online in each of three communities."""
+    for story in told:
+        said = story.first
+        if said.channel == "web" and said.speaker and said.community in CARD_PINS:
+            name = (said.community, said.speaker)
+            if any(community == said.community for community, _ in stage.cards):
+                continue
+            worker = stage.cast.get_worker(said.community, 0)
+            issue_neighbour_card(stage.get_speaker(said), by=worker, now=now, pin=CARD_PINS[said.community])
+            login = get_or_create_resident_login(stage.get_speaker(said), now=now)
+            stage.cards[name] = build_login_viewer(login, today=to_local_date(now))
+            stage.done += 1
+
+
+class EverydayVoiceSeeder:
+    """The seeder of minor everyday voices, each spoken by a random resident of its community."""
+
+    def __init__(self, stage: DemoContext, communities: set[str]) -> None:
+        self.stage = stage
+        self.neighbours: dict[str, list[Person]] = {}
+        this = stage.today.year
+        for (home, _name), person in stage.people.items():
+            if person.birth_year and this - 85 < person.birth_year < this - 25:
+                self.neighbours.setdefault(home.partition(" ")[0], []).append(person)
+        self.communities = set(self.neighbours) & communities
+
+    def _pick_speaker(self, raw: dict[str, Any], index: int) -> Person:
+        chance = random.Random(f"{raw['community']} {index} {raw['words']}")  # noqa: S311
+        known = self.neighbours[raw["community"]]
+        if "door" in raw:
+            wanted = f"{raw['community']}/"
+            building, _, code = raw["door"].partition("-")
+            at_door = [
+                row for row in known if wanted in row.place_path and row.place_path.endswith(f"/{building}/{code}/")
+            ]
+            known = at_door or known
+        return chance.choice(known)
+
+    def _record_voice(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
+        person = self._pick_speaker(raw, index)
+        worker = self.stage.cast.get_worker(raw["community"], index)
+        web, box = raw["channel"] == "web", raw["channel"] == "box"
+        speaker = intake.ANONYMOUS if box else Speaker(name=person.name, phone=person.phone) if web else Speaker(person)
+        if stack is not None:
+            worker = self.stage.cast.get_worker(raw["community"], 0)
+        slip = intake.record_voice(
+            by=ANONYMOUS if web else worker,
+            now=now,
+            words=raw["words"],
+            channel=raw["channel"],
+            kind=raw.get("kind", "complaint"),
+            place=self.stage.ground.communities[raw["community"]] if box else person.place,
+            speaker=speaker,
+            heard_at=now - timedelta(hours=5) if stack else now,
+            with_slip=not box and stack is None,
+            stack=stack,
+            key=build_story_form_token(key),
+        )
+        self.stage.done += 1
+        return slip.voice.thread.number
+
+    def seed_handled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
+        """Seed a voice that is answered, referred or withdrawn shortly after it is recorded."""
+        chance = random.Random(f"answered {index}")  # noqa: S311
+        at = start_of_day(get_demo_date(self.stage.today, raw["day"])) + timedelta(
+            minutes=chance.randint(510, 990), seconds=index
+        )
+        yield at
+        number = self._record_voice(raw, f"small-{index}", index, at, None)
+        then = at + timedelta(minutes=raw["after"])
+        yield then
+        worker = self.stage.cast.get_worker(raw["community"], index)
+        if "answer" in raw:
+            intake.answer_voice_directly(number=number, text=raw["answer"], by=worker, now=then)
+        elif "refer" in raw:
+            intake.refer_voice_elsewhere(number=number, where=raw["refer"], by=worker, now=then)
+        else:
+            intake.withdraw_voice(number=number, by=worker, now=then, forget=raw.get("forget", False))
+        self.stage.done += 1
+
+    def seed_unhandled_voice(self, index: int, raw: dict[str, Any]) -> Timeline:
+        """Seed a voice recorded since yesterday afternoon that nobody has handled yet."""
+        at = start_of_day(self.stage.today) + MORNING - timedelta(minutes=raw["before"])
+        yield at
+        stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if raw.get("stack") else None
+        self._record_voice(raw, f"waiting-{index}", index, at, stack)
+
+
+def compute_setup_time(today: date) -> datetime:
+    """Return 9:00 on the day before the demo year starts, when its offices and logins are created."""
+    return start_of_day(get_demo_date(today, 0)) - timedelta(days=1) + timedelta(hours=9)
+
+
+def compute_demo_end_time(now: datetime) -> datetime:
+    """Return the most recent 7:30 that has passed, which is when the demo year ends."""
+    morning = start_of_day(to_local_date(now)) + MORNING
+    return morning if morning <= now else start_of_day(to_local_date(now) - timedelta(days=1)) + MORNING

@@ -1,0 +1,208 @@
+"""District actions: managing connected sub-districts, acknowledging alarms and forwarding method cards."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.db import transaction
+from django.db.models import F, Max, Q
+from django.utils.translation import gettext as _
+
+from mulin.core import jobs
+from mulin.core.gate import Viewer
+from mulin.core.jobs.models import Job
+from mulin.core.refusals import Refusal, require, require_max_length
+from mulin.district import fetching, polling
+from mulin.district.addresses import parse_api_token, parse_street_url
+from mulin.district.client import NoAnswerError
+from mulin.district.entry_text import district_transaction, lock_district
+from mulin.district.models import Alarm, Delivery, MethodCard, OfferState, Problem, Street
+from mulin.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, require_sitewide_permission
+
+MAX_REASON_LENGTH = 500
+
+
+class NoAnswer(Refusal):
+    """A refusal raised when a sub-district's server does not identify itself."""
+
+    def __init__(self, problem: Problem) -> None:
+        super().__init__(str(problem.label))
+        self.problem = problem
+
+
+def require_district_mode() -> None:
+    """Refuse unless this is a district installation; a sub-district never queries another installation."""
+    require(settings.MULIN_DISTRICT, _("这套睦邻不是区级的。请先在设置里写上 MULIN_DISTRICT=1，再重新启动。"))
+
+
+def _fetch_street_identity(address: str, token: str) -> dict[str, Any]:
+    require_district_mode()
+    try:
+        return fetching.fetch_street_status(address, token)
+    except NoAnswerError as error:
+        raise NoAnswer(error.problem) from error
+
+
+def _require_unused_street_url(address: str, street: Street | None) -> None:
+    other = Street.objects.filter(address=address, removed_at=None).exclude(pk=street.pk if street else 0).first()
+    require(other is None, _("这个地址现在登记的是%(name)s。请先更改它的地址，或者移除它。") % {"name": other})
+
+
+def _reload_active_street(street: Street) -> Street:
+    """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
+    found = Street.objects.get(pk=street.pk)
+    require(found.removed_at is None, _("这个街道已经移除了。"))
+    return found
+
+
+def _save_street_and_increment_revision(street: Street) -> None:
+    # A poll that began under the earlier revision is then discarded.
+    street.revision += 1
+    street.save()
+
+
+def _find_previously_connected_street(status: dict[str, Any], address: str) -> Street | None:
+    """Find a sub-district by register identity, else by name, so a new register cannot escape old check codes."""
+    named = Street.objects.filter(Q(address=address) | Q(removed_at__isnull=False), name=status["name"])
+    latest = named.order_by(F("removed_at").desc(nulls_first=True))
+    return Street.objects.filter(identity=status["identity"]).first() or latest.first()
+
+
+def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime) -> Street:
+    """Connect the sub-district that answers at a URL, and poll it once.
+
+    A sub-district already connected at this URL gets the new token. A removed one is restored, and is
+    compared with the codes witnessed before.
+    """
+    require_sitewide_permission(by, ADMIN_PERMISSION)
+    address, token = parse_street_url(address), parse_api_token(token)
+    status = _fetch_street_identity(address, token)
+    with district_transaction(by, now) as acts:
+        street = _find_previously_connected_street(status, address)
+        _require_unused_street_url(address, street)
+        if street is None or street.removed_at:
+            street = street or Street(identity=status["identity"], name=status["name"], added_at=now)
+            street.position = (Street.objects.aggregate(last=Max("position"))["last"] or 0) + 1
+            acts.add_entry("district.added", street=str(street.uuid))
+        elif street.address != address:
+            raise Refusal(
+                _("%(name)s已经接入了，地址是 %(address)s。如果它换了地址，请在它的页面上更改。")
+                % {"name": street.title, "address": street.address}
+            )
+        elif polling.decrypt_token(street) != token:
+            acts.add_entry("district.rekeyed", street=str(street.uuid))
+        street.address, street.token, street.removed_at = address, polling.encrypt_token(token), None
+        _save_street_and_increment_revision(street)
+    polling.poll_streets([street], now)
+    return Street.objects.get(pk=street.pk)
+
+
+def change_street_server_url(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
+    """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
+    require_sitewide_permission(by, ADMIN_PERMISSION)
+    address, token = parse_street_url(address), parse_api_token(token) if token else polling.decrypt_token(street)
+    require(street.removed_at is None, _("这个街道已经移除了。"))
+    require(token, Problem.KEY_LOST.label)
+    _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
+    status = _fetch_street_identity(address, token)
+    with district_transaction(by, now) as acts:
+        street = _reload_active_street(street)
+        require(
+            status["identity"] == street.identity,
+            _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
+        )
+        _require_unused_street_url(address, street)
+        street.address, street.token = address, polling.encrypt_token(token)
+        _save_street_and_increment_revision(street)
+        acts.add_entry("district.moved", street=str(street.uuid))
+    polling.poll_streets([street], now)
+
+
+def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetime) -> None:
+    """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
+    require_sitewide_permission(by, ADMIN_PERMISSION)
+    token = parse_api_token(token)
+    require(street.removed_at is None, _("这个街道已经移除了。"))
+    status = _fetch_street_identity(street.address, token)
+    with district_transaction(by, now) as acts:
+        street = _reload_active_street(street)
+        require(
+            not Street.objects.filter(identity=status["identity"]).exclude(pk=street.pk).exists(), Problem.OTHER.label
+        )
+        street.token = polling.encrypt_token(token)
+        _save_street_and_increment_revision(street)
+        acts.add_entry("district.rekeyed", street=str(street.uuid))
+    polling.poll_streets([street], now)
+
+
+def disconnect_street_server(*, street: Street, by: Viewer, now: datetime) -> None:
+    """Stop polling a sub-district and delete its token; its recorded daily check codes and alarms are kept."""
+    require_sitewide_permission(by, ADMIN_PERMISSION)
+    with district_transaction(by, now) as acts:
+        street = Street.objects.get(pk=street.pk)
+        if street.removed_at is None:
+            street.removed_at, street.token = now, ""
+            _save_street_and_increment_revision(street)
+            street.deliveries.filter(state=OfferState.QUEUED).delete()
+            acts.add_entry("district.removed", street=str(street.uuid))
+
+
+def change_street_display_position(*, street: Street, position: int, by: Viewer) -> None:
+    """Move a sub-district to a position in the fixed display order, counted from 1."""
+    require_sitewide_permission(by, ADMIN_PERMISSION)
+    with transaction.atomic():
+        lock_district()
+        street = _reload_active_street(street)
+        others = list(Street.objects.filter(removed_at=None).exclude(pk=street.pk).order_by("position", "pk"))
+        others.insert(max(position, 1) - 1, street)
+        for number, one in enumerate(others, 1):
+            one.position = number
+        Street.objects.bulk_update(others, ["position"])
+
+
+def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: datetime) -> Job:
+    """Queue an immediate poll of the given sub-districts, or of all."""
+    require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
+    require_district_mode()
+    return jobs.enqueue_job(
+        polling.JOB, by=by, now=now, facts={"streets": [one.pk for one in streets]} if streets else {}
+    )
+
+
+def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:
+    """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
+    require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
+    reason = require_max_length(reason.strip(), MAX_REASON_LENGTH)
+    require(reason, _("请写明查到的原因。"))
+    with district_transaction(by, now) as acts:
+        alarm = Alarm.objects.get(pk=alarm.pk)
+        if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
+            return
+        require(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
+        alarm.acknowledged_at, alarm.acknowledged_by, alarm.reason = now, by.ref, reason
+        alarm.save()
+        acts.add_entry(
+            "district.acknowledged", alarm=str(alarm.uuid), reason=hashlib.sha256(reason.encode()).hexdigest()
+        )
+
+
+def forward_working_method_card(*, card: MethodCard, streets: Sequence[Street], by: Viewer, now: datetime) -> None:
+    """Queue a working-method card for other sub-districts, skipping those already sent this revision."""
+    require_sitewide_permission(by, VIEW_PERMISSION)
+    require(streets, _("请选择至少一个街道。"))
+    require(all(one.pk != card.street_id for one in streets), _("这条工作法就是这个街道的。"))
+    with transaction.atomic():
+        lock_district()
+        require(MethodCard.objects.filter(pk=card.pk).exists(), _("这条工作法已被街道撤回。"))
+        sent = card.deliveries.filter(revision__gte=card.revision).exclude(state=OfferState.UNREADABLE)
+        done = set(sent.values_list("street", flat=True))
+        wanted = [_reload_active_street(one) for one in streets if one.pk not in done]
+        for street in wanted:
+            fresh = {"revision": card.revision, "state": OfferState.QUEUED, "asked_at": now}
+            Delivery.objects.update_or_create(card=card, street=street, defaults=fresh)
+        if wanted:
+            queue_street_poll(streets=wanted, by=by, now=now)

@@ -1,0 +1,97 @@
+"""The `mulin district` command: issuing and revoking a district's API key, and connecting a sub-district."""
+
+from __future__ import annotations
+
+import argparse
+import getpass
+import sys
+import time
+from typing import Any
+
+from mulin.operations.django_setup import prepare
+
+RETRY_SECONDS = 2  # seconds between two tries of `add --wait`
+
+
+def add_district_parser(commands: Any) -> None:
+    steps = commands.add_parser("district", help="a district's view over streets").add_subparsers(
+        dest="what", required=True
+    )
+    one = steps.add_parser("token", help="on a street: print a new key for the district")
+    one.add_argument("--name", default="区级汇总", help="whose key it is")
+    one.set_defaults(run=run_district_command, step=_issue_district_api_key)
+    steps.add_parser("revoke", help="on a street: revoke every district key").set_defaults(
+        run=run_district_command, step=_revoke_district_api_keys
+    )
+    one = steps.add_parser("add", help="on the district: add a street; its key is read from standard input")
+    one.add_argument("address", metavar="URL")
+    one.add_argument("--wait", type=int, default=0, metavar="SECONDS", help="keep trying while the street starts")
+    one.set_defaults(run=run_district_command, step=_connect_street_with_retry)
+
+
+def run_district_command(args: argparse.Namespace) -> int:
+    """Run a `mulin district` subcommand; return 0 on success and 2 on refusal."""
+    prepare()
+    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+
+    if count_pending_migrations():
+        sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
+        return 2
+    try:
+        sys.stdout.write(f"{args.step(args)}\n")
+    except Refusal as refusal:
+        sys.stderr.write(f"{refusal}\n")
+        return 2
+    return 0
+
+
+def _issue_district_api_key(args: argparse.Namespace) -> str:
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.access.actions import create_api_key  # noqa: PLC0415
+    from mulin.core.access.models import ApiKey  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.district.entry_text import get_top_place  # noqa: PLC0415
+
+    return create_api_key(
+        get_top_place(), name=args.name, scope=ApiKey.Scope.DISTRICT, by=SYSTEM, now=timezone.now()
+    ).token
+
+
+def _revoke_district_api_keys(_args: argparse.Namespace) -> str:
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.access.actions import revoke_api_key  # noqa: PLC0415
+    from mulin.core.access.models import ApiKey  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.district.entry_text import get_top_place  # noqa: PLC0415
+
+    keys = list(ApiKey.objects.filter(scope=ApiKey.Scope.DISTRICT, revoked_at=None))
+    for key in keys:
+        revoke_api_key(key, get_top_place(), by=SYSTEM, now=timezone.now())
+    return f"作废了 {len(keys)} 把区里的密钥。 District keys revoked: {len(keys)}."
+
+
+def _connect_street_with_retry(args: argparse.Namespace) -> str:
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.district import actions  # noqa: PLC0415
+    from mulin.district.models import Problem  # noqa: PLC0415
+
+    # The token is read from standard input, never from the command line.
+    token = getpass.getpass("密钥 key: ") if sys.stdin.isatty() else sys.stdin.read(1000)
+    until, starting = (
+        time.monotonic() + args.wait,
+        {Problem.UNREACHABLE, Problem.BUSY, Problem.SLOW, Problem.CERTIFICATE},
+    )
+    while True:
+        try:
+            street = actions.connect_street_server(address=args.address, token=token, by=SYSTEM, now=timezone.now())
+        except actions.NoAnswer as silence:
+            if silence.problem not in starting or time.monotonic() >= until:
+                raise
+            time.sleep(RETRY_SECONDS)
+        else:
+            return f"已接入 added: {street.name} {street.address} {street.get_problem_display()}".rstrip()

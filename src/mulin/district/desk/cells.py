@@ -1,0 +1,58 @@
+"""Table cells that show a sub-district's connection status, nightly jobs and indicators."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.apps.reports.overview_panels import format_rate
+from mulin.core.records.rates import Rate
+from mulin.core.workbench import Cell
+from mulin.district.models import Street
+from mulin.operations.upkeep.alarms import NIGHTLY_INTERVAL
+
+UNKNOWN = "—"
+
+
+def build_connection_status_cell(street: Street, now: datetime) -> Cell:
+    """Build a table cell that says whether a sub-district is responding, silent or removed."""
+    if street.removed_at:
+        return Cell(_("已移除"), style="soft")
+    if street.is_stale(now):
+        return Cell(_("未应答"), style="tag tag--gold", note=street.get_problem_display())
+    return Cell(_("有应答"))
+
+
+def build_nightly_job_cell(street: Street, name: str) -> Cell:
+    """Build a table cell with a sub-district's last backup or verification time, flagged if overdue or failed."""
+    done = street.last_status.get(name)
+    if not done:
+        never = _("还没有备份") if name == "backup" else _("还没有核对")
+        return Cell(never, style="late") if street.last_status else Cell(UNKNOWN)
+    at = datetime.fromisoformat(done["at"])
+    note = _("%(n)s 处不对") % {"n": done["findings"]} if done.get("findings") else ""
+    if not note and datetime.fromisoformat(street.last_status["made_at"]) - at > NIGHTLY_INTERVAL:
+        note = _("已超过一天")
+    return Cell(at, note=note, style="late" if note else "")
+
+
+def build_indicator_cell(
+    sums: dict[str, Any] | None, again: dict[str, Any] | None, least: int, silent: str = ""
+) -> Cell:
+    """Build a table cell with an indicator's rate or median, its counts, those left out, and any recount."""
+    if sums is None:
+        return Cell(UNKNOWN, note=_("没有可比的数"), style="soft")
+
+    def format_value(one: dict[str, Any]) -> str:
+        if one["median"] is not None:
+            return _("%(n)s 分钟") % {"n": one["median"]}
+        return format_rate(Rate(one["good"], one["n"], least=least))
+
+    notes = [str(sums["n"]) if sums["median"] is not None else f"{sums['good']}/{sums['n']}"]
+    notes += [silent % {"n": sums["silent"]}] if silent and sums["silent"] else []
+    notes += (
+        [_("重数后 %(n)s") % {"n": format_value(again)}] if again and format_value(again) != format_value(sums) else []
+    )
+    return Cell(format_value(sums), note=" · ".join(notes))

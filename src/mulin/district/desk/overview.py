@@ -1,0 +1,238 @@
+"""The district overview (全区概览): case figures and the "four distances" indicators of all sub-districts."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from typing import Any
+
+from django.http import HttpResponse
+from django.shortcuts import render
+from django.utils import dateformat, timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext, pgettext_lazy
+
+from mulin.apps.reports.desk.overview import PAGE_SPAN, SPANS
+from mulin.apps.reports.overview_panels import TREND, format_rate
+from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
+from mulin.apps.voice.queries.rates import get_minimum_sample_size
+from mulin.core import gate
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.exports.list_download import build_spreadsheet_response
+from mulin.core.records.days import to_local_date
+from mulin.core.records.indicator_definitions import DISTANCES
+from mulin.core.records.rates import Rate
+from mulin.core.web.charts import render_sparkline, render_trend_chart
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Cell
+from mulin.district.desk.cells import UNKNOWN, build_indicator_cell, build_nightly_job_cell
+from mulin.district.models import Alarm, Street
+from mulin.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, require_district_access
+from mulin.district.queries import list_active_streets
+from mulin.district.totals import (
+    DistrictIndicator,
+    DistrictTotals,
+    StreetFigures,
+    combine_resident_closeness_indicators,
+    sum_street_figures,
+)
+
+TITLE = pgettext_lazy("menu", "全区概览")
+CATEGORIES_SHOWN = 9  # about as high as the chart beside them; the others are folded
+EXPORT_HEADINGS = {
+    "opened": "受理",
+    "running": "在办",
+    "late": "逾期",
+    "due": "应办结",
+    "on_time": "按时办结",
+    "judged": "有评价",
+    "solved": "居民确认解决",
+    "unjudged": "未评价",
+    "answer_due": "应答复",
+    "answered": "按时答复",
+    "rated": "有满意度评价",
+    "satisfied": "满意",
+}
+
+
+def _build_case_statistics_cells(counts: Counter[str] | None, least: int) -> list[Cell]:
+    if counts is None:
+        return [Cell(UNKNOWN, style="soft")] * 5
+    return [
+        Cell(counts["opened"]),
+        Cell(counts["running"]),
+        Cell(counts["late"], style="late" if counts["late"] else ""),
+        *(
+            Cell(format_rate(Rate(counts[good], counts[whole], least=least)), note=f"{counts[good]}/{counts[whole]}")
+            for good, whole in (("on_time", "due"), ("solved", "judged"))
+        ),
+    ]
+
+
+def _render_monthly_sparkline(row: StreetFigures, year: Period) -> str:
+    """Render a sub-district's monthly cases as a sparkline, or a dash if a missing month would misalign it."""
+    if any(month.text not in row.months for month in year.months):
+        return UNKNOWN
+    opened = [row.months[month.text]["opened"] for month in year.months]
+    return render_sparkline(row.street.title, opened, says=", ".join(map(str, opened)))
+
+
+def _build_trend_context(totals: DistrictTotals, year: Period) -> dict[str, Any]:
+    """Build the monthly trend chart and table; a month that no sub-district sent is omitted, not drawn as zero."""
+    months = [month for month in year.months if totals.sum_month(month.text, "opened") is not None]
+    if not months:
+        return {}
+    series = [[totals.sum_month(month.text, name) or 0 for month in months] for name in TREND]
+    labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
+    description = _("每月受理、办结、解决的数量；数字见下方数据表")
+    lacking = [[row.street.title for row in totals.rows if month.text not in row.months] for month in months]
+    return {
+        "chart": render_trend_chart(description, labels, bars=series[0], dashed=series[1], solid=series[2]),
+        "rows": list(zip((month.text for month in months), zip(*series, strict=True), lacking, strict=True)),
+    }
+
+
+def _build_indicator_tables(
+    figures: Sequence[DistrictIndicator], streets: Sequence[Street], least: int, now: datetime
+) -> Iterator[dict[str, Any]]:
+    def build_street_cell(one: DistrictIndicator, street: Street) -> Cell:
+        sent = one.sent.get(street, {})
+        return build_indicator_cell(sent.get("kept"), sent.get("recounted"), least)
+
+    for heading, name in DISTANCES.items():
+        if some := [one for one in figures if one.definition.heading == heading]:
+            yield {
+                "title": name,
+                "heads": [one.definition.title for one in some],
+                "total": [
+                    build_indicator_cell(
+                        one.compute_total(), one.compute_total(recounted=True), least, str(one.definition.silent)
+                    )
+                    for one in some
+                ],
+                "lacking": [it.title for it in streets if any(one.sent and it not in one.sent for one in some)],
+                "rows": [(it, it.is_stale(now), [build_street_cell(one, it) for one in some]) for it in streets],
+            }
+
+
+def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
+    streets = [row.street for row in totals.rows]
+    month, figures = combine_resident_closeness_indicators(streets)
+    days, parts = f"{period.first_day}–{period.last_day}", {"good": "分子", "n": "分母", "median": "中位数"}
+    columns = [
+        (one, part)
+        for one in figures
+        for part in (("median", "n") if one.definition.shape.name == "MEDIAN" else ("good", "n"))
+    ]
+    heads = [f"{month:%Y-%m} {one.definition.title}（{parts[part]}）" for one, part in columns]
+    yield [
+        "街道",
+        "统计期间",
+        "数据情况",
+        "最近应答",
+        *EXPORT_HEADINGS.values(),
+        "版本",
+        "最近备份",
+        "最近核对",
+        *heads,
+    ]
+
+    def list_case_count_values(counts: Counter[str] | None) -> list[object]:
+        return ["" if counts is None else counts[name] for name in EXPORT_HEADINGS]
+
+    def list_indicator_values(sums: Iterator[dict[str, Any] | None]) -> list[object]:
+        values = (one[part] if one else None for one, (_figure, part) in zip(sums, columns, strict=True))
+        return ["" if value is None else value for value in values]
+
+    for row in totals.rows:
+        street, state = row.street, "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
+        upkeep = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
+        kept = list_indicator_values(one.sent.get(street, {}).get("kept") for one, _part in columns)
+        version = street.last_status.get("version", "")
+        yield [
+            street.name,
+            days,
+            state,
+            street.answered_at or "",
+            *list_case_count_values(row.counts),
+            version,
+            *upkeep,
+            *kept,
+        ]
+    gaps = {
+        "缺": totals.lacking,
+        "旧数据": totals.old,
+        "四个距离缺": [it for it in streets if any(one.sent and it not in one.sent for one in figures)],
+    }
+    said = "；".join(f"{word}：{'、'.join(it.name for it in some)}" for word, some in gaps.items() if some)
+    counts = list_case_count_values(totals.counts if len(totals.lacking) < len(streets) else None)
+    yield [
+        "合计",
+        days,
+        said or "齐全",
+        "",
+        *counts,
+        "",
+        "",
+        "",
+        *list_indicator_values(one.compute_total() for one, _part in columns),
+    ]
+
+
+def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> str:
+    fresh = sum(not street.is_stale(now) for street in streets)
+    return _("%(n)s 个街道，%(fresh)s 个有应答") % {"n": len(streets), "fresh": fresh} if streets else ""
+
+
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION)
+def show_district_overview(request: Request) -> HttpResponse:
+    """Show every sub-district's figures in the fixed order, with the district totals."""
+    require_district_access(request.viewer)
+    now, streets = timezone.now(), list(list_active_streets(request.viewer))
+    span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
+    period, least = Period.ending_this_month(now, span), get_minimum_sample_size(to_local_date(now))
+    totals = sum_street_figures(streets, [month.text for month in period.months], now)
+    if file := build_spreadsheet_response(
+        request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY
+    ):
+        return file
+    heads = [_("受理事项"), pgettext("overview", "在办"), pgettext("overview", "逾期"), _("按时办结率"), _("解决率")]
+    # If no sub-district has sent figures, the total is shown as unknown, not as zero.
+    total = _build_case_statistics_cells(totals.counts if len(totals.lacking) < len(streets) else None, least)
+    month, figures = combine_resident_closeness_indicators(streets)
+    alarms = gate.filter_visible(Alarm.objects.filter(acknowledged_at=None), request.viewer, "list")
+    year = Period.ending_this_month(now, TREND_MONTHS)
+    categories = [
+        (name or UNKNOWN, _build_case_statistics_cells(counts, least))
+        for name, counts in sorted(totals.categories.items(), key=lambda one: (-one[1]["opened"], one[0]))
+    ]
+    context = {
+        "title": TITLE,
+        "subtitle": _describe_responding_streets(streets, now),
+        "span": span,
+        "spans": SPANS,
+        "totals": totals,
+        "alarms": alarms.select_related("street").order_by("pk"),
+        "heads": heads,
+        "headline": list(zip(heads, total, strict=True)),
+        "total": total,
+        "trend": _build_trend_context(totals, year),
+        "categories": categories[:CATEGORIES_SHOWN],
+        "more_categories": categories[CATEGORIES_SHOWN:],
+        "rows": [
+            (
+                row,
+                _render_monthly_sparkline(row, year),
+                [
+                    *_build_case_statistics_cells(row.counts, row.least),
+                    Cell(row.street.last_status.get("version", UNKNOWN)),
+                    *(build_nightly_job_cell(row.street, name) for name in ("backup", "verification")),
+                ],
+            )
+            for row in totals.rows
+        ],
+        "month": month,
+        "distances": list(_build_indicator_tables(figures, streets, least, now)),
+    }
+    return render(request, "district/overview.html", context)

@@ -1,0 +1,176 @@
+"""Staff pages for connected sub-districts (街道接入): the list, one sub-district's detail, and an alarm."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from datetime import date
+from typing import Any
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.urls import reverse
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, pgettext_lazy
+
+from mulin.core import gate
+from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.exports.disclosure import NOBODY
+from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Record, serve_list, serve_record
+from mulin.district import actions, forms
+from mulin.district.desk.cells import build_connection_status_cell, build_nightly_job_cell
+from mulin.district.models import Alarm, Street, WitnessedCode
+from mulin.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, has_sitewide_permission, require_district_access
+
+TITLE = pgettext_lazy("menu", "街道接入")
+RECENT_DAYS, DIFFERING_DAYS = 14, 60
+ALARM_EXPLANATIONS = {
+    Alarm.Kind.CHANGED: gettext_lazy(
+        "区里以前读到的记录，现在内容不同了。正常的更正只会追加记录，不会这样。请问街道是否从备份恢复过，或者有人动过数据库。"
+    ),
+    Alarm.Kind.SHORTENED: gettext_lazy(
+        "区里以前读到的一部分记录不见了，多半是街道从较早的备份恢复过。请问清恢复到了哪个时间，那以后登记的事是否已经补录。"
+    ),
+    Alarm.Kind.REPLACED: gettext_lazy(
+        "这个街道的台账从第一条起就和以前的不同。请问街道是否重新安装过，原来的数据在哪里。"
+    ),
+    Alarm.Kind.UNVERIFIED: gettext_lazy(
+        "街道每夜的核对发现了新的问题。请街道的管理员运行 mulin verify，它会指出是哪些记录。"
+    ),
+}
+
+
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
+def list_connected_streets(request: Request) -> HttpResponse:
+    """List the district's sub-districts, with removed ones last."""
+    by, now = request.viewer, timezone.now()
+    require_district_access(by)
+    offered = {
+        "read": Action(
+            _("立即读取"),
+            lambda _form: reverse("jobs:progress", args=[actions.queue_street_poll(by=by, now=now).uuid]),
+            note=_("各街道每小时自动读取一次。"),
+            success="",
+            icon="rotate-ccw",
+        )
+    }
+    if has_sitewide_permission(by, ADMIN_PERMISSION):
+        offered["add"] = Action(
+            _("接入街道"),
+            lambda form: actions.connect_street_server(by=by, now=now, **form.cleaned_data).url,
+            forms.StreetForm,
+            note=_("区里只读到件数、每日校验码、备份情况和公开的工作法，读不到居民的姓名和诉求内容。"),
+            icon="plus",
+        )
+    rows = gate.filter_visible(Street.objects.order_by("position", "pk"), by, "list").defer("figures", "distances")
+    listing = Listing(
+        title=TITLE,
+        rows=sorted(rows, key=lambda street: street.removed_at is not None),
+        columns=[
+            Column(gettext_lazy("街道"), lambda street: Cell(street.title, street.url, street.address)),
+            Column(gettext_lazy("状态"), lambda street: build_connection_status_cell(street, now), wraps=True),
+            Column(gettext_lazy("最近应答"), "answered_at"),
+            Column(gettext_lazy("版本"), lambda street: street.last_status.get("version", "")),
+            Column(gettext_lazy("最近备份"), lambda street: build_nightly_job_cell(street, "backup")),
+            Column(gettext_lazy("最近核对"), lambda street: build_nightly_job_cell(street, "verification")),
+        ],
+        export=Export(NOBODY),
+        actions=offered,
+        primary="add" if "add" in offered else "",
+        empty=_("还没有接入街道"),
+    )
+    return serve_list(request, listing)
+
+
+def _build_street_context(street: Street) -> dict[str, Any]:
+    days: dict[date, list[WitnessedCode]] = defaultdict(list)
+    for row in street.codes.order_by("-day", "pk"):
+        days[row.day].append(row)
+    differing = [day for day, rows in days.items() if len(rows) > 1]
+    shown = sorted({*list(days)[:RECENT_DAYS], *differing[-DIFFERING_DAYS:]}, reverse=True)
+    return {
+        "street": street,
+        "state": build_connection_status_cell(street, timezone.now()),
+        "nights": [
+            (_("最近备份"), build_nightly_job_cell(street, "backup")),
+            (_("最近核对"), build_nightly_job_cell(street, "verification")),
+        ],
+        "witnessed": len(days),
+        "codes": [(days[day][0], days[day][1:]) for day in shown],
+        "alarms": street.alarms.order_by("-pk"),
+    }
+
+
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
+def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
+    """Show one sub-district with its alarms and the daily check codes that the district recorded from it."""
+    street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
+    how: dict[str, Any] = {"street": street, "by": request.viewer}
+    now, listed = timezone.now(), street.removed_at is None
+    offered = {
+        "move": Action(
+            _("更改地址"),
+            lambda form: actions.change_street_server_url(now=now, **how, **form.cleaned_data),
+            forms.AddressForm,
+            offered=listed,
+            note=_("现有的密钥会发到新地址，以确认那里是同一个街道。"),
+        ),
+        "token": Action(
+            _("更换密钥"),
+            lambda form: actions.replace_street_token(now=now, **how, **form.cleaned_data),
+            forms.TokenForm,
+            offered=listed,
+            note=_("街道认可新密钥以后才保存。"),
+        ),
+        "position": Action(
+            _("调整顺序"),
+            lambda form: actions.change_street_display_position(**how, **form.cleaned_data),
+            forms.PositionForm,
+            offered=listed,
+            note=_("街道按固定顺序排列，不排名次。"),
+        ),
+        "remove": Action(
+            _("移除街道"),
+            lambda _form: actions.disconnect_street_server(now=now, **how),
+            offered=listed,
+            note=_("不再读取，也不再计入合计。留存的校验码和告警不删除；重新接入后继续比对。"),
+        ),
+    }
+    record = Record(
+        title=street.title,
+        url=street.url,
+        parent=Link(TITLE, reverse("district:streets")),
+        template="district/street.html",
+        facts="district/street_facts.html",
+        context=lambda: _build_street_context(street),
+    )
+    return serve_record(request, record, offered if has_sitewide_permission(request.viewer, ADMIN_PERMISSION) else {})
+
+
+@declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
+def show_register_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
+    """Show an alarm that a sub-district's register history was altered, with the form to acknowledge it."""
+    by = request.viewer
+    alarm = gate.get_visible_or_404(Alarm.objects.select_related("street"), by, "read", uuid=uuid)
+    acknowledge = Action(
+        _("确认告警"),
+        lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
+        forms.AlarmReasonForm,
+        offered=alarm.acknowledged_at is None,
+        note=_("请先向街道问清，例如是否从备份恢复过。不要写居民的个人信息。告警和原因一直留存，不能再改。"),
+    )
+    record = Record(
+        title=str(alarm),
+        url=alarm.url,
+        parent=Link(alarm.street.title, alarm.street.url),
+        template="district/alarm.html",
+        facts="district/street_facts.html",
+        context=lambda: {
+            **_build_street_context(alarm.street),
+            "alarm": alarm,
+            "meaning": ALARM_EXPLANATIONS[Alarm.Kind(alarm.kind)],
+            "who": get_public_actor_names([alarm.acknowledged_by]).get(alarm.acknowledged_by, ""),
+        },
+    )
+    return serve_record(request, record, {"acknowledge": acknowledge}, next_step="acknowledge")

@@ -1,0 +1,88 @@
+"""Fetching all data from one sub-district, without database access, so that several can be polled at once."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from mulin.district import api_schemas, client, validation
+from mulin.district.client import NoAnswerError
+from mulin.district.models import OfferState, Problem
+from mulin.district.validation import InvalidAnswerError
+
+UNREADABLE = {Problem.INVALID, Problem.WRONG_HOST}  # a street's 400 or 422 to a card that it will not take
+
+
+@dataclass(frozen=True)
+class PollRequest:
+    """The parameters of one poll of a sub-district, with the last register entry seen and the cards to send."""
+
+    address: str
+    token: str = field(repr=False)
+    months: Sequence[str]
+    entry: int = 0
+    cards: Mapping[int, str] = field(default_factory=dict)
+
+
+@dataclass
+class PollResult:
+    """The valid parts of a sub-district's responses; after a `problem` the later parts are missing."""
+
+    problem: str = ""
+    status: dict[str, Any] | None = None
+    history: dict[str, Any] | None = None
+    figures: dict[str, Any] | None = None
+    distances: dict[str, Any] | None = None
+    methods: dict[str, Any] | None = None
+    delivered: dict[int, str] = field(default_factory=dict)
+
+
+def fetch_street_status(address: str, token: str) -> dict[str, Any]:
+    """Fetch and validate a sub-district's status, including its identity, or raise `NoAnswerError`."""
+    answer = client.request_street_api(address, token, "/status")
+    try:
+        if validation.conform_to_schema(answer, api_schemas.ANY_STATUS)["format"] > api_schemas.FORMAT:
+            raise NoAnswerError(Problem.TOO_NEW)
+        return dict(validation.conform_to_schema(answer, api_schemas.STATUS))
+    except InvalidAnswerError as error:
+        raise NoAnswerError(Problem.INVALID) from error
+
+
+def fetch_street_poll_data(question: PollRequest) -> PollResult:
+    """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
+    reading, address, token, months = PollResult(), question.address, question.token, question.months
+    if not token:
+        return PollResult(Problem.KEY_LOST)
+    try:
+        reading.status = fetch_street_status(address, token)
+        reading.history = validation.validate_register_history_response(
+            client.request_street_api(address, token, f"/history?entry={question.entry}")
+        )
+        counted = client.request_street_api(address, token, f"/figures?last={months[-1]}&months={len(months)}")
+        reading.figures = validation.validate_case_statistics_response(counted, months)
+        measured = client.request_street_api(address, token, f"/distances?month={months[-2]}")
+        reading.distances = validation.validate_indicators_response(measured, months[-2])
+    except NoAnswerError as error:
+        reading.problem = error.problem
+    except InvalidAnswerError:
+        reading.problem = Problem.INVALID
+    else:
+        with suppress(NoAnswerError, InvalidAnswerError):  # the figures are fresh all the same; the next round retries
+            for delivery, file in question.cards.items():
+                reading.delivered[delivery] = _send_working_method_card_to_street(question, file)
+            reading.methods = validation.conform_to_schema(
+                client.request_street_api(address, token, "/methods"), api_schemas.METHODS
+            )
+    return reading
+
+
+def _send_working_method_card_to_street(question: PollRequest, file: str) -> str:
+    try:
+        answer = client.request_street_api(question.address, question.token, "/offers", {"file": file})
+    except NoAnswerError as error:
+        if error.problem in UNREADABLE:
+            return OfferState.UNREADABLE
+        raise
+    return str(validation.conform_to_schema(answer, api_schemas.OFFER)["state"])

@@ -1,0 +1,23 @@
+"""The alarms that a district's operator gets about its streets."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.utils.translation import gettext as _
+
+from mulin.district import queries
+from mulin.operations.upkeep.alarms import OperatorAlarm
+
+
+def list_street_alarms(now: datetime) -> Iterator[OperatorAlarm]:
+    """List the alarms about streets whose history differs or that do not answer."""
+    if queries.count_open_alarms():
+        yield OperatorAlarm(
+            True,
+            _("有街道的历史记录和区里留存的不一致。"),
+            _("在“全区概览”打开告警，向街道问清原因，再确认。"),
+        )
+    if queries.count_unresponsive_streets(now):
+        yield OperatorAlarm(True, _("有街道一天以上没有应答。"), _("在“街道接入”看是哪个街道、为什么。"))

@@ -1,0 +1,156 @@
+"""The hourly poll of the sub-districts, and the storage of their responses."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
+from typing import Any
+
+from django.conf import settings
+from django.db import transaction
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin import canon
+from mulin.apps.press.rules import working_method_file
+from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs.work import JobRun
+from mulin.core.people import encryption
+from mulin.core.records.days import ZONE
+from mulin.core.refusals import catch_refusal
+from mulin.district import history_verification
+from mulin.district.entry_text import lock_district
+from mulin.district.fetching import PollRequest, PollResult, fetch_street_poll_data
+from mulin.district.models import Delivery, MethodCard, OfferState, Problem, Street
+
+JOB = "district.read"
+CONCURRENT_POLLS = 5  # streets; those that hang then hold the worker up for a fifth of the time
+MAX_CARDS_PER_POLL = 10
+
+
+def encrypt_token(token: str) -> str:
+    """Encrypt an API token for storage, under the secret key, which no backup contains."""
+    return base64.b64encode(encryption.encrypt_file(token.encode())).decode()
+
+
+def decrypt_token(street: Street) -> str:
+    """Return a sub-district's API token, or "" if the token was deleted or the secret key is lost."""
+    try:
+        return encryption.decrypt_file(base64.b64decode(street.token)).decode()
+    except (OSError, ValueError):
+        return ""
+
+
+def _build_poll_request(street: Street, now: datetime) -> PollRequest:
+    queued = street.deliveries.filter(state=OfferState.QUEUED, card__street__removed_at=None).order_by("pk")
+    months = [month.text for month in Period.ending_this_month(now, TREND_MONTHS).months]
+    cards = dict(queued.values_list("pk", "card__file")[:MAX_CARDS_PER_POLL])
+    return PollRequest(street.address, decrypt_token(street), months, street.head_seq, cards)
+
+
+def _replace_stored_working_method_cards(street: Street, files: Sequence[str]) -> None:
+    """Replace a sub-district's stored working-method cards, skipping files this version cannot read."""
+    cards: dict[str, dict[str, Any]] = {}
+    for file in files:
+        with catch_refusal():
+            sent = working_method_file.parse_working_method_file(file.encode())[0]
+            cards[sent.uuid] = {"revision": sent.revision, "title": sent.card.title, "home": sent.home, "file": file}
+    street.cards.exclude(card__in=list(cards)).delete()
+    MethodCard.objects.bulk_create(
+        [MethodCard(street=street, card=card, **columns) for card, columns in cards.items()],
+        update_conflicts=True,
+        unique_fields=["street", "card"],
+        update_fields=["revision", "title", "home", "file"],
+    )
+
+
+def _update_method_card_delivery_states(
+    street: Street, delivered: Mapping[int, str], offers: Sequence[Mapping[str, Any]]
+) -> None:
+    decided = {offer["card"]: offer for offer in offers}
+    for pk, card, revision, before in street.deliveries.values_list("pk", "card__card", "revision", "state"):
+        offer = decided.get(str(card))
+        told = offer["state"] if offer and offer["revision"] >= revision and before != OfferState.QUEUED else before
+        if (state := delivered.get(pk, told)) != before and state in OfferState.values:
+            Delivery.objects.filter(pk=pk).update(state=state)
+
+
+def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str, Any], now: datetime) -> None:
+    if reading.history is not None:
+        history_verification.record_and_compare_check_codes(
+            street, reading.history, now, replaced=status["identity"] != street.identity
+        )
+        street.identity = status["identity"]
+    history_verification.raise_alarm_on_new_findings(street, status, now)
+    street.status, street.name, street.name_en = canon.to_canonical_json(status), status["name"], status["name_en"]
+    street.token = encrypt_token(decrypt_token(street))  # under the present secret key, should that have changed
+    if not reading.problem:
+        street.figures, street.distances = (
+            canon.to_canonical_json(reading.figures),
+            canon.to_canonical_json(reading.distances),
+        )
+        street.answered_at = now
+    if reading.methods is not None:
+        _replace_stored_working_method_cards(street, reading.methods["files"])
+    _update_method_card_delivery_states(street, reading.delivered, reading.methods["offers"] if reading.methods else [])
+
+
+def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None:
+    """Store a sub-district's responses, unless its row has changed since the poll began.
+
+    A response overtaken by a newer one would look like a shortened history.
+    """
+    with transaction.atomic():
+        lock_district()
+        street = Street.objects.filter(pk=asked.pk, revision=asked.revision).first()
+        if street is None:
+            return
+        street.revision, street.tried_at, street.problem = street.revision + 1, now, reading.problem
+        if reading.status is not None:
+            if Street.objects.filter(identity=reading.status["identity"]).exclude(pk=street.pk).exists():
+                street.problem = Problem.OTHER
+            else:
+                _apply_poll_result(street, reading, reading.status, now)
+        street.save()
+
+
+def poll_streets(streets: Sequence[Street], now: datetime) -> None:
+    """Poll sub-districts in parallel and store the responses; no transaction stays open while waiting."""
+    questions = [_build_poll_request(street, now) for street in streets]
+    with ThreadPoolExecutor(CONCURRENT_POLLS) as pool:
+        for street, reading in zip(streets, pool.map(fetch_street_poll_data, questions), strict=True):
+            store_poll_result(street, reading, now)
+
+
+def _run_poll_job(work: JobRun) -> None:
+    streets = Street.objects.filter(removed_at=None).order_by("pk")
+    if "streets" in work.facts:
+        streets = streets.filter(pk__in=work.facts["streets"])
+    while settings.MULIN_DISTRICT and (
+        some := list(streets.filter(pk__gt=work.cursor.get("after", 0))[:CONCURRENT_POLLS])
+    ):
+        with work.keep_lease_alive():
+            poll_streets(some, work.now())
+        with work.step(done=work.job.done + len(some), size=streets.count(), after=some[-1].pk):
+            pass
+    work.report_counters(answered=streets.filter(problem="").count(), silent=streets.exclude(problem="").count())
+
+
+def queue_hourly_poll(now: datetime) -> None:
+    """Queue this hour's poll of the sub-districts; called by the periodic tick."""
+    if settings.MULIN_DISTRICT:
+        jobs.enqueue_job(JOB, by=SYSTEM, now=now, key=f"{JOB}:{now.astimezone(ZONE):%Y-%m-%dT%H}")
+
+
+def register_poll_job() -> None:
+    jobs.register(
+        JOB,
+        _run_poll_job,
+        title=_("读取各街道的数据"),
+        tells={"answered": _("有应答的街道"), "silent": _("未应答的街道")},
+        leads_to=lambda _job: (reverse("district:overview"), _("查看全区概览")),
+    )

@@ -1,0 +1,160 @@
+"""The API endpoints that a sub-district opens to its district's key."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime
+from functools import partial
+from typing import Any
+
+from django.utils.translation import gettext_lazy
+
+from mulin.apps.press.queries import working_methods
+from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
+from mulin.apps.voice.queries.public_data import format_local_timestamp
+from mulin.apps.voice.rules import month as months
+from mulin.core.access.models import ApiKey
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Day, Entry
+from mulin.core.refusals import Refusal
+from mulin.district import api_schemas
+from mulin.district.entry_text import get_top_place
+from mulin.district.models import Offer
+from mulin.district.street import counting, offers
+from mulin.district.validation import InvalidAnswerError, conform_to_schema
+from mulin.operations.upkeep.system_status import collect_system_status
+from mulin.portal.api.endpoints import ApiResult, BadQuestion, Parameter, api_endpoint
+
+MAX_CARDS = 200
+district_endpoint = partial(api_endpoint, scope=ApiKey.Scope.DISTRICT)
+
+
+def _parse_month_parameter(given: Mapping[str, Any], name: str, now: datetime) -> months.Month:
+    """Parse a month query parameter, defaulting to the current month."""
+    return months.Month(months.parse_month(given.get(name, f"{to_local_date(now):%Y-%m}")[:7]))
+
+
+def _find_entry_hash(seq: int) -> str | None:
+    return Entry.objects.filter(seq=seq).values_list("hash", flat=True).first()
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/status",
+    name="district_status",
+    summary=gettext_lazy("是哪个街道、什么版本，最近的备份和核对。"),
+    schema=api_schemas.STATUS,
+)
+def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+    """Return the sub-district's identity, version and last backup, restore drill and verification."""
+    top, facts = get_top_place(), collect_system_status(now)
+    backup, drill, verified = facts.backup, facts.drill, facts.verified
+    return ApiResult(
+        {
+            "format": api_schemas.FORMAT,
+            "made_at": format_local_timestamp(now),
+            # A first entry always exists here, because issuing the API key wrote one.
+            "identity": Entry.objects.order_by("seq").values_list("hash", flat=True).first(),
+            "name": top.name,
+            "name_en": top.name_en,
+            "version": facts.mulin,
+            "backups_on": facts.backups_on,
+            "backup": backup and {"at": format_local_timestamp(backup.at), "missing_files": backup.missing},
+            "drill": drill and {"at": format_local_timestamp(drill.at), "passed": drill.good},
+            "verification": verified and {"at": format_local_timestamp(verified.at), "findings": verified.found},
+        }
+    )
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/history",
+    name="district_history",
+    summary=gettext_lazy("每一天的校验码，和台账的最后一条。"),
+    schema=api_schemas.HISTORY,
+    parameters=(
+        Parameter("entry", "An entry whose hash is wanted as `entry_hash`.", {**api_schemas.COUNT, "default": 0}),
+    ),
+)
+def serve_register_history(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+    """Return the register's latest hash and all daily check codes (about 16 KB a year), as any may change."""
+    days = [
+        {"day": day.isoformat(), "code": code} for day, code in Day.objects.order_by("date").values_list("date", "code")
+    ]
+    head = Entry.objects.order_by("-seq").values("seq", "hash").first()
+    return ApiResult({"days": days, "head": head, "entry_hash": _find_entry_hash(given["entry"])})
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/figures",
+    name="district_figures",
+    summary=gettext_lazy("按月、按类别的件数，含不公开的事项，不含任何内容。"),
+    schema=api_schemas.FIGURES,
+    parameters=(
+        Parameter("last", "The last month; by default the running one.", api_schemas.MONTH),
+        Parameter(
+            "months",
+            "How many months, the last included.",
+            {"type": "integer", "minimum": 1, "maximum": 24, "default": TREND_MONTHS},
+        ),
+    ),
+)
+def serve_case_figures(given: Mapping[str, Any], now: datetime) -> ApiResult:
+    """Return case counts by month and category, as numerators and denominators, however small."""
+    period = Period.ending_this_month(_parse_month_parameter(given, "last", now).start, given["months"])
+    return ApiResult(counting.compute_monthly_case_statistics(period, now))
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/distances",
+    name="district_distances",
+    summary=gettext_lazy("四个距离的分子和分母；中位数另附每个数值的个数。"),
+    schema=api_schemas.DISTANCES,
+    parameters=(
+        Parameter("month", "The answer is of the last kept month that is not after this one.", api_schemas.MONTH),
+    ),
+)
+def serve_resident_closeness_indicators(given: Mapping[str, Any], now: datetime) -> ApiResult:
+    """Return the indicators of closeness to residents for the whole sub-district, never for one community."""
+    return ApiResult(
+        counting.collect_resident_closeness_indicators(_parse_month_parameter(given, "month", now).first, now)
+    )
+
+
+def _serialize_working_method_card_offer(offer: Offer) -> dict[str, Any]:
+    return {"card": str(offer.card), "revision": offer.revision, "state": offer.state}
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/methods",
+    name="district_methods",
+    summary=gettext_lazy("本街道公开的工作法，以及区里推荐的工作法办得怎样。"),
+    schema=api_schemas.METHODS,
+)
+def serve_working_method_cards(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
+    """Return the sub-district's public working-method cards and the state of each one the district offered."""
+    own = working_methods.list_published_working_methods().filter(home="").order_by("-pk")[:MAX_CARDS]
+    return ApiResult(
+        {
+            "files": [working_methods.export_working_method_file(one, to_local_date(now)).decode() for one in own],
+            "offers": [_serialize_working_method_card_offer(one) for one in Offer.objects.defer("file").order_by("pk")],
+        }
+    )
+
+
+@district_endpoint(
+    f"{api_schemas.ROOT}/offers",
+    name="district_offers",
+    summary=gettext_lazy("向街道推荐一条工作法；街道导入以后才公开。"),
+    schema=api_schemas.OFFER,
+    body=api_schemas.SENT_CARD,
+)
+def receive_offered_working_method_card(given: Mapping[str, Any], now: datetime) -> ApiResult:
+    """Receive a working-method card offered by the district; the same revision again changes nothing."""
+    try:
+        file = conform_to_schema(given["body"], api_schemas.SENT_CARD)["file"]
+        return ApiResult(
+            _serialize_working_method_card_offer(offers.store_working_method_card_offer(file=file, now=now))
+        )
+    except InvalidAnswerError as error:
+        raise BadQuestion(str(gettext_lazy("%(name)s 写得不对。") % {"name": "file"})) from error
+    except Refusal as refusal:
+        raise BadQuestion(str(refusal)) from refusal

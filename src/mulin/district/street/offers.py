@@ -1,0 +1,69 @@
+"""Method cards offered by the district; its API key can only offer, and the sub-district's office decides."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.press.actions import working_methods
+from mulin.apps.press.models import Method
+from mulin.apps.press.rules import working_method_file
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.records.locking import lock_row_or_404
+from mulin.core.refusals import Changed, require
+from mulin.district.entry_text import get_top_place, lock_district
+from mulin.district.models import Offer, OfferState
+from mulin.district.policies import PUBLISH_PERMISSION
+
+MAX_WAITING_OFFERS = 50
+
+
+def _find_local_working_method_card(card: object, revision: int) -> Method | None:
+    """Return the local working-method card if it originated here or this revision is already imported."""
+    found = Method.objects.select_related("thread").filter(uuid=str(card)).first()
+    return found if found and (not found.home or found.revision >= revision) else None
+
+
+def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
+    """Store an offered working-method card; a newer revision replaces the offer, even a decided one."""
+    sent = working_method_file.parse_working_method_file(file.encode())[0]
+    with transaction.atomic():
+        lock_district()
+        offer = Offer.objects.filter(card=sent.uuid).first() or Offer(card=sent.uuid, revision=0)
+        if offer.revision >= sent.revision:
+            return offer
+        waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
+        require(waiting.count() < MAX_WAITING_OFFERS, _("等街道决定的工作法太多了，请以后再推荐。"))
+        offer.place_path, offer.received_at = get_top_place().path, now
+        offer.revision, offer.title, offer.file = sent.revision, sent.card.title, file
+        offer.state = (
+            OfferState.TAKEN if _find_local_working_method_card(sent.uuid, sent.revision) else OfferState.WAITING
+        )
+        offer.save()
+    return offer
+
+
+def accept_working_method_card_offer(*, offer: Offer, based_on: int, place: Place, by: Viewer, now: datetime) -> Method:
+    """Import an offered working-method card with its origin; `based_on` is the revision that the user saw."""
+    with transaction.atomic():
+        offer = lock_row_or_404(Offer, pk=offer.pk)
+        gate.require_permission(by, PUBLISH_PERMISSION, offer)
+        if offer.revision != based_on:
+            raise Changed(_("区里刚送来这条工作法的新一稿。请返回看过，再导入。"))
+        method = _find_local_working_method_card(offer.card, offer.revision)
+        method = method or working_methods.import_working_method_file(
+            data=offer.file.encode(), place=place, by=by, now=now
+        )
+        offer.state = OfferState.TAKEN
+        offer.save(update_fields=["state"])
+    return method
+
+
+def decline_working_method_card_offer(*, offer: Offer, by: Viewer) -> None:
+    """Remove an offered working-method card from the task list; it can still be imported later."""
+    gate.require_permission(by, PUBLISH_PERMISSION, offer)
+    Offer.objects.filter(pk=offer.pk, state=OfferState.WAITING).update(state=OfferState.DECLINED)

@@ -1,0 +1,129 @@
+"""District totals: only counts are summed, and every rate and median is computed from the sums."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from datetime import date, datetime
+from typing import Any
+
+from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.core.i18n.language import choose_localized_name
+from mulin.core.records import indicator_definitions
+from mulin.core.records.indicator_definitions import DISTANCES, IndicatorDefinition
+from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
+from mulin.district.models import Street
+
+STANDARD_CATEGORY_NAMES = {one.code: (one.name, one.name_en) for one in DEFAULT_CATEGORIES}
+
+
+@dataclass
+class StreetFigures:
+    """One sub-district's figures; `counts` is None, not zero, if it sent no month of the period."""
+
+    street: Street
+    old: bool
+    least: int = 0
+    counts: Counter[str] | None = None
+    months: dict[str, Counter[str]] = field(default_factory=dict)
+
+
+@dataclass
+class DistrictTotals:
+    """The sums over the sub-districts that have sent figures."""
+
+    rows: list[StreetFigures] = field(default_factory=list)
+    counts: Counter[str] = field(default_factory=Counter)
+    categories: dict[str, Counter[str]] = field(default_factory=lambda: defaultdict(Counter))
+
+    @property
+    def lacking(self) -> list[Street]:
+        """Return the sub-districts that are missing from the sums."""
+        return [row.street for row in self.rows if row.counts is None]
+
+    @property
+    def old(self) -> list[Street]:
+        """Return the sub-districts that are included in the sums with outdated figures."""
+        return [row.street for row in self.rows if row.counts is not None and row.old]
+
+    def sum_month(self, month: str, name: str) -> int | None:
+        """Sum one figure for one month; return None if no sub-district has sent that month."""
+        sent = [row.months[month][name] for row in self.rows if month in row.months]
+        return sum(sent) if sent else None
+
+
+def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: datetime) -> DistrictTotals:
+    """Sum the sub-districts' figures for some months, matching standard categories by code and others by name."""
+    found = DistrictTotals()
+    for street in streets:
+        row = StreetFigures(street, street.is_stale(now))
+        found.rows.append(row)
+        if not street.figures:
+            continue
+        sent = json.loads(street.figures)
+        row.least, row.months = sent["least"], {month: Counter() for month in sent["months"]}
+        for line in sent["monthly"]:
+            row.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
+        if not row.months.keys() & set(period):
+            continue
+        row.old, row.counts = row.old or period[-1] not in row.months, Counter()
+        names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | STANDARD_CATEGORY_NAMES
+        lines = [(line, MONTHLY_COUNTS) for line in sent["monthly"] if line["month"] in period]
+        for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in sent["standing"])]:
+            category = choose_localized_name(*names.get(line["category"], (line["category"], "")))
+            for counts in (row.counts, found.counts, found.categories[category]):
+                counts.update({name: line[name] for name in columns})
+    return found
+
+
+def compute_histogram_median(amounts: Mapping[int, int]) -> int | None:
+    """Return the upper median of a value-to-count mapping, as a sub-district computes it.
+
+    >>> compute_histogram_median({2: 3, 9: 1}), compute_histogram_median({2: 1, 9: 1}), compute_histogram_median({})
+    (2, 9, None)
+    """
+    before = sum(amounts.values()) // 2
+    for amount, times in sorted(amounts.items()):
+        before -= times
+        if before < 0:
+            return amount
+    return None
+
+
+@dataclass
+class DistrictIndicator:
+    """One indicator across the sub-districts that reported it for the same month and definition version."""
+
+    definition: IndicatorDefinition
+    sent: dict[Street, dict[str, Any]]
+
+    def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
+        """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it."""
+        sums = [(one["recounted"] if recounted else None) or one["kept"] for one in self.sent.values()]
+        amounts: Counter[int] = Counter()
+        for line in (line for one in self.sent.values() for line in one["amounts"]):
+            amounts[line["amount"]] += line["n"]
+        total: dict[str, Any] = {name: sum(one[name] for one in sums) for name in ("good", "n", "silent")}
+        if self.definition.shape is indicator_definitions.Aggregation.MEDIAN:
+            total["n"] = amounts.total()
+        return {**total, "median": compute_histogram_median(amounts)} if sums else None
+
+
+def combine_resident_closeness_indicators(streets: Sequence[Street]) -> tuple[date | None, list[DistrictIndicator]]:
+    """Return the latest month any sub-district stored, with its indicators; other months and versions are ignored."""
+    answers = {street: json.loads(street.distances) for street in streets if street.distances}
+    latest = max((one["month"] for one in answers.values() if one["month"]), default=None)
+    if latest is None:
+        return None, []
+    month = date.fromisoformat(f"{latest}-01")
+    lines = [(street, line) for street, one in answers.items() if one["month"] == latest for line in one["figures"]]
+    return month, [
+        DistrictIndicator(
+            one, {street: it for street, it in lines if (it["key"], it["version"]) == (one.key, one.version)}
+        )
+        for heading in DISTANCES
+        for one in indicator_definitions.list_indicators_in_force(month)
+        if one.heading == heading
+    ]

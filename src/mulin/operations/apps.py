@@ -1,0 +1,21 @@
+"""The `AppConfig` of operations."""
+
+from django.apps import AppConfig
+
+
+class OperationsConfig(AppConfig):
+    """The Django app of the operator's page and the nightly jobs."""
+
+    name = "mulin.operations"
+    label = "operations"
+    verbose_name = "运行维护"
+
+    def ready(self) -> None:
+        """Register the nightly jobs and the operator's tasks."""
+        from mulin.operations import nightly  # noqa: PLC0415
+        from mulin.operations.backup import schedule  # noqa: PLC0415
+        from mulin.operations.upkeep import tasks  # noqa: PLC0415
+
+        nightly.register_nightly_jobs()
+        schedule.register_backup_jobs()
+        tasks.register_tasks()

@@ -1,0 +1,233 @@
+"""The layout of the backup folder, and the retention of backup sets and keys files."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import re
+import shutil
+import tempfile
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+from mulin.operations.backup import order
+from mulin.operations.backup.refusals import Unusable, describe_system_error
+
+ZONE = ZoneInfo("Asia/Shanghai")
+NAME = re.compile(r"\d{8}T\d{6}Z")
+NAME_FORMAT = "%Y%m%dT%H%M%SZ"
+MANIFEST = "manifest.json"
+
+
+@dataclass(frozen=True)
+class BackupRetention:
+    """The backup retention rule: how many daily and weekly sets are kept, and how many days of keys files.
+
+    The last set of each day and week is the one kept. An erased text can be read from backups until the
+    last keys file with its key is deleted: `keys` days. Other erased rows remain until the last set
+    that holds them is deleted: at most `weekly` weeks.
+    """
+
+    daily: int = 14
+    weekly: int = 8
+    keys: int = 3
+
+    @classmethod
+    def parse_setting(cls, text: str) -> BackupRetention:
+        """Parse a MULIN_BACKUP_KEEP value such as `14,8,3` into a retention rule.
+
+        Raises
+        ------
+        Unusable
+            Not three whole numbers from 1.
+        """
+        parts = re.fullmatch(r"\s*([1-9]\d{0,3})\s*,\s*(\d{1,3})\s*,\s*([1-9]\d{0,2})\s*", text)
+        if parts is None:
+            raise Unusable(
+                f"MULIN_BACKUP_KEEP={text!r}：要三个数，例如 14,8,3。 Three numbers: days, weeks, days of keys."
+            )
+        return cls(*(int(part) for part in parts.groups()))
+
+
+def format_backup_set_name(moment: datetime) -> str:
+    """Format a timestamp as the folder name of a backup set."""
+    return moment.astimezone(UTC).strftime(NAME_FORMAT)
+
+
+def parse_backup_set_name(name: str) -> datetime:
+    """Parse the folder name of a backup set into its creation time."""
+    return datetime.strptime(name, NAME_FORMAT).replace(tzinfo=UTC)
+
+
+def _to_local_date(moment: datetime) -> date:
+    return moment.astimezone(ZONE).date()
+
+
+def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
+    """Select the backup sets to keep: all of today, the last of each retained day and week, and the newest.
+
+    Examples
+    --------
+    >>> day = lambda n, hour=1: datetime(2026, 3, n, hour, tzinfo=UTC)
+    >>> month = [day(n) for n in range(1, 31)]
+    >>> kept = select_backup_sets_to_keep(month, BackupRetention(daily=2, weekly=3), day(30, 2))
+    >>> sorted(moment.day for moment in kept)
+    [22, 29, 30]
+    """
+    today = _to_local_date(now)
+    ordered = sorted(moments)
+    last_of_day = {_to_local_date(moment): moment for moment in ordered}
+    monday = today - timedelta(days=today.weekday())
+    last_of_week = {day - timedelta(days=day.weekday()): moment for day, moment in sorted(last_of_day.items())}
+    kept = {moment for day, moment in last_of_day.items() if today - day < timedelta(days=rule.daily)}
+    kept |= {moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)}
+    return kept | {moment for moment in ordered if _to_local_date(moment) >= today} | set(ordered[-1:])
+
+
+def select_keys_files_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
+    """Select the keys files to keep: those within the retention period, and always the newest."""
+    ordered = sorted(moments)
+    return {moment for moment in ordered if now - moment < timedelta(days=rule.keys)} | set(ordered[-1:])
+
+
+@dataclass(frozen=True)
+class BackupFolder:
+    """A folder of backup sets and keys files."""
+
+    root: Path
+
+    @property
+    def sets(self) -> Path:
+        """Return the subfolder that holds the backup sets."""
+        return self.root / "sets"
+
+    @property
+    def keys(self) -> Path:
+        """Return the subfolder of keys files, which should be copied to a different place than the sets."""
+        return self.root / "keys"
+
+    def list_complete_sets(self) -> list[Path]:
+        """List finished backup sets, oldest state first; sets of an earlier installation come first."""
+        found = self._rank_backup_sets()
+        current = max(found.values(), key=lambda said: said[1].sequence)[0] if found else ""
+        return sorted(found, key=lambda one: (found[one][0] == current or not current, found[one][1], one.name))
+
+    def find_last_made_set(self) -> Path | None:
+        """Return the backup set made last, which is also the newest unless an older state was restored."""
+        found = self._rank_backup_sets()
+        return max(found, key=lambda one: (found[one][1].sequence, one.name), default=None)
+
+    def next_sequence(self, now: datetime) -> int:
+        """Return the sequence number for a new backup set, higher than that of every existing set."""
+        return max(
+            [
+                order.to_epoch_milliseconds(now),
+                *(rank.sequence + 1 for _first, rank in self._rank_backup_sets().values()),
+            ]
+        )
+
+    def _rank_backup_sets(self) -> dict[Path, tuple[str, order.BackupRank]]:
+        return {
+            path.parent: order.read_sort_key_from_manifest(path)
+            for path in self.sets.glob(f"*/{MANIFEST}")
+            if NAME.fullmatch(path.parent.name)
+        }
+
+    def list_keys_files(self) -> list[Path]:
+        """List the folder's keys files, sorted by name."""
+        found = self.keys.glob("*.keys*") if self.keys.is_dir() else ()
+        return sorted(one for one in found if NAME.fullmatch(one.name.split(".")[0]))
+
+    @contextmanager
+    def lock_folder(self) -> Iterator[None]:
+        """Lock the backup folder for one backup at a time, and delete partial files of a killed run.
+
+        Raises
+        ------
+        Unusable
+            Another backup is being made, or the folder cannot be written.
+        """
+        try:
+            for folder in (self.root, self.sets, self.keys):
+                folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            handle = os.open(self.root / ".lock", os.O_RDWR | os.O_CREAT, 0o600)
+        except OSError as error:
+            raise Unusable(
+                f"备份的地方 {self.root} 写不进去：{describe_system_error(error)}。 "
+                f"The backup folder cannot be written ({error.strerror})."
+            ) from error
+        try:
+            try:
+                fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except OSError as error:
+                raise Unusable("另一个备份正在做，等它做完。 Another backup is being made; wait for it.") from error
+            self.delete_partial_files()
+            yield
+        finally:
+            os.close(handle)
+
+    def delete_partial_files(self) -> None:
+        """Delete half-written sets and keys files; the caller must hold the folder's lock."""
+        for half in [*self.sets.glob(".making-*"), *self.keys.glob(".making-*")]:
+            shutil.rmtree(half, ignore_errors=True) if half.is_dir() else half.unlink()
+
+    def prune_expired(
+        self, rule: BackupRetention, now: datetime, *, spare: str = "", newer_keys: Path | None = None
+    ) -> list[str]:
+        """Delete the sets and keys files that the retention rule no longer keeps; return their names.
+
+        The newest set, the one made last and the one named by `spare` stay with their keys, whatever the
+        clock says. If `newer_keys` is given (a file just written here, which opens every older set), the
+        keys of those sets expire by the rule too.
+        """
+        gone: list[str] = []
+        complete = self.list_complete_sets()
+        names = [spare, *(one.name for one in [*complete[-1:], self.find_last_made_set()] if one)]
+        needed = {parse_backup_set_name(name) for name in names if name}
+        sets = {parse_backup_set_name(one.name): one for one in complete}
+        for moment in sorted(sets.keys() - select_backup_sets_to_keep(sets, rule, now) - needed):
+            going = sets[moment].with_name(f".making-{sets[moment].name}")
+            sets[moment].rename(going)  # half-removed is never taken for a set
+            shutil.rmtree(going)
+            gone.append(sets[moment].name)
+        keys = {parse_backup_set_name(one.name.split(".")[0]): one for one in self.list_keys_files()}
+        kept = select_keys_files_to_keep(keys, rule, now)
+        if newer_keys:
+            needed = {parse_backup_set_name(newer_keys.name.split(".")[0])}
+        if needed & keys.keys():  # keys dated ahead by a wrong clock would keep erased texts readable until that day
+            kept = {moment for moment in kept if moment - now < timedelta(days=1)}
+        for moment in sorted(keys.keys() - kept - needed):
+            keys[moment].unlink()
+            gone.append(keys[moment].name)
+        return gone
+
+
+@contextmanager
+def open_scratch_folder(home: Path) -> Iterator[Path]:
+    """Yield a private temporary folder for unencrypted copies, and delete it afterwards.
+
+    Each run locks its own folder. An unlocked folder was left by a killed run and is deleted first.
+    """
+    root = home / "tmp"
+    root.mkdir(mode=0o700, parents=True, exist_ok=True)
+    for old in root.glob("backup-*"):
+        handle = os.open(old, os.O_RDONLY)
+        try:
+            fcntl.flock(handle, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            shutil.rmtree(old)
+        except OSError:
+            continue  # somebody is at work there
+        finally:
+            os.close(handle)
+    folder = Path(tempfile.mkdtemp(prefix="backup-", dir=root))
+    handle = os.open(folder, os.O_RDONLY)
+    try:
+        fcntl.flock(handle, fcntl.LOCK_EX)
+        yield folder
+    finally:
+        os.close(handle)
+        shutil.rmtree(folder, ignore_errors=True)

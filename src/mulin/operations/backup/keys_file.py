@@ -1,0 +1,170 @@
+"""The keys file of a backup: the sealed texts' keys and the list of existing rows, kept only a few days.
+
+An older set restored with the newest keys file gives back only what has not been erased since. A text
+whose key is gone stays encrypted, a row that is no longer listed is erased again, and so is a personal
+field that was emptied.
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+import zlib
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import IO, Any
+from uuid import UUID
+
+import pyrage
+from django.apps import apps
+from django.db.models import Model
+
+from mulin import canon
+from mulin.core.db.labels import get_stored_label
+from mulin.core.records import appendonly
+from mulin.operations.backup import order
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.snapshot import KEYS, SEALED, Snapshot
+from mulin.operations.backup.streams import GunzipWriter, gzip_chunks, read_backup_part
+
+FORMAT = 1
+WITHDRAWN = "withdrawn"
+# personal fields of rows that stay when their content goes
+PERSONAL_FIELDS = {
+    "people.Person": ("phone", "ethnicity", "hukou_address"),
+    "voice.Voice": ("speaker_name", "speaker_phone", "slip_mac", "where"),
+}
+
+
+@dataclass(frozen=True)
+class KeysFile:
+    """The parsed contents of a backup's keys file."""
+
+    moment: datetime
+    first: str
+    heads: dict[str, list[Any]]
+    sequence: int
+    keys: dict[UUID, bytes] = field(default_factory=dict)
+    living: dict[str, set[UUID]] = field(default_factory=dict)  # model -> who is still there
+    emptied: dict[str, set[UUID]] = field(default_factory=dict)  # model.field -> whose is empty
+    withdrawn: set[UUID] = field(default_factory=set)  # voices
+
+
+def rolled() -> list[type[Model]]:
+    """List the models whose surviving rows the keys file records: Mulin's erasable models with a uuid."""
+    return [
+        model
+        for model in apps.get_models()
+        if model.__module__.startswith("mulin.")
+        and not model._meta.proxy  # noqa: SLF001 - Django's documented options
+        and any(one.name == "uuid" for one in model._meta.concrete_fields)  # noqa: SLF001
+        and model._meta.db_table not in {SEALED, *appendonly.list_append_only_tables()}  # noqa: SLF001 - its keys tell; never erased
+    ]
+
+
+def read_personal_text_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
+    """Read the encryption key of each erasable personal text from a database snapshot."""
+    query = f"SELECT s.uuid, k.secret FROM {KEYS} k JOIN {SEALED} s ON s.id = k.sealed_id"  # noqa: S608 - own names
+    return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
+
+
+def _build_keys_file_records(
+    snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
+) -> Iterator[dict[str, Any]]:
+    yield {"app": "mulin", "format": FORMAT, **header}
+    for name, secret in keys.items():
+        yield {"key": [str(name), base64.b64encode(secret).decode()]}
+    there = set(snapshot.tables())
+    for model in rolled():
+        meta, label = model._meta, get_stored_label(model)  # noqa: SLF001
+        columns = snapshot.columns(meta.db_table) if meta.db_table in there else []
+        if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before
+            continue
+        names = [str(UUID(str(row[0]))) for row in snapshot.rows(f"SELECT uuid FROM {meta.db_table}")]  # noqa: S608
+        yield {"model": label, "living": names}
+        for column in PERSONAL_FIELDS.get(label, ()):
+            if column not in columns:
+                continue
+            query = f"""SELECT uuid FROM {meta.db_table} WHERE "{column}" = ''"""  # noqa: S608
+            yield {
+                "field": f"{label}.{column}",
+                "emptied": [str(UUID(str(row[0]))) for row in snapshot.rows(query)],
+            }
+    query = f"SELECT uuid FROM voice_voice WHERE state = '{WITHDRAWN}'"  # noqa: S608
+    yield {WITHDRAWN: [str(UUID(str(row[0]))) for row in snapshot.rows(query)]}
+
+
+def stream_keys_file(snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]) -> Iterator[bytes]:
+    """Yield the gzipped bytes of a keys file, whose last line is the hash of all earlier lines."""
+
+    def stream_keys_file_lines() -> Iterator[bytes]:
+        total = hashlib.sha256()
+        for line in _build_keys_file_records(snapshot, keys, header):
+            data = canon.to_canonical_json(line).encode() + b"\n"
+            total.update(data)
+            yield data
+        yield canon.to_canonical_json({"end": total.hexdigest()}).encode() + b"\n"
+
+    return gzip_chunks(stream_keys_file_lines())
+
+
+def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[bytes]) -> KeysFile:
+    """Read and verify a keys file, using `out` as scratch space for its plain text.
+
+    Raises
+    ------
+    Unusable
+        No keys file of this program, cut off, changed, or sealed for another key.
+    """
+    if not path.is_file():
+        raise Unusable(f"没有密钥文件 {path}。 There is no such keys file; name one with --keys FILE.")
+    broken = Unusable(f"密钥文件 {path.name} 不完整或者被改动过。 The keys file is cut off or was changed.")
+    unsqueezed = GunzipWriter(out)
+    try:
+        read_backup_part(path, unsqueezed, identity)
+    except zlib.error as error:
+        raise broken from error
+    try:
+        unsqueezed.finish_stream()
+    except Unusable as cut:
+        raise broken from cut
+    out.seek(0)
+    return _parse_keys_file_lines(path, out, broken)
+
+
+def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
+    total, found, whole = hashlib.sha256(), None, False
+    try:
+        for line in lines:
+            said = json.loads(line)
+            if found is None:
+                if said.get("app") != "mulin":
+                    raise Unusable(f"{path.name} 不是睦邻的密钥文件。 This is no keys file of Mulin.")
+                if said["format"] > FORMAT:
+                    raise Unusable(f"{path.name} 是更新的版本做的，请先升级睦邻。 Made by a newer version: upgrade.")
+                moment = datetime.fromisoformat(said["made_at"])
+                found = KeysFile(moment, said["first"], said["heads"], order.get_backup_sequence_number(said))
+            elif "end" in said:
+                whole = said["end"] == total.hexdigest()
+            else:
+                _add_parsed_keys_file_record(found, said)
+            total.update(line)
+    except (ValueError, KeyError, TypeError, AttributeError) as error:
+        raise broken from error
+    if found is None or not whole:
+        raise broken
+    return found
+
+
+def _add_parsed_keys_file_record(found: KeysFile, said: dict[str, Any]) -> None:
+    if "key" in said:
+        found.keys[UUID(said["key"][0])] = base64.b64decode(said["key"][1])
+    elif "living" in said:
+        found.living[said["model"]] = {UUID(name) for name in said["living"]}
+    elif "emptied" in said:
+        found.emptied[said["field"]] = {UUID(name) for name in said["emptied"]}
+    else:
+        found.withdrawn.update(UUID(name) for name in said[WITHDRAWN])

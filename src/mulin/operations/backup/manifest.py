@@ -1,0 +1,134 @@
+"""The manifest that completes a backup set: its contents, time, version and the SHA-256 of every part."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from dataclasses import asdict, dataclass, field
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from mulin import canon
+from mulin.operations.backup import order
+from mulin.operations.backup.backup_folder import MANIFEST
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.streams import create_owner_only_file, flush_folder_to_disk, read_file_chunks
+
+FORMAT = 2  # 2: sealed texts under an authenticated cipher; `sequence` and `missing`
+
+
+@dataclass(frozen=True)
+class BackupPart:
+    """The name, size and SHA-256 of one file of a backup set, as stored."""
+
+    name: str
+    size: int
+    sha256: str
+
+
+@dataclass(frozen=True)
+class Manifest:
+    """The description of a backup set; `first`, the first register entry's hash, identifies the installation."""
+
+    version: str
+    made_at: str
+    engine: str
+    schema: str
+    first: str
+    heads: dict[str, list[Any]]
+    counts: dict[str, int]
+    migrations: list[list[str]]
+    secret: str
+    recipient: str
+    nonce: str
+    seconds_ms: int
+    files: int
+    size: int
+    parts: list[BackupPart] = field(default_factory=list)
+    sequence: int = 0  # see `order`
+    missing: list[str] = field(default_factory=list)  # attachments whose files were not on the disk
+    format: int = FORMAT
+
+    @property
+    def moment(self) -> datetime:
+        """Return the time at which the backup set was made."""
+        return datetime.fromisoformat(self.made_at)
+
+    def get_part(self, name: str) -> BackupPart:
+        """Return the backup part whose file name starts with `name`."""
+        return next(part for part in self.parts if part.name.startswith(name))
+
+
+def fingerprint_secret_key(secret: str) -> str:
+    """Return a fingerprint that tells secret keys apart without revealing them."""
+    return hashlib.pbkdf2_hmac("sha256", secret.encode(), b"mulin backup", 100_000).hex()[:16]
+
+
+def write_manifest(folder: Path, manifest: Manifest) -> None:
+    """Write a backup set's manifest atomically; this is the last step, and marks the set as complete."""
+    body = {"app": "mulin", **asdict(manifest)}
+    text = canon.to_canonical_json({**body, "seal": hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest()})
+    partial = folder / f".{MANIFEST}"
+    with create_owner_only_file(partial) as file:
+        file.write(text.encode())
+        file.flush()
+        os.fsync(file.fileno())
+    partial.replace(folder / MANIFEST)
+    flush_folder_to_disk(folder)
+
+
+def read_manifest(folder: Path) -> Manifest:
+    """Read and verify the manifest of a backup set.
+
+    Raises
+    ------
+    Unusable
+        Not finished, changed, not of this program, or of a newer one.
+    """
+    path = folder / MANIFEST
+    if not path.is_file():
+        raise Unusable(
+            f"{folder.name} 没有 {MANIFEST}，这一份没有做完，不能用。 No manifest: the set was never finished."
+        )
+    changed = Unusable(f"{folder.name} 的清单被改动过或者坏了。 The manifest was changed or is broken.")
+    try:
+        body = json.loads(path.read_bytes())
+    except ValueError as error:
+        raise changed from error
+    if not isinstance(body, dict) or body.get("app") != "mulin":
+        raise Unusable(f"{folder.name} 不是睦邻的备份。 This is not a backup of Mulin.")
+    if not isinstance(body.get("format"), int) or body["format"] > FORMAT:
+        raise Unusable(
+            f"这份备份是更新的版本（{body.get('version')}）做的，请先升级睦邻。 Made by a newer version: upgrade first."
+        )
+    try:
+        seal = body.pop("seal")
+        if seal != hashlib.sha256(canon.to_canonical_json(body).encode()).hexdigest():
+            raise changed
+        del body["app"]
+        body["sequence"] = order.get_backup_sequence_number(body)
+        return Manifest(**{**body, "parts": [BackupPart(**part) for part in body["parts"]]})
+    except (KeyError, TypeError, canon.NotCanonical) as error:
+        raise changed from error
+
+
+def require_intact_backup_file(path: Path, size: int, sha256: str) -> None:
+    """Require a backup file to have the expected size and SHA-256.
+
+    Raises
+    ------
+    Unusable
+        Missing, cut off or changed.
+    """
+    if not path.is_file():
+        raise Unusable(f"备份里少了 {path.name}。 A part is missing.")
+    there = path.stat().st_size
+    if there < size:
+        raise Unusable(f"{path.name} 只有 {there} 字节，应有 {size}，后面缺了。 The file is cut off.")
+    total = hashlib.sha256()
+    for piece in read_file_chunks(path):
+        total.update(piece)
+    if total.hexdigest() != sha256:
+        raise Unusable(f"{path.name} 被改动过或者坏了。 The file was changed or is broken.")

@@ -1,0 +1,53 @@
+"""Restoring into an object store: files are unpacked locally and uploaded once everything is verified."""
+
+from __future__ import annotations
+
+import os
+import shutil
+from pathlib import Path
+from typing import Any, cast
+
+from django.core.files.storage import storages
+
+from mulin.core import storage
+from mulin.core.storage.copying import copy_files
+from mulin.operations import storage_settings
+from mulin.operations.backup import restore_marker
+from mulin.operations.backup.refusals import Unusable
+
+
+def pop_object_store_settings() -> dict[str, Any] | None:
+    """Return the object store's configuration, if any, and blank it in the environment before settings load."""
+    entry = storage_settings.build_storage_settings(os.environ)
+    if entry is storage_settings.FILE_SYSTEM:
+        return None
+    os.environ.update(dict.fromkeys(storage_settings.S3_VARIABLES, ""))
+    return entry
+
+
+def _open_object_store(entry: dict[str, Any]) -> storage.Backend:
+    return cast("storage.Backend", storages.create_storage(entry))
+
+
+def require_empty_object_store(entry: dict[str, Any] | None) -> None:
+    """Require an empty object store prefix, since files unknown to the restored database could never be erased.
+
+    Raises
+    ------
+    Unusable
+        There are files.
+    """
+    if entry and (store := _open_object_store(entry)).list_files():
+        raise Unusable(
+            f"{store.describe()} 里已经有文件，不会覆盖。请另给一个 MULIN_S3_PREFIX。 "
+            "The object store holds files there; name a new MULIN_S3_PREFIX."
+        )
+
+
+def upload_restored_files(entry: dict[str, Any] | None, work: Path) -> None:
+    """Move the restored files into the object store; the next restore resumes an interrupted upload."""
+    if entry:
+        (work / restore_marker.SETTLING).touch()
+        names = [file.name for file in storage.list_files()]
+        copy_files(names, storage.get_storage_backend(), _open_object_store(entry), lambda *_progress: None)
+        shutil.rmtree(work / "files", ignore_errors=True)

@@ -1,0 +1,155 @@
+"""Opening a backup set from a folder or a tar, checking every part against the manifest before any write."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tarfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+
+import pyrage
+
+from mulin.operations.backup import manifest, order
+from mulin.operations.backup.backup_folder import MANIFEST, BackupFolder
+from mulin.operations.backup.manifest import Manifest
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.streams import create_owner_only_file, read_age_encryption_private_key
+
+FILES = "files"
+
+
+@dataclass(frozen=True)
+class OpenedBackup:
+    """A backup set that matches its manifest, except for the attachments listed in `damaged`."""
+
+    folder: Path
+    manifest: Manifest
+    files: list[tuple[str, int, str]]
+    identity: pyrage.x25519.Identity | None
+    damaged: list[str]
+
+    def get_part_path(self, name: str) -> Path:
+        """Return the path of the backup part whose file name starts with `name`."""
+        return self.folder / self.manifest.get_part(name).name
+
+
+@contextmanager
+def opened(source: Path, identity: Path | None, scratch: Path) -> Iterator[OpenedBackup]:
+    """Open a backup set and verify every byte; a tar archive is unpacked into `scratch`.
+
+    Raises
+    ------
+    Unusable
+        Not a set, not finished, changed, cut off, of a newer version, or encrypted and no key given.
+    """
+    folder = _locate_backup_set_folder(source, scratch)
+    closed = manifest.read_manifest(folder)
+    own = read_age_encryption_private_key(identity) if identity else None
+    if closed.recipient and own is None:
+        raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+    if closed.recipient and own is not None and str(own.to_public()) != closed.recipient:
+        raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.")
+    files, damaged = check_backup_set_integrity(folder, closed)
+    yield OpenedBackup(folder, closed, files, own, damaged)
+
+
+def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tuple[str, int, str]], list[str]]:
+    """Check a backup set's files against its manifest; return intact attachments and a message per damaged one.
+
+    Raises
+    ------
+    Unusable
+        A part of the data is missing, cut off or changed.
+    """
+    for part in closed.parts:
+        manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
+    files, damaged = [], []
+    for name, size, sha in list_backup_set_attachments(folder):
+        try:
+            manifest.require_intact_backup_file(folder / FILES / name, size, sha)
+        except Unusable as no:
+            damaged.append(str(no))
+        else:
+            files.append((name, size, sha))
+    return files, damaged
+
+
+def list_backup_set_attachments(folder: Path) -> Iterator[tuple[str, int, str]]:
+    """Yield the name, size and SHA-256 of each attachment of a backup set."""
+    for line in (folder / "files.jsonl").read_text(encoding="utf-8").splitlines():
+        name, size, sha = json.loads(line)
+        inner = PurePosixPath(name)
+        if inner.is_absolute() or ".." in inner.parts:
+            raise Unusable(f"备份里的文件名不对：{name}。 A file name in the backup leads out of it.")
+        yield name, size, sha
+
+
+def get_newest_backup_set(sets: list[Path]) -> Path:
+    """Return the last of the ranked backup sets, unless a set with a later name is unreadable.
+
+    Raises
+    ------
+    Unusable
+        One with a later name cannot be read, so it may hold more.
+    """
+    for other in sets:
+        if other.name > sets[-1].name:
+            try:
+                manifest.read_manifest(other)
+            except Unusable as no:
+                raise Unusable(f"{no}\n要用别的一份，请写明 to use another, name it: {sets[-1]}") from no
+    return sets[-1]
+
+
+def _locate_backup_set_folder(source: Path, scratch: Path) -> Path:
+    if source.is_dir():
+        sets = BackupFolder(source).list_complete_sets()
+        return get_newest_backup_set(sets) if sets and not (source / MANIFEST).exists() else source
+    if not source.is_file():
+        raise Unusable(f"没有这份备份：{source}。 There is no such backup.")
+    target = scratch / "tar"
+    target.mkdir()
+    try:
+        with tarfile.open(source) as archive:
+            for member in archive:
+                _extract_tar_member(archive, member, target)
+    except (tarfile.TarError, EOFError, OSError) as error:
+        raise Unusable(f"{source.name} 不是完好的备份包。 This is no whole archive of a backup.") from error
+    inside = [path.parent for path in sorted(target.rglob(MANIFEST))]
+    if not inside:
+        raise Unusable(f"{source.name} 里没有备份。 There is no finished backup in this archive.")
+    return get_newest_backup_set(sorted(inside, key=lambda one: order.read_sort_key_from_manifest(one / MANIFEST)[1]))
+
+
+def keys_files(folder: Path, named: Path | None) -> list[Path]:
+    """List the candidate keys files for a backup set: the named file or folder, or those beside the set.
+
+    Raises
+    ------
+    Unusable
+        There is none.
+    """
+    if named is not None and not named.is_dir():
+        return [named]
+    for root in (named, named.parent) if named else (folder, folder.parent, folder.parent.parent):
+        if found := BackupFolder(root).list_keys_files():
+            return found
+    raise Unusable(
+        "找不到密钥文件，请用 --keys 指明文件或文件夹。 No keys file found: name it or its folder with --keys."
+    )
+
+
+def _extract_tar_member(archive: tarfile.TarFile, member: tarfile.TarInfo, target: Path) -> None:
+    """Extract one regular file from a tar, refusing links, devices and paths that lead outside the target."""
+    path = target / member.name
+    if member.isdir():
+        return
+    content = archive.extractfile(member) if member.isfile() else None
+    if content is None or not path.resolve().is_relative_to(target.resolve()):
+        raise tarfile.TarError(member.name)
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    with create_owner_only_file(path) as out:
+        shutil.copyfileobj(content, out)

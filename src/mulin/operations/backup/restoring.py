@@ -1,0 +1,310 @@
+"""Restoring a backup set into an installation, which cannot be used until everything is verified."""
+
+from __future__ import annotations
+
+import hashlib
+import sqlite3
+import subprocess
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from dataclasses import dataclass, field
+from datetime import datetime
+from itertools import islice
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.core.management import call_command
+from django.db import connection, transaction
+from django.db.migrations.loader import MigrationLoader
+
+from mulin.core import storage
+from mulin.core.records import checks
+from mulin.core.records.models import Attachment, Sealed, SealKey
+from mulin.core.storage.filesystem import fsync_path
+from mulin.operations.backup import encryption, erasure_replay, keys_file, order, restore_marker
+from mulin.operations.backup.backup_folder import open_scratch_folder
+from mulin.operations.backup.keys_file import KeysFile
+from mulin.operations.backup.manifest import Manifest, fingerprint_secret_key
+from mulin.operations.backup.opening import FILES, OpenedBackup
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.snapshot import (
+    SEALED,
+    SESSIONS,
+    build_pgpassword_environment,
+    build_postgres_connection_args,
+    locate_postgres_tool,
+)
+from mulin.operations.backup.streams import GunzipWriter, create_owner_only_file, read_backup_part
+from mulin.operations.moving import schemas
+
+BATCH = 500
+
+ProgressCallback = Callable[[str], None]
+
+
+@dataclass
+class RestoreResult:
+    """The result of a restore; `wrong` lists the mismatches and `told` the warnings."""
+
+    wrong: list[str] = field(default_factory=list)
+    told: list[str] = field(default_factory=list)
+    erased: int = 0
+    migrated: int = 0
+
+
+def _is_keys_file_recent_enough(keys: KeysFile, one: Manifest) -> bool:
+    """Return whether a keys file is at least as recent as a backup set."""
+    return keys.sequence >= one.sequence and all(
+        keys.heads.get(name, [0])[0] >= head[0] for name, head in one.heads.items()
+    )
+
+
+def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile:
+    """Return the newest keys file that fits a backup set, judged by content; `plain` is a scratch file.
+
+    Raises
+    ------
+    Unusable
+        One that may be newer cannot be read: older keys would bring back what was erased since.
+    """
+    one, readable, broken = found.manifest, dict[Path, KeysFile](), dict[Path, Unusable]()
+    for path in paths:
+        try:
+            with plain.open("w+b") as out:
+                readable[path] = keys_file.read_keys_file(path, found.identity, out)
+        except Unusable as no:
+            broken[path] = no
+
+    def rank_keys_file(path: Path) -> tuple[bool, bool, order.BackupRank]:
+        keys = readable[path]
+        return (
+            one.first in {"", keys.first},
+            _is_keys_file_recent_enough(keys, one),
+            order.compute_backup_sort_key(keys.heads, keys.sequence),
+        )
+
+    ranked = sorted(readable, key=rank_keys_file)
+    if broken and (not ranked or max(broken) > ranked[-1]):
+        raise broken[max(broken)]
+    return readable[ranked[-1]]
+
+
+def fit(found: OpenedBackup, keys: KeysFile) -> None:
+    """Require a keys file to belong to the backup set's installation and to be no older than the set.
+
+    Raises
+    ------
+    Unusable
+        Of another installation, or the keys are older than the set.
+    """
+    one = found.manifest
+    if one.first and keys.first and one.first != keys.first:
+        raise Unusable("密钥文件是另一个街道的，和备份不是一套。 These keys belong to another installation.")
+    if not _is_keys_file_recent_enough(keys, one):
+        raise Unusable(
+            "密钥文件比备份旧，会把后来的原话当成已删除。请用最新的。 The keys are older than the set: use the newest."
+        )
+
+
+def _require_compatible_backup_set(found: OpenedBackup) -> None:
+    """Refuse a backup set made by a newer version or on another database engine."""
+    known = MigrationLoader(None).disk_migrations
+    ours = {app for app, _name in known}
+    strange = [f"{app}.{name}" for app, name in found.manifest.migrations if app in ours and (app, name) not in known]
+    if strange:
+        raise Unusable(
+            f"这份备份是更新的版本（{found.manifest.version}，{strange[0]}）做的，请先升级睦邻。 "
+            "Made by a newer version: upgrade Mulin first."
+        )
+    if found.manifest.engine != connection.vendor:
+        raise Unusable(
+            f"这份备份是 {found.manifest.engine} 的，要恢复到同一种数据库，以后可以用 mulin move 搬。 "
+            "Restore into the same kind of database; mulin move carries it to the other kind."
+        )
+
+
+def restore_backup_set(
+    found: OpenedBackup, keys: KeysFile, *, now: datetime, step: ProgressCallback, films: bool = True
+) -> RestoreResult:
+    """Fill the empty default database and the empty media folder from a backup set, then verify everything.
+
+    Raises
+    ------
+    Unusable
+        The set is of a newer version or another kind of database, or the keys do not fit.
+    """
+    _require_compatible_backup_set(found)
+    fit(found, keys)
+    done = RestoreResult()
+    step("数据 · data")
+    (_restore_sqlite if connection.vendor == "sqlite" else _restore_postgres)(found, keys)
+    step("对照清单 · holding it against the manifest")
+    done.wrong += list(_compare_restore_with_manifest(found))
+    step("附件 · files")
+    _restore_files(found, films=films)
+    if found.manifest.secret != fingerprint_secret_key(settings.SECRET_KEY):
+        done.told.append(
+            "MULIN_SECRET_KEY 和原来的不一样：回执、邻里卡和手机验证都会不认得，身份证号读不出来。请设成原来的那一个。 "
+            "MULIN_SECRET_KEY is not the former one: slips, cards and second factors will not be recognised, "
+            "and identity numbers cannot be read."
+        )
+    step("升级 · migrations")
+    before = len(found.manifest.migrations)
+    call_command("migrate", verbosity=0, interactive=False)
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT COUNT(*) FROM django_migrations")
+        done.migrated = cursor.fetchone()[0] - before
+    step("已删除的再删一遍 · erasing again")
+    done.erased = erasure_replay.reapply_erasures_after_restore(keys, now=now, wrong=done.wrong)
+    done.told += [*found.damaged, *_check_attachment_hashes()]
+    step("全部核对 · verifying")
+    done.wrong += [f"{finding.where}: {finding.what}" for finding in checks.run_integrity_checks()]
+    return done
+
+
+def _read_backed_up_personal_texts(
+    found: OpenedBackup, keys: KeysFile
+) -> Iterator[tuple[list[str], Any, bytes | None, list[Any]]]:
+    with open_scratch_folder(settings.HOME) as plain:
+        with create_owner_only_file(plain / "sealed") as out:
+            unsqueezed = GunzipWriter(out)
+            read_backup_part(found.get_part_path("sealed"), unsqueezed, found.identity)
+            unsqueezed.finish_stream()
+        with (plain / "sealed").open("rb") as lines:
+            yield from encryption.decrypt_backed_up_personal_texts(lines, keys.keys, found.manifest)
+
+
+def _insert_restored_personal_texts(found: OpenedBackup, keys: KeysFile) -> None:
+    rows = _read_backed_up_personal_texts(found, keys)
+    with transaction.atomic(), connection.cursor() as cursor:  # by itself each row would wait for the disk
+        while some := list(islice(rows, BATCH)):
+            columns = some[0][0]
+            row = f"({', '.join(['%s'] * len(columns))})"
+            cursor.executemany(
+                f"INSERT INTO {SEALED} ({', '.join(columns)}) VALUES {row}",  # noqa: S608 - names of the set
+                [values for _columns, _name, _key, values in some],
+            )
+            at = columns.index("id")
+            SealKey.objects.bulk_create(
+                SealKey(sealed_id=values[at], secret=key) for _columns, _name, key, values in some if key
+            )
+        for statement in connection.ops.sequence_reset_sql(_get_django_no_color_style(), [Sealed, SealKey]):
+            cursor.execute(statement)
+
+
+def _get_django_no_color_style() -> Any:
+    from django.core.management.color import no_style  # noqa: PLC0415 - only here
+
+    return no_style()
+
+
+def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
+    target = Path(str(connection.settings_dict["NAME"]))
+    target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    connection.close()
+    with create_owner_only_file(target) as out:
+        unsqueezed = GunzipWriter(out)
+        read_backup_part(found.get_part_path("data"), unsqueezed, found.identity)
+        unsqueezed.finish_stream()
+    try:
+        with closing(sqlite3.connect(target)) as plain:
+            said = plain.execute("PRAGMA integrity_check").fetchone()[0]
+    except sqlite3.DatabaseError as error:
+        raise Unusable("备份里的数据库打不开。 The database in the backup cannot be opened.") from error
+    if said != "ok":
+        raise Unusable(f"备份里的数据库坏了：{said}。 The database in the backup is damaged.")
+    _insert_restored_personal_texts(found, keys)
+
+
+def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
+    """Run pg_restore in three sections, because personal texts must be inserted before the constraints."""
+    entry, source = connection.settings_dict, schemas.validate_schema_name(found.manifest.schema)
+    target = schemas.get_configured_schema(entry)
+    with connection.cursor() as cursor:
+        if source != target and not schemas.is_schema_empty(cursor, source):
+            raise Unusable(
+                f"这个数据库里 schema {source} 有人在用，备份要先落在那里。请换一个数据库。 "
+                f"Schema {source} is in use in this database: restore into another database."
+            )
+        restore_marker.create_restore_marker(cursor, source)
+        for name in {source, target}:  # empty ones; the archive makes its own, `public` too
+            cursor.execute(f'DROP SCHEMA IF EXISTS "{name}"')
+    with open_scratch_folder(settings.HOME) as plain:
+        with create_owner_only_file(plain / "data") as out:
+            read_backup_part(found.get_part_path("data"), out, found.identity)
+        for section in ("pre-data", "data", "post-data"):
+            command = [
+                locate_postgres_tool("pg_restore"),
+                "--no-owner",
+                "--no-privileges",
+                "--exit-on-error",
+                f"--section={section}",
+                *build_postgres_connection_args(entry),
+                str(plain / "data"),
+            ]
+            env = {
+                **build_pgpassword_environment(entry),
+                "PGAPPNAME": restore_marker.format_postgres_application_name(target),
+            }
+            done = subprocess.run(command, env=env, capture_output=True, check=False)  # noqa: S603 - a fixed command
+            if done.returncode:
+                said = done.stderr.decode(errors="replace").strip()
+                raise Unusable(f"pg_restore 没有做成。 pg_restore failed: {said[:400]}")
+            if section == "data":
+                with connection.cursor() as cursor:
+                    cursor.execute(f'SET search_path TO "{source}"')
+                _insert_restored_personal_texts(found, keys)
+    with transaction.atomic(), connection.cursor() as cursor:
+        if source != target:
+            schemas.move_schema_contents(cursor, source=source, target=target)
+        restore_marker.record_restored_schema_as_final(cursor)
+    connection.close()
+
+
+def _compare_restore_with_manifest(found: OpenedBackup) -> Iterator[str]:
+    """Yield each row count or hash chain head that differs from the backup manifest, then delete all sessions."""
+    with connection.cursor() as cursor:
+        there = set(connection.introspection.table_names(cursor))
+        for table, wanted in found.manifest.counts.items():
+            if table not in there:
+                yield f"少了表 {table}。 Table {table} is missing."
+                continue
+            cursor.execute(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - names of the manifest that are there
+            got = cursor.fetchone()[0]
+            if got != wanted:
+                yield f"{table}：应有 {wanted} 行，恢复出 {got} 行。 {wanted} rows expected, {got} restored."
+        cursor.execute("SELECT name, seq, head FROM records_chain")
+        heads = {row[0]: [row[1], row[2]] for row in cursor.fetchall()}
+        if heads != found.manifest.heads:
+            yield "链的末尾和清单对不上。 The heads of the chains are not those of the manifest."
+        cursor.execute(f"DELETE FROM {SESSIONS}")  # noqa: S608 - nobody stays signed in
+
+
+def _restore_files(found: OpenedBackup, *, films: bool) -> None:
+    """Unpack the files into the working folder; an object store gets them only after checks and erasures."""
+    root = Path(settings.MEDIA_ROOT)
+    root.mkdir(mode=0o700, parents=True, exist_ok=True)
+    for name, _size, _sha in found.files:
+        target = root / name.removesuffix(".age" if found.manifest.recipient else "")
+        if not films and target.suffix == ".mp4":
+            continue
+        target.parent.mkdir(parents=True, exist_ok=True)
+        with create_owner_only_file(target) as out:
+            read_backup_part(found.folder / FILES / name, out, found.identity)
+        fsync_path(target)
+    for folder in [root, *(path for path in root.iterdir() if path.is_dir())]:
+        fsync_path(folder)
+
+
+def _check_attachment_hashes() -> Iterator[str]:
+    """Yield a warning for each attachment whose file is missing or changed, hashing shared files once."""
+    seen: dict[str, str] = {}
+    for number, name, wanted in Attachment.objects.values_list("thread__number", "path", "sha256").iterator():
+        if name not in seen:
+            total = hashlib.sha256()
+            for piece in storage.read_file_chunks(name) if storage.get_file_size(name) else ():
+                total.update(piece)
+            seen[name] = total.hexdigest()
+        if seen[name] != wanted:
+            yield f"{number} 的附件 {name} 不见了或者不是原样，别的照常恢复。 An attachment is missing or changed."

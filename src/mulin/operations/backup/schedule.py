@@ -1,0 +1,108 @@
+"""The nightly backup and restore drill, each run as one background job per day."""
+
+from __future__ import annotations
+
+from datetime import time, timedelta
+
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core import jobs
+from mulin.core.jobs.kinds import Text
+from mulin.core.jobs.models import Job
+from mulin.core.jobs.work import ForAnotherServer, JobRun
+from mulin.core.refusals import Refusal
+from mulin.operations import nightly
+from mulin.operations.backup import copies, creation, restore_drill, status
+from mulin.operations.backup.backup_folder import BackupFolder
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.serving import peer_checks
+
+BACKUP, DRILL = "backup", "drill"
+OTHER_SERVER_WAIT = timedelta(hours=1)  # for the server that holds the newest set
+HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
+
+
+def run_backup_job(work: JobRun) -> None:
+    """Create and copy the nightly backup set; a retry after a kill discards the partial set."""
+    try:
+        plan = status.read_backup_settings()
+        with work.keep_lease_alive():
+            made = creation.create_backup_set(
+                BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+            )
+            copies.copy_backup_to_mirrors(made, plan, now=work.now())
+            status.publish_backup_status(work.now())
+    except Unusable as no:
+        raise Refusal(str(no)) from no
+    work.report_counters(
+        rows=sum(made.manifest.counts.values()),
+        files=made.manifest.files,
+        missing=len(made.manifest.missing),
+        bytes=made.manifest.size,
+        milliseconds=made.manifest.seconds_ms,
+    )
+
+
+def run_restore_drill_job(work: JobRun) -> None:
+    """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
+    try:
+        plan, newest = status.read_backup_settings(), status.find_latest_backup()
+        elsewhere = newest.server_id if newest else ""
+        if (
+            elsewhere
+            and work.now() - work.job.asked_at < OTHER_SERVER_WAIT
+            and peer_checks.is_server_running(elsewhere)
+        ):
+            raise ForAnotherServer
+        with work.keep_lease_alive():
+            if elsewhere:  # the newest set lies on a machine that is away, so it protects nobody
+                made = creation.create_backup_set(
+                    BackupFolder(plan.root), plan.rule, now=work.now(), recipient=plan.recipient
+                )
+                copies.copy_backup_to_mirrors(made, plan, now=work.now())
+            done = restore_drill.run_restore_drill(BackupFolder(plan.root), now=work.now())
+            status.publish_backup_status(work.now())
+    except Unusable as no:
+        raise Refusal(str(no)) from no
+    work.report_counters(checked=len(done.checked), wrong=len(done.wrong), milliseconds=int(done.seconds * 1000))
+    if not done.good:
+        raise Refusal(_("恢复演练没有通过，请运行 mulin drill 看原因。"))
+
+
+def _get_backup_job_title(job: Job) -> Text:
+    return _("手动备份") if job.asked_by.startswith("login:") else _("每夜备份")
+
+
+def _find_setup_checklist_link(job: Job) -> tuple[str, Text] | None:
+    return (reverse("checklist:steps"), _("开通清单")) if job.asked_by.startswith("login:") else None
+
+
+def register_backup_jobs() -> None:
+    """Register the backup and drill jobs, and schedule them nightly if backups are enabled."""
+    tells = {
+        "rows": _("行数"),
+        "files": _("附件数"),
+        "missing": _("不见了的附件"),
+        "bytes": _("字节"),
+        "milliseconds": _("毫秒"),
+        "checked": _("查过的项目"),
+        "wrong": _("不对的地方"),
+    }
+    jobs.register(
+        BACKUP,
+        run_backup_job,
+        title=_("每夜备份"),
+        title_for=_get_backup_job_title,
+        tells=tells,
+        leads_to=_find_setup_checklist_link,
+        attempts=3,
+    )
+    jobs.register(DRILL, run_restore_drill_job, title=_("每夜恢复演练"), tells=tells, attempts=2)
+    try:
+        asked = status.read_backup_settings().on
+    except Unusable:
+        asked = True  # the job itself fails, and says which setting cannot be read
+    if asked:
+        for hour, kind in HOURS:
+            nightly.register_nightly_job_time(kind, hour)

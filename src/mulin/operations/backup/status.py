@@ -1,0 +1,205 @@
+"""The status of the last backup and the last restore drill, for the operator's page."""
+
+from __future__ import annotations
+
+import json
+import os
+from contextlib import suppress
+from dataclasses import asdict, dataclass
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+from mulin.core.db import servers
+from mulin.core.storage import StorageUnavailable
+from mulin.operations import server_reports
+from mulin.operations.backup import manifest
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention, parse_backup_set_name
+from mulin.operations.backup.refusals import Unusable
+
+DRILL = "drill.json"
+
+
+@dataclass(frozen=True)
+class BackupSettings:
+    """The backup settings: whether enabled, the folders, the retention rule and the encryption key."""
+
+    on: bool
+    root: Path
+    rule: BackupRetention
+    recipient: str
+    sets_copy: Path | None = None
+    keys_copy: Path | None = None
+
+
+@dataclass(frozen=True)
+class BackupSummary:
+    """A summary of the last finished backup set; `keys_at` is None if its keys file is gone."""
+
+    name: str
+    at: datetime
+    seconds: float
+    size: int
+    files: int
+    sets: int
+    encrypted: bool
+    keys_at: datetime | None
+    missing: int = 0  # attachments that were not on the disk
+    overtaken_by: str = ""  # an earlier set with a longer register, which a restore would take
+    server: str = ""  # the other server in whose backup folder it lies
+    server_id: str = ""
+    copied_there: bool = True
+
+
+@dataclass(frozen=True)
+class DrillResult:
+    """The result of a restore drill: the set tested, the duration, the checks made and the problems found."""
+
+    name: str
+    at: datetime
+    seconds: float
+    checked: tuple[str, ...]
+    wrong: tuple[str, ...]
+
+    @property
+    def good(self) -> bool:
+        """Return whether the drill found no problems."""
+        return not self.wrong
+
+
+def read_backup_settings() -> BackupSettings:
+    """Read the backup settings from the environment.
+
+    Raises
+    ------
+    Unusable
+        The rule cannot be read.
+    """
+    from django.conf import settings  # noqa: PLC0415 - also read where Django is not set up yet
+
+    production = settings.MULIN_MODE == "production"
+    return BackupSettings(
+        on=os.environ.get("MULIN_BACKUP", "on" if production else "off") == "on",
+        root=Path(os.environ.get("MULIN_BACKUP_DIR") or settings.HOME / "backups").resolve(),
+        rule=BackupRetention.parse_setting(os.environ.get("MULIN_BACKUP_KEEP", "14,8,3")),
+        recipient=os.environ.get("MULIN_BACKUP_RECIPIENT", ""),
+        sets_copy=_read_folder_setting("MULIN_BACKUP_COPY_DIR"),
+        keys_copy=_read_folder_setting("MULIN_BACKUP_KEYS_DIR") or _read_folder_setting("MULIN_BACKUP_COPY_DIR"),
+    )
+
+
+def _read_folder_setting(name: str) -> Path | None:
+    return Path(os.environ[name]).resolve() if os.environ.get(name) else None
+
+
+def is_backup_set_in_all_mirrors(to: BackupSettings, name: str) -> bool:
+    """Return whether a backup set and its keys file exist in every configured secondary location."""
+    try:
+        return (to.sets_copy is None or (BackupFolder(to.sets_copy).sets / name).is_dir()) and (
+            to.keys_copy is None or any(BackupFolder(to.keys_copy).keys.glob(f"{name}.keys*"))
+        )
+    except OSError:
+        return False
+
+
+def is_backup_mirrored(to: BackupSettings, backup: BackupSummary) -> bool:
+    """Return whether a backup was copied to every secondary location of the server that made it."""
+    return backup.copied_there if backup.server else is_backup_set_in_all_mirrors(to, backup.name)
+
+
+def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
+    """Return the last readable backup made in a folder or, without a folder, by any server."""
+    if root is None:
+        here = read_backup_settings().root
+        found = [
+            find_latest_backup(here),
+            *(
+                _parse_other_server_backup_status(report, BackupFolder(here))
+                for report in server_reports.load_other_server_reports()
+            ),
+        ]
+        return max(filter(None, found), key=lambda one: one.at, default=None)
+    shelf = BackupFolder(root)
+    try:
+        sets, folder = shelf.list_complete_sets(), shelf.find_last_made_set()
+        if folder is None:
+            return None
+        one = manifest.read_manifest(folder)
+    except (OSError, Unusable):
+        return None
+    return BackupSummary(
+        name=folder.name,
+        at=one.moment,
+        seconds=one.seconds_ms / 1000,
+        size=one.size,
+        files=one.files,
+        sets=len(sets),
+        encrypted=bool(one.recipient),
+        keys_at=parse_backup_set_name(folder.name) if any(shelf.keys.glob(f"{folder.name}.keys*")) else None,
+        missing=len(one.missing),
+        overtaken_by="" if sets[-1] == folder else sets[-1].name,
+    )
+
+
+def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
+    """Return the last restore drill of a folder or, without a folder, of any server."""
+    if root is None:
+        found = [
+            find_latest_restore_drill(read_backup_settings().root),
+            *(_parse_restore_drill_result(one.get("drill")) for one in server_reports.load_other_server_reports()),
+        ]
+        return max(filter(None, found), key=lambda one: one.at, default=None)
+    try:
+        return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))
+    except (OSError, ValueError):
+        return None
+
+
+def _parse_restore_drill_result(said: Any) -> DrillResult | None:
+    try:
+        return DrillResult(
+            said["name"],
+            datetime.fromisoformat(said["at"]),
+            said["seconds_ms"] / 1000,
+            tuple(said["checked"]),
+            tuple(said["wrong"]),
+        )
+    except (ValueError, KeyError, TypeError):
+        return None
+
+
+def save_restore_drill_result(root: Path, drill: DrillResult) -> None:
+    """Save a restore drill's result as JSON in the backup folder."""
+    partial = root / f".{DRILL}"
+    partial.write_text(json.dumps(_serialize_restore_drill_result(drill), ensure_ascii=False), encoding="utf-8")
+    partial.replace(root / DRILL)
+
+
+def _serialize_restore_drill_result(drill: DrillResult) -> dict[str, Any]:
+    said = asdict(drill) | {"at": drill.at.isoformat(), "seconds_ms": int(drill.seconds * 1000)}
+    del said["seconds"]
+    return said
+
+
+def _parse_other_server_backup_status(report: dict[str, Any], here: BackupFolder) -> BackupSummary | None:
+    """Parse another server's report of its last backup; return None if that set is also in the local folder."""
+    try:
+        said = report["backup"]
+        moments = {name: said[name] and datetime.fromisoformat(said[name]) for name in ("at", "keys_at")}
+        backup = BackupSummary(**said | moments | {"server": report["server"], "server_id": report["id"]})
+        return None if (here.sets / backup.name).is_dir() else backup
+    except (OSError, ValueError, KeyError, TypeError):
+        return None
+
+
+def publish_backup_status(now: datetime) -> None:
+    """Publish this server's last backup and drill to the other servers; the worker repeats it each minute."""
+    if not servers.supports_multiple_servers():
+        return
+    to = read_backup_settings()
+    backup, drill, said = find_latest_backup(to.root), find_latest_restore_drill(to.root), None
+    if backup:
+        moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
+        said = asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(to, backup.name)}
+    with suppress(StorageUnavailable, OSError):
+        server_reports.publish_server_report(now, backup=said, drill=drill and _serialize_restore_drill_result(drill))

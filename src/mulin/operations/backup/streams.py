@@ -1,0 +1,190 @@
+"""Streams that compress, encrypt with age, count and hash, without holding a file in memory."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import zlib
+from collections.abc import Iterable, Iterator
+from pathlib import Path
+from typing import IO, Protocol
+
+import pyrage
+
+from mulin.operations.backup.refusals import Unusable
+
+CHUNK = 1 << 20
+GZIP = 31  # zlib's name for the gzip format
+
+
+class Sink(Protocol):
+    """A writable byte stream."""
+
+    def write(self, data: bytes, /) -> int:
+        """Write bytes and return their number."""
+        ...
+
+    def flush(self) -> None:
+        """Flush any buffered bytes."""
+        ...
+
+
+class ChunkReader:
+    """A file-like reader over an iterator of byte chunks."""
+
+    def __init__(self, chunks: Iterable[bytes]) -> None:
+        self.chunks, self.rest = iter(chunks), memoryview(b"")
+
+    def read(self, size: int = -1) -> bytes:
+        """Read at most `size` bytes; return b"" at the end of the stream."""
+        while not self.rest:
+            chunk = next(self.chunks, None)
+            if chunk is None:
+                return b""
+            self.rest = memoryview(chunk)
+        taken, self.rest = (self.rest, memoryview(b"")) if size < 0 else (self.rest[:size], self.rest[size:])
+        return bytes(taken)
+
+
+class HashingWriter:
+    """A file wrapper that counts and hashes the bytes written."""
+
+    def __init__(self, file: IO[bytes]) -> None:
+        self.file, self.size, self.sha = file, 0, hashlib.sha256()
+
+    def write(self, data: bytes, /) -> int:
+        self.sha.update(data)
+        self.size += len(data)
+        return self.file.write(data)
+
+    def flush(self) -> None:
+        self.file.flush()
+
+
+class GunzipWriter:
+    """A writer that decompresses gzip data into another stream."""
+
+    def __init__(self, out: Sink) -> None:
+        self.out, self.engine = out, zlib.decompressobj(GZIP)
+
+    def write(self, data: bytes, /) -> int:
+        self.out.write(self.engine.decompress(data))
+        return len(data)
+
+    def flush(self) -> None:
+        self.out.flush()
+
+    def finish_stream(self) -> None:
+        """Write out the remaining data and require the gzip stream to be complete.
+
+        Raises
+        ------
+        Unusable
+            The end is missing.
+        """
+        self.out.write(self.engine.flush())
+        if not self.engine.eof:
+            raise Unusable("文件不完整，后面缺了一截。 The end of a file is missing.")
+
+
+def read_file_chunks(path: Path) -> Iterator[bytes]:
+    """Yield a file's bytes in chunks of 1 MiB."""
+    with path.open("rb") as file:
+        while piece := file.read(CHUNK):
+            yield piece
+
+
+def gzip_chunks(plain: Iterable[bytes]) -> Iterator[bytes]:
+    """Compress a stream of byte chunks with gzip."""
+    engine = zlib.compressobj(1, zlib.DEFLATED, GZIP)
+    for piece in plain:
+        yield engine.compress(piece)
+    yield engine.flush()
+
+
+def create_owner_only_file(path: Path) -> IO[bytes]:
+    """Create and open a new file that only its owner can read."""
+    return os.fdopen(os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "wb")
+
+
+def parse_age_encryption_public_key(text: str) -> pyrage.x25519.Recipient | None:
+    """Parse the age public key from the settings; return None if the setting is empty.
+
+    Raises
+    ------
+    Unusable
+        It is none.
+    """
+    if not text:
+        return None
+    try:
+        return pyrage.x25519.Recipient.from_str(text.strip())
+    except pyrage.RecipientError as error:
+        raise Unusable(
+            "MULIN_BACKUP_RECIPIENT 不是 age 公钥（age1…）。 No age public key; make one: mulin backup --new-key FILE"
+        ) from error
+
+
+def read_age_encryption_private_key(path: Path) -> pyrage.x25519.Identity:
+    """Read an age private key from a file.
+
+    Raises
+    ------
+    Unusable
+        The file is not there, or holds none.
+    """
+    try:
+        lines = path.read_text(encoding="utf-8").splitlines()
+        return pyrage.x25519.Identity.from_str(
+            next(line.strip() for line in lines if line.startswith("AGE-SECRET-KEY"))
+        )
+    except (OSError, UnicodeDecodeError, StopIteration, pyrage.IdentityError) as error:
+        raise Unusable(f"{path} 里没有 age 私钥。 No age identity in this file.") from error
+
+
+def write_backup_part(path: Path, plain: Iterable[bytes], recipient: pyrage.x25519.Recipient | None) -> tuple[int, str]:
+    """Write a backup file, encrypted if a recipient is given; return its size and SHA-256 as stored."""
+    with create_owner_only_file(path) as file:
+        tally = HashingWriter(file)
+        if recipient is None:
+            for piece in plain:
+                tally.write(piece)
+        else:
+            pyrage.encrypt_io(ChunkReader(plain), tally, [recipient])
+        file.flush()
+        os.fsync(file.fileno())
+    return tally.size, tally.sha.hexdigest()
+
+
+def read_backup_part(path: Path, out: Sink, identity: pyrage.x25519.Identity | None) -> None:
+    """Copy a backup file into a stream, decrypting it if it is age-encrypted.
+
+    Raises
+    ------
+    Unusable
+        It is sealed for another key, or the key is missing, or it was changed.
+    """
+    if path.suffix != ".age":
+        for piece in read_file_chunks(path):
+            out.write(piece)
+        return
+    if identity is None:
+        raise Unusable("备份是加密的，请给私钥：--identity FILE。 The backup is encrypted: give --identity FILE.")
+    try:
+        with path.open("rb") as file:
+            pyrage.decrypt_io(file, out, [identity])
+    except pyrage.DecryptError as error:
+        raise Unusable("这把私钥打不开这份备份。 This identity does not open this backup.") from error
+    except OSError as error:
+        if error.errno:  # said by the system: the disk is full, or the like
+            raise
+        raise Unusable(f"{path.name} 被改动过或者坏了，解不开。 It was changed or is broken.") from error
+
+
+def flush_folder_to_disk(path: Path) -> None:
+    """Flush a folder's directory entries to disk."""
+    handle = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(handle)
+    finally:
+        os.close(handle)

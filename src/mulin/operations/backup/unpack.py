@@ -1,0 +1,101 @@
+"""Unpacking a backup set into an empty installation; everything is checked before it is put to use."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.db import connection, transaction
+from django.utils import timezone
+
+from mulin.operations.backup import object_store_restore, opening, restore_marker
+from mulin.operations.backup.backup_folder import open_scratch_folder
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.restoring import newest_keys, restore_backup_set
+from mulin.operations.moving import schemas
+
+MAX_ERRORS_SHOWN = 20
+FAULTY = "_faulty"
+
+
+def unpack_backup(
+    source: Path,
+    *,
+    keys: Path | None,
+    identity: Path | None,
+    step: Callable[[str], None],
+    refuse: Callable[..., int],
+    films: bool = True,
+) -> int:
+    """Open, restore and verify a backup set; return exit status 0 if all matches, 1 if anything differs.
+
+    Raises
+    ------
+    Unusable
+        It cannot be restored at all; nothing was left behind.
+    """
+    _require_empty_schema()
+    now = timezone.now()
+    with open_scratch_folder(settings.HOME) as plain:
+        step("检查备份 · checking the set")
+        with opening.opened(source, identity, plain) as found:
+            step(f"  {found.folder.name}")
+            known = newest_keys(found, opening.keys_files(found.folder, keys), plain / "keys")
+            done = restore_backup_set(found, known, now=now, step=step, films=films)
+    for line in done.told:
+        step(f"! {line}")
+    if done.migrated:
+        step(f"  升级了 {done.migrated} 步 · {done.migrated} migrations applied")
+    if done.erased:
+        step(f"  备份以后删除的 {done.erased} 处又删掉了 · {done.erased} erased since the backup, erased again")
+    for line in done.wrong[:MAX_ERRORS_SHOWN]:
+        refuse(line)
+    if len(done.wrong) > MAX_ERRORS_SHOWN:
+        refuse(f"…… {len(done.wrong)}")
+    if done.wrong and connection.vendor == "postgresql":
+        _quarantine_faulty_restored_schema()
+    connection.close()
+    return 1 if done.wrong else 0
+
+
+def _quarantine_faulty_restored_schema() -> None:
+    """Rename the restored schema to `<name>_faulty`, so that the application does not use it."""
+    name = schemas.get_configured_schema(connection.settings_dict)
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute(f'DROP SCHEMA IF EXISTS "{name}{FAULTY}" CASCADE')
+        schemas.move_schema_contents(cursor, source=name, target=f"{name}{FAULTY}")
+        restore_marker.drop_restore_marker()
+
+
+def _require_empty_schema() -> None:
+    """Require an empty PostgreSQL schema, after clearing what a killed restore left behind.
+
+    Raises
+    ------
+    Unusable
+        An installation lives there.
+    """
+    if connection.vendor != "postgresql":
+        return
+    restore_marker.discard_unfinished_restore()
+    name = schemas.validate_schema_name(schemas.get_configured_schema(connection.settings_dict))
+    with connection.cursor() as cursor:
+        if not schemas.is_schema_empty(cursor, name):
+            raise Unusable(
+                f"这个数据库的 schema {name} 里已经有一套睦邻，不会覆盖。 "
+                f"An installation lives in schema {name}; it is never overwritten."
+            )
+
+
+def finalize_restore(work: Path, home: Path, *, good: bool, store: dict[str, Any] | None = None) -> None:
+    """Move a good restore into the home folder, or a faulty one into its `faulty` subfolder."""
+    if good:
+        object_store_restore.upload_restored_files(store, work)
+        restore_marker.move_restored_files_into_place(work, home)
+        return
+    shutil.rmtree(work / "tmp", ignore_errors=True)
+    shutil.rmtree(home / "faulty", ignore_errors=True)
+    work.replace(home / "faulty")

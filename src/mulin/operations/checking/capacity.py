@@ -1,0 +1,78 @@
+"""Checks of the resources that installations on one machine share: memory, clock, PostgreSQL connections."""
+
+from __future__ import annotations
+
+import re
+import subprocess
+from collections.abc import Iterator
+from contextlib import suppress
+from pathlib import Path
+
+from django.db import connection
+
+from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.django_setup import NotReady
+from mulin.operations.serving import sizes
+
+SPARE_MB = 400  # for a drill, a newspaper or a long list
+CONNECTION_LIMITS_SQL = """
+SELECT current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,
+       (SELECT count(*) FROM pg_stat_activity WHERE datname IS NOT NULL AND usename IS NOT NULL
+        AND (datname, application_name) <> (current_database(), current_setting('application_name'))),
+       rolname, rolcreatedb OR rolsuper
+FROM pg_roles WHERE rolname = current_user
+"""
+
+
+def check_machine_capacity() -> Iterator[Finding]:
+    """Check the worker settings, and the free memory and clock sync where the system reports them."""
+    try:
+        sizes.compute_max_connections()
+    except NotReady as no:
+        yield Finding.from_message(UNSAFE, "settings", str(no))
+    with suppress(OSError):
+        yield from check_free_memory(Path("/proc/meminfo").read_text(encoding="ascii"))
+    with suppress(OSError, subprocess.SubprocessError):
+        told = subprocess.run(["timedatectl", "show"], capture_output=True, text=True, timeout=5, check=True)  # noqa: S607
+        yield from check_clock_sync(told.stdout)
+
+
+def check_free_memory(meminfo: str) -> Iterator[Finding]:
+    """Yield a warning if the text of /proc/meminfo shows too little available memory."""
+    found = re.search(r"^MemAvailable:\s+(\d+) kB", meminfo, re.MULTILINE)
+    if found and (free := int(found[1]) // 1024) < SPARE_MB:
+        yield Finding(
+            WARNING, "memory", f"内存只剩 {free} MB。", f"Only {free} MB of memory are available.",
+            "请把 MULIN_WORKERS 设小，或者加内存。", "Lower MULIN_WORKERS or add memory.",
+        )  # fmt: skip
+
+
+def check_clock_sync(timedatectl: str) -> Iterator[Finding]:
+    """Yield a warning if the output of timedatectl shows that the clock follows no time server."""
+    if "NTPSynchronized=no" in timedatectl:
+        yield Finding(
+            WARNING, "clock-sync", "钟没有自动对时，时限都照它算。", "The clock follows no time server.",
+            "请运行 timedatectl set-ntp true。", "Run `timedatectl set-ntp true`.",
+        )  # fmt: skip
+
+
+def check_postgres_capacity() -> Iterator[Finding]:
+    """Check that PostgreSQL has enough free connections, and that the role can create a drill database."""
+    if connection.vendor != "postgresql":
+        return
+    with connection.cursor() as cursor:
+        cursor.execute(CONNECTION_LIMITS_SQL)
+        limit, others, role, may_create = cursor.fetchone()
+    with suppress(NotReady):  # reported with the machine
+        if (wanted := sizes.compute_max_connections()) > (left := limit - others):
+            yield Finding(
+                WARNING, "connections", f"这个街道最多要 {wanted} 个数据库连接，只剩 {left} 个。",
+                f"This street needs up to {wanted} database connections; {left} are left.",
+                "请把 MULIN_WORKERS、MULIN_THREADS 设小，或者把 max_connections 调大。",
+                "Lower MULIN_WORKERS and MULIN_THREADS, or raise max_connections.",
+            )  # fmt: skip
+    if not may_create:
+        yield Finding(
+            WARNING, "drill-right", "恢复演练建不了临时数据库。", "The drill cannot create its scratch database.",
+            f"请运行 ALTER ROLE {role} CREATEDB", f"Run: ALTER ROLE {role} CREATEDB",
+        )  # fmt: skip

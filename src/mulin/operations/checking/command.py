@@ -1,0 +1,50 @@
+"""The `mulin check` command: exit status 0 if all is well, 1 for warnings, 2 if unsafe or incomplete."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from collections.abc import Iterator
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+from mulin.operations.django_setup import NotReady, prepare
+
+if TYPE_CHECKING:
+    from mulin.operations.checking.finding import Finding
+
+UNSAFE = 2
+
+
+def add_check_parser(commands: Any) -> None:
+    one: argparse.ArgumentParser = commands.add_parser(
+        "check", help="name what is unsafe or missing here; status 0 fine, 1 wants care, 2 unsafe"
+    )
+    one.set_defaults(run=run_check_command)
+
+
+def run_check_command(args: argparse.Namespace) -> int:  # noqa: ARG001
+    """Print every finding of `mulin check`; return the worst level as the exit status."""
+    try:
+        prepare()
+    except NotReady as no:
+        sys.stdout.write(f"✗ [settings] {no}\n")
+        return UNSAFE
+    from django.utils import timezone  # noqa: PLC0415
+
+    found = list(run_deployment_checks(timezone.now()))
+    for one in found:
+        sys.stdout.write(f"{one}\n")
+    worst = max((one.level for one in found), default=0)
+    if not found:
+        sys.stdout.write("✓ 都好 · all is well\n")
+    return worst
+
+
+def run_deployment_checks(now: datetime) -> Iterator[Finding]:
+    """Yield the findings of all environment, database and machine checks."""
+    from mulin.operations.checking import database, environment, machine  # noqa: PLC0415
+
+    yield from environment.check_environment()
+    yield from database.check_database(now)
+    yield from machine.check_server_machine(now)

@@ -1,0 +1,145 @@
+"""Database checks: reachable, migrated, free of demo data, and protecting its append-only tables."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from django.conf import settings
+from django.db import DatabaseError, connection
+from django.db.migrations.recorder import MigrationRecorder
+
+from mulin.core.jobs import queries as jobs
+from mulin.core.people.identity_numbers import list_numbers_under_old_keys, list_undecryptable_numbers
+from mulin.core.records import appendonly
+from mulin.core.records.days import to_local_date
+from mulin.core.records.models import Entry
+from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.operations import command_errors, demo_marker, migrating
+from mulin.operations.backup import restore_marker
+from mulin.operations.checking import capacity
+from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.serving.preflight import check_unknown_migrations, count_pending_migrations
+
+CLOCK_TOLERANCE = timedelta(minutes=5)
+MAX_JOB_WAIT = timedelta(minutes=10)
+
+
+def check_database(now: datetime) -> Iterator[Finding]:
+    """Yield findings about the database, stopping at the first problem that prevents the other checks."""
+    try:
+        if restore_marker.has_unfinished_restore(settings.HOME):
+            yield _build_partial_restore_finding()
+            return
+        if not MigrationRecorder(connection).has_table():
+            yield _build_missing_database_finding()
+            return
+        steps, refusal = count_pending_migrations(), check_unknown_migrations()
+    except DatabaseError as error:
+        yield Finding.from_message(UNSAFE, "database", command_errors.explain_database_error(error))
+        return
+    if refusal:
+        yield Finding.from_message(UNSAFE, "newer", refusal)
+        return
+    if steps:
+        yield Finding(
+            UNSAFE, "migrations", f"数据库差 {steps} 步没有更新。", f"The database lacks {steps} migrations.",
+            "请先备份，再运行 mulin migrate。", "Back it up, then run `mulin migrate`.",
+        )  # fmt: skip
+        return
+    yield from _check_no_demo_data()
+    yield from _check_append_only_triggers()
+    yield from _check_table_ownership()
+    yield from capacity.check_postgres_capacity()
+    yield from _check_clock_against_latest_entry(now)
+    yield from _check_overdue_jobs(now)
+    yield from _check_identity_number_keys()
+
+
+def _build_missing_database_finding() -> Finding:
+    return Finding(
+        UNSAFE, "migrations", "这里还没有建库。", "There is no database here yet.",
+        "请运行 mulin migrate。", "Run `mulin migrate`.",
+    )  # fmt: skip
+
+
+def _build_partial_restore_finding() -> Finding:
+    return Finding(
+        UNSAFE, "restoring", "有一次恢复没有做完，这里是半套。", "A restore was cut off: this is half of one.",
+        "请再运行一次 mulin restore。", "Run `mulin restore` once more.",
+    )  # fmt: skip
+
+
+def _check_identity_number_keys() -> Iterator[Finding]:
+    if lost := list_undecryptable_numbers().count():
+        yield Finding(
+            WARNING, "identity-key", f"{lost} 个身份证号读不出来：加密它们的密钥不在设置里。",
+            f"{lost} identity numbers cannot be read: the key they were encrypted under is not in the settings.",
+            "请把原来的 MULIN_SECRET_KEY 放进 MULIN_SECRET_KEY_FALLBACKS；找不回来，就请社区重新导入号码。",
+            "Put the former MULIN_SECRET_KEY into MULIN_SECRET_KEY_FALLBACKS; if it is lost, import the numbers again.",
+        )  # fmt: skip
+    if waiting := list_numbers_under_old_keys().count():
+        yield Finding(
+            WARNING, "identity-renewal", f"{waiting} 个身份证号还用旧密钥加密着。",
+            f"{waiting} identity numbers are still encrypted under a former key.",
+            "服务开着就会自己换完。换完以前，不要拿掉 MULIN_SECRET_KEY_FALLBACKS。",
+            "The running service renews them. Keep MULIN_SECRET_KEY_FALLBACKS until it has.",
+        )  # fmt: skip
+
+
+def _check_no_demo_data() -> Iterator[Finding]:
+    if settings.PRODUCTION and demo_marker.find_demo_marker():
+        yield Finding(
+            UNSAFE, "demo", "正式运行的数据库里是演示数据。", "The database holds the demo.",
+            "请另建一个空的数据库。", "Begin with an empty one.",
+        )  # fmt: skip
+
+
+def _check_append_only_triggers() -> Iterator[Finding]:
+    missing = appendonly.list_missing_triggers()
+    if missing:
+        names = "、".join(missing)
+        yield Finding(
+            UNSAFE, "locks", f"台账的保护锁不在了：{names}。", f"Locks of the register are gone: {', '.join(missing)}.",
+            "请运行 mulin migrate 装回去，再运行 mulin verify，看有没有被动过。",
+            "Run `mulin migrate` to put them back, then `mulin verify` to see whether anything was touched.",
+        )  # fmt: skip
+
+
+def _check_table_ownership() -> Iterator[Finding]:
+    if connection.vendor != "postgresql":
+        return
+    owned = migrating.list_owned_tables()
+    if owned and settings.PRODUCTION:
+        yield Finding(
+            UNSAFE, "owner", f"程序用的数据库账号自己就是 {len(owned)} 张表的主人，能拆掉台账的锁。",
+            f"The application's role owns {len(owned)} tables and could take the locks away.",
+            "请把表交给另一个账号，写进 MULIN_MIGRATE_URL，再运行 mulin migrate；见 docs/guide/operator.md。",
+            "Give them to another role, name it in MULIN_MIGRATE_URL, run `mulin migrate`; see docs/guide/operator.md.",
+        )  # fmt: skip
+
+
+def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
+    last = Entry.objects.order_by("-seq").values_list("at", flat=True).first()
+    if last is not None and last - now > CLOCK_TOLERANCE:
+        yield Finding(
+            UNSAFE, "clock", f"这台机器的钟（{now:%Y-%m-%d %H:%M} UTC）比台账最后一条还早。",
+            f"This machine's clock ({now:%Y-%m-%d %H:%M} UTC) is behind the last entry of the register.",
+            "请先把钟对准（timedatectl set-ntp true），再开机办事。", "Set the clock right before anything is written.",
+        )  # fmt: skip
+    elif (day := find_latest_day_with_checksum()) and day.date > to_local_date(now):
+        yield Finding(
+            WARNING, "clock-was-ahead", f"钟曾经走快过，到 {day.date} 的校验码提前封了。",
+            f"The clock was ahead: the daily codes up to {day.date} were sealed early.",
+            "这些天记的事，要到那以后的校验码才管得到。", "Only the codes after that day cover what is written now.",
+        )  # fmt: skip
+
+
+def _check_overdue_jobs(now: datetime) -> Iterator[Finding]:
+    late = jobs.list_overdue_jobs(now - MAX_JOB_WAIT).count()
+    if late:
+        yield Finding(
+            WARNING, "worker", f"有 {late} 件后台任务等了十分钟以上，后台可能没开。",
+            f"{late} jobs have waited for more than ten minutes; no worker seems to run.",
+            "请看 mulin serve（或 mulin work）开着没有。", "See whether `mulin serve` (or `mulin work`) runs.",
+        )  # fmt: skip

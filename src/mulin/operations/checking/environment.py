@@ -1,0 +1,225 @@
+"""Checks of the settings and environment variables; none needs a database."""
+
+from __future__ import annotations
+
+import difflib
+import os
+import sys
+from collections.abc import Iterator, Mapping
+from itertools import product
+from pathlib import Path
+
+from django.conf import settings
+from django.core import checks
+
+from mulin.core.notifications import backends
+from mulin.core.notifications.template_fields import TemplateKind
+from mulin.operations import storage_settings
+from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.upkeep import alerts
+
+KNOWN_VARIABLES = frozenset(
+    [
+        "MULIN_ALERT_TO",
+        "MULIN_BACKUP",
+        "MULIN_BACKUP_COPY_DIR",
+        "MULIN_BACKUP_DIR",
+        "MULIN_BACKUP_KEEP",
+        "MULIN_BACKUP_KEYS_DIR",
+        "MULIN_BACKUP_RECIPIENT",
+        "MULIN_BIND",
+        "MULIN_CACHE",
+        "MULIN_DATA",
+        "MULIN_DISTRICT",
+        "MULIN_EMAIL",
+        "MULIN_EMAIL_FROM",
+        "MULIN_EMAIL_HOST",
+        "MULIN_EMAIL_PASSWORD",
+        "MULIN_EMAIL_PORT",
+        "MULIN_EMAIL_SECURITY",
+        "MULIN_EMAIL_USER",
+        "MULIN_FILMS",
+        "MULIN_HOME",
+        "MULIN_HOSTS",
+        "MULIN_HTTPS",
+        "MULIN_ICP",
+        "MULIN_KERNEL",
+        "MULIN_MIGRATE_URL",
+        "MULIN_MODE",
+        "MULIN_NIGHT_MINUTE",
+        "MULIN_POLICE",
+        "MULIN_SECRET_KEY",
+        "MULIN_SECRET_KEY_FALLBACKS",
+        "MULIN_SETTINGS",
+        "MULIN_SMS",
+        "MULIN_SMS_ID",
+        "MULIN_SMS_SECRET",
+        "MULIN_SMS_SIGN",
+        "MULIN_SMS_TEMPLATE",
+        "MULIN_SMS_VARIABLES",
+        "MULIN_SOAK",
+        "MULIN_THREADS",
+        "MULIN_TRACEBACK",
+        "MULIN_WECHAT",
+        "MULIN_WECHAT_AES_KEY",
+        "MULIN_WECHAT_ID",
+        "MULIN_WECHAT_SECRET",
+        "MULIN_WECHAT_TEMPLATE",
+        "MULIN_WECHAT_TOKEN",
+        "MULIN_WECHAT_VARIABLES",
+        "MULIN_WORKERS",
+        *storage_settings.S3_VARIABLES,
+        *(
+            f"MULIN_{way}_{name}_{form.name}"
+            for way, name, form in product(("SMS", "WECHAT"), ("TEMPLATE", "VARIABLES"), TemplateKind)
+            if form is not TemplateKind.NEWS
+        ),
+    ]
+)
+MIN_KEY_LENGTH, MIN_DISTINCT_CHARACTERS = 50, 12
+OLDEST_PYTHON = (3, 11)
+# said by our own findings, or no matter here: the site is one host and not on a browser's preload list
+IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
+
+
+def check_environment(environ: Mapping[str, str] = os.environ) -> Iterator[Finding]:
+    """Yield findings about the settings and the software versions."""
+    yield from _check_production_mode()
+    yield from _check_secret_key(settings.SECRET_KEY, "MULIN_SECRET_KEY")
+    for former in settings.SECRET_KEY_FALLBACKS:
+        yield from _check_secret_key(str(former), "MULIN_SECRET_KEY_FALLBACKS")
+    yield from _check_hosts_and_https()
+    yield from check_unknown_variables(environ)
+    yield from _check_notification_gateways()
+    yield from _check_public_video_folder()
+    yield from _check_alert_recipients()
+    yield from _check_software_versions()
+    yield from _run_django_checks()
+
+
+def _check_production_mode() -> Iterator[Finding]:
+    if settings.DEBUG:
+        yield Finding(
+            UNSAFE, "debug", "DEBUG 开着，出错的页面会把内部情况给外人看。",
+            "DEBUG is on: error pages show the inside.",
+            "请在 settings 里关掉。", "Turn it off in the settings.",
+        )  # fmt: skip
+    if not settings.PRODUCTION:
+        yield Finding(
+            UNSAFE, "mode", f"运行方式是 {settings.MULIN_MODE}，不是正式运行。", f"The mode is {settings.MULIN_MODE}.",
+            "正式运行请设 MULIN_MODE=production。", "For real work set MULIN_MODE=production.",
+        )  # fmt: skip
+
+
+def _check_secret_key(key: str, name: str) -> Iterator[Finding]:
+    if (
+        len(key) < MIN_KEY_LENGTH
+        or len(set(key)) < MIN_DISTINCT_CHARACTERS
+        or key.startswith(("only-for-the-demo", "django-insec"))
+    ):
+        command = "python3 -c 'import secrets; print(secrets.token_urlsafe(64))'"
+        yield Finding(
+            UNSAFE, "key", f"{name} 太短或太简单，回执和登录都靠它。",
+            f"{name} is short or simple; slips and sessions rest on it.",
+            f"请换成随机的：{command}；旧的放进 MULIN_SECRET_KEY_FALLBACKS，已发的回执照样能用。",
+            f"Make a random one: {command}; name the old one in MULIN_SECRET_KEY_FALLBACKS, so that slips stay good.",
+        )  # fmt: skip
+
+
+def _check_hosts_and_https() -> Iterator[Finding]:
+    if not settings.ALLOWED_HOSTS or "*" in settings.ALLOWED_HOSTS:
+        yield Finding(
+            UNSAFE, "hosts", "没有写明网址（MULIN_HOSTS 空着或是 *）。", "MULIN_HOSTS is empty or *.",
+            "请写上大家用的网址，比如 mulin.example.cn，几个用逗号隔开。",
+            "Name the hosts people use, comma-separated.",
+        )  # fmt: skip
+    if not settings.HTTPS:
+        yield Finding(
+            WARNING, "https", "没有用 HTTPS，同一网络里的人能看见密码和原话。",
+            "No HTTPS: whoever shares the network reads along.",
+            "只在封闭的局域网里才可以。请用 deploy/Caddyfile 开 HTTPS，去掉 MULIN_HTTPS=0。",
+            "Right on a closed network only. Put deploy/Caddyfile in front and remove MULIN_HTTPS=0.",
+        )  # fmt: skip
+
+
+def _check_public_video_folder() -> Iterator[Finding]:
+    """Check that the video folder is writable and apart from the data, because the proxy serves it publicly."""
+    if not settings.MULIN_FILMS:
+        return
+    folder = Path(settings.MULIN_FILMS).resolve()
+    if folder.is_relative_to(settings.HOME) or settings.HOME.is_relative_to(folder):
+        yield Finding(
+            UNSAFE, "films", "MULIN_FILMS 和数据放在一起，而这个文件夹是公开的。",
+            "MULIN_FILMS is public, and shares a folder with the data.",
+            "请另建一个，比如 /srv/mulin-films。", "Give it a folder of its own, such as /srv/mulin-films.",
+        )  # fmt: skip
+    elif not folder.is_dir() or not os.access(folder, os.W_OK):
+        yield Finding(
+            WARNING,
+            "films",
+            f"写不进 {folder}，空中课堂放不了录像。",
+            f"{folder} cannot be written: no film is shown.",
+            f"请建好：install -d -m 0755 -o mulin {folder}",
+            f"Create it: install -d -m 0755 -o mulin {folder}",
+        )
+
+
+def check_unknown_variables(environ: Mapping[str, str]) -> Iterator[Finding]:
+    """Warn about MULIN* environment variables that nothing reads, which are probably mistyped."""
+    for name in sorted(environ):
+        if name.startswith("MULIN") and name not in KNOWN_VARIABLES:
+            near = difflib.get_close_matches(name, KNOWN_VARIABLES, n=1)
+            maybe_zh, maybe_en = (f"是不是 {near[0]}？", f"Is it {near[0]}?") if near else ("", "")
+            yield Finding(
+                WARNING, "unknown", f"没有 {name} 这个设置。{maybe_zh}", f"Nobody reads {name}. {maybe_en}".strip(),
+                "请改正或删掉。", "Correct it or take it away.",
+            )  # fmt: skip
+
+
+def _check_notification_gateways() -> Iterator[Finding]:
+    """Report notification gateways that are configured but cannot be used."""
+    for way, setting in backends.GATEWAY_SETTINGS.items():
+        name = backends.get_backend_setting(way)
+        if fault := backends.find_gateway_setting_error(way):
+            yield Finding(
+                UNSAFE, "port", f"{setting}={name} 没有设全，{way.label}发不出去。", f"{setting}={name} is incomplete.",
+                *fault,
+            )  # fmt: skip
+        elif name and backends.find_channel_backend(way) is None:
+            yield Finding(
+                UNSAFE, "port", f"{setting}={name} 用不了，{way.label}发不出去。", f"{setting}={name} names no port.",
+                "请写 file、console、aliyun（短信）、official（微信）、smtp（邮件），或者自己的 package.module:Class。",
+                "Write file, console, aliyun (SMS), official (WeChat), smtp (e-mail) or package.module:Class.",
+            )  # fmt: skip
+
+
+def _check_alert_recipients() -> Iterator[Finding]:
+    for way in sorted({way for way, _to in alerts.list_alert_recipients() if not backends.get_backend_setting(way)}):
+        setting = backends.GATEWAY_SETTINGS[way]
+        yield Finding(
+            WARNING, "alerts", "MULIN_ALERT_TO 里有人收不到提醒。", "Somebody in MULIN_ALERT_TO cannot be reached.",
+            f"请设好 {setting}。", f"Set {setting}.",
+        )  # fmt: skip
+
+
+def _check_software_versions() -> Iterator[Finding]:
+    import sqlite3  # noqa: PLC0415 - only its version is asked
+
+    if sys.version_info < OLDEST_PYTHON:
+        yield Finding(
+            UNSAFE, "python", "Python 太旧。", "This Python is too old.", "请用 3.11 以上。", "Use 3.11 or newer."
+        )
+    uses_sqlite = settings.DATABASES["default"]["ENGINE"].endswith("sqlite3")
+    if uses_sqlite and sqlite3.sqlite_version_info < (3, 35):
+        yield Finding(
+            UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 太旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
+            "请用 3.35 以上（Debian 12 自带的就行）。", "Use 3.35 or newer, as in Debian 12.",
+        )  # fmt: skip
+
+
+def _run_django_checks() -> Iterator[Finding]:
+    """Yield the messages of Django's `check --deploy` that Mulin's own checks do not cover."""
+    for one in checks.run_checks(include_deployment_checks=True):
+        if one.id not in IGNORED_DJANGO_CHECKS and not one.is_silenced():
+            level = UNSAFE if one.level >= checks.ERROR else WARNING
+            yield Finding(level, str(one.id), f"Django 提示：{one.msg}", "Django says so.", str(one.hint or ""), "")

@@ -1,0 +1,145 @@
+"""Checks of the machine: data folder, disk space, object store, backups, tools and fonts."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from pathlib import Path
+
+from django.conf import settings
+from django.db import connection
+
+from mulin.core import storage
+from mulin.core.db import servers
+from mulin.engines.typeset.fonts import FontBook, NoFont
+from mulin.operations import command_errors, server_reports
+from mulin.operations.backup import status
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.snapshot import find_postgres_program
+from mulin.operations.checking import capacity
+from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+
+LOW_DISK_BYTES, VERY_LOW_DISK_BYTES = 2 * 2**30, 200 * 2**20
+OLD_BACKUP, OLD_DRILL = timedelta(days=2), timedelta(days=8)
+
+
+def check_server_machine(now: datetime) -> Iterator[Finding]:
+    """Yield findings about the server: folder permissions, capacity, storage, backups, tools and fonts."""
+    yield from check_data_folder_permissions(Path(settings.HOME))
+    yield from check_disk_space(shutil.disk_usage(settings.HOME).free)
+    yield from capacity.check_machine_capacity()
+    yield from _check_object_store()
+    yield from check_backups(now)
+    yield from _check_postgres_tools()
+    yield from _check_chinese_fonts()
+
+
+def check_data_folder_permissions(folder: Path) -> Iterator[Finding]:
+    """Yield a warning if other accounts on the machine can access the data folder."""
+    mode = folder.stat().st_mode & 0o777
+    if mode & 0o077:
+        yield Finding(
+            WARNING, "home", f"数据文件夹 {folder} 别的账号也能看（{mode:o}）。",
+            f"Others may look into {folder} ({mode:o}).",
+            f"请运行 chmod 700 {folder}", f"Run: chmod 700 {folder}",
+        )  # fmt: skip
+
+
+def check_disk_space(free: int) -> Iterator[Finding]:
+    """Yield a finding if free disk space is low."""
+    if free < LOW_DISK_BYTES:
+        level = UNSAFE if free < VERY_LOW_DISK_BYTES else WARNING
+        yield Finding(
+            level, "disk", f"磁盘只剩 {free // 2**20} MB。", f"Only {free // 2**20} MB are free.",
+            "请清出地方，或者换大一点的盘；备份也要占地方。", "Make room or use a larger disk; backups need some too.",
+        )  # fmt: skip
+
+
+def check_backups(now: datetime) -> Iterator[Finding]:
+    """Check that backups are enabled, recent, copied elsewhere and tested by a recent restore drill."""
+    try:
+        plan = status.read_backup_settings()
+    except Unusable as bad:
+        yield Finding(UNSAFE, "backup", f"备份的设置读不懂：{bad}", "The settings of backups cannot be read.", "", "")
+        return
+    if not plan.on:
+        yield Finding(
+            UNSAFE, "backup", "没有开备份。", "Backups are off.", "请设 MULIN_BACKUP=on。", "Set MULIN_BACKUP=on."
+        )
+        return
+    if plan.root.is_relative_to(Path(settings.HOME)) and not plan.sets_copy:
+        yield Finding(
+            WARNING, "backup-place", "备份和数据放在一起，盘坏了就都没了。",
+            "Backups lie beside the data: one disk, one loss.",
+            "请用 MULIN_BACKUP_DIR 指到另一块盘或另一台机器。", "Point MULIN_BACKUP_DIR to another disk or machine.",
+        )  # fmt: skip
+    last = status.find_latest_backup()
+    if last is None or abs(now - last.at) > OLD_BACKUP:
+        when = f"（上一次 {last.at:%Y-%m-%d}）" if last else ""
+        yield Finding(
+            WARNING, "backup-old", f"这两天没有备份{when}。", "There is no backup of the last two days.",
+            "请运行 mulin backup，再看后台开着没有。", "Run `mulin backup`, then see whether the worker runs.",
+        )  # fmt: skip
+    if last and not status.is_backup_mirrored(plan, last):
+        yield Finding(
+            WARNING, "backup-copy", "最近的备份没有抄到第二个地方。", "The last backup is not in the second place.",
+            "请看那块盘挂上了没有，再运行 mulin backup。", "See that it is mounted, then run `mulin backup`.",
+        )  # fmt: skip
+    if last and last.missing:
+        yield Finding(
+            WARNING,
+            "backup-files",
+            f"有 {last.missing} 个附件不在磁盘上。",
+            f"{last.missing} attachments are missing.",
+            "mulin backup 会列出来，请从旧的备份里找回。",
+            "`mulin backup` names them; look in older sets.",
+        )
+    drill = status.find_latest_restore_drill()
+    if drill is None or not drill.good or now - drill.at > OLD_DRILL:
+        yield Finding(
+            WARNING, "drill", "这一周没有试过把备份装回来。", "No backup was tried out this week.",
+            "请运行 mulin drill。", "Run `mulin drill`.",
+        )  # fmt: skip
+
+
+def _check_object_store() -> Iterator[Finding]:
+    """Check that the object store can save, read and delete a file, and keeps no old versions."""
+    backend = storage.get_storage_backend()
+    if backend.is_local:
+        return
+    name = f"{server_reports.FOLDER}{servers.get_server_id()}.probe"
+    try:
+        storage.save_file(name, b"probe")
+        storage.read_file(name)
+        storage.delete_file(name)
+    except storage.StorageUnavailable as error:
+        chinese, _newline, english = command_errors.explain_storage_error(error).partition("\n")
+        yield Finding(UNSAFE, "store", chinese, english, "", "")
+        return
+    if backend.keeps_versions():
+        yield Finding(
+            UNSAFE, "store-versions", "存文件的桶开着版本控制，删掉的照片还留在里面。",
+            "The bucket keeps versions, so erased photos stay in it.",
+            "请关掉版本控制，并清掉旧版本。", "Turn versioning off and delete the old versions.",
+        )  # fmt: skip
+
+
+def _check_postgres_tools() -> Iterator[Finding]:
+    absent = [name for name in ("pg_dump", "pg_restore") if not find_postgres_program(name)]
+    if connection.vendor == "postgresql" and absent:
+        yield Finding(
+            UNSAFE, "pg-tools", f"没有 {'、'.join(absent)}，备份做不成。",
+            f"{' and '.join(absent)} missing: no backups.",
+            "请装 postgresql-client（和数据库同一个大版本）。", "Install postgresql-client of the server's version.",
+        )  # fmt: skip
+
+
+def _check_chinese_fonts() -> Iterator[Finding]:
+    try:
+        FontBook()
+    except NoFont:
+        yield Finding(
+            WARNING, "fonts", "没有中文字体，回执和公告印不出 PDF。", "No Chinese typeface: no slip or notice as PDF.",
+            "请装 fonts-noto-cjk。", "Install fonts-noto-cjk.",
+        )  # fmt: skip

@@ -1,0 +1,121 @@
+"""Error messages for failed commands, in Chinese and English, with passwords removed."""
+
+from __future__ import annotations
+
+import errno
+import os
+import re
+import traceback
+from collections.abc import Iterable
+from pathlib import Path
+from urllib.parse import unquote
+
+from django.core.exceptions import ImproperlyConfigured
+
+from mulin.core.storage import StorageUnavailable
+from mulin.operations.backup.refusals import ERRNO_MESSAGES, Unusable
+from mulin.operations.django_setup import NotReady
+
+UNREACHABLE = """连不上数据库。请检查 DATABASE_URL 和数据库服务是否开着。
+The database does not answer. Look at DATABASE_URL and whether the server is running."""
+DISK_FULL = """磁盘满了，或者写不进去。请腾出地方。
+The disk is full or cannot be written. Make room."""
+DATABASE_BUSY = """数据库正忙，或者连接用完了。
+The database is busy or has no connection left."""
+STORE_UNREACHABLE = """连不上存文件的对象存储。请看存储开着没有，再核对 MULIN_S3_ENDPOINT 和 MULIN_S3_CA_FILE。
+The object store does not answer. Look at MULIN_S3_ENDPOINT, whether it is running, and MULIN_S3_CA_FILE."""
+STORE_REJECTS = """对象存储不认这个桶或者这对密钥（{said}）。请先建好桶，再核对 MULIN_S3_* 各项。
+The object store rejects the bucket or the keys. Create the bucket; check MULIN_S3_BUCKET, the keys and the region."""
+TRANSIENT_ERRORS = (
+    UNREACHABLE,
+    DISK_FULL,
+    DATABASE_BUSY,
+    STORE_UNREACHABLE,
+)  # these can end without a change of settings, so the service waits
+REJECTED = """数据库不认这个账号、密码或者库名。请改 DATABASE_URL（用了 MULIN_MIGRATE_URL 的也看一下）。
+The database rejects the role, the password or the name. Correct DATABASE_URL, and MULIN_MIGRATE_URL if it is set."""
+FORBIDDEN = """数据库账号权限不够。请在 MULIN_MIGRATE_URL 里写数据库的主人，再运行 mulin migrate。
+The database role lacks a right. Name the database's owner in MULIN_MIGRATE_URL, then run `mulin migrate`."""
+DAMAGED = """数据库文件坏了。请留着它不要动，用 mulin restore 把备份恢复到新的文件夹。
+The database file is damaged. Leave it as it is, and bring a backup into a new folder with `mulin restore`."""
+CANNOT_OPEN = """数据库文件打不开，或者只能读。请把 MULIN_HOME 和里面的文件都给运行睦邻的账号。
+The database file cannot be opened or written. Give MULIN_HOME and its files to the user who runs Mulin."""
+
+NO_PRIVILEGE = "42501"
+MESSAGES_BY_CODE = {  # names of SQLite's errors, and PostgreSQL's SQLSTATE
+    ("SQLITE_FULL", "SQLITE_IOERR", "53100"): DISK_FULL,
+    ("SQLITE_BUSY", "SQLITE_LOCKED", "55P03"): DATABASE_BUSY,
+    ("SQLITE_NOTADB", "SQLITE_CORRUPT"): DAMAGED,
+    ("SQLITE_CANTOPEN", "SQLITE_READONLY"): CANNOT_OPEN,
+    (NO_PRIVILEGE,): FORBIDDEN,
+}
+# A refused connection carries no SQLSTATE, only the server's words. Those not known here are waited for.
+REJECTION = re.compile(
+    r'authentication failed|no password supplied|pg_hba\.conf|(role|database) ".*" does not exist|'
+    r"not permitted to log in|permission denied for database|认证失败|不存在"
+)
+PASSWORDS = (re.compile(r"(://[^\s:/@]*:)(\S+)(?=@)"), re.compile(r"(password=)([^\s&]+)"))
+SHORTEST_SECRET = 8  # shorter ones would blank out ordinary words; inside an address they are hidden all the same
+
+
+def explain_database_error(error: BaseException) -> str:
+    """Return the operator's message for a database error."""
+    cause = error.__cause__ or error
+    code = getattr(cause, "sqlite_errorname", None) or getattr(cause, "sqlstate", None) or ""
+    for beginnings, sentence in MESSAGES_BY_CODE.items():
+        if code.startswith(beginnings):
+            return sentence
+    if re.search(r"too many (clients|connections)|connection slots", str(cause)):
+        return DATABASE_BUSY
+    return REJECTED if not code and REJECTION.search(str(cause)) else UNREACHABLE
+
+
+def explain_storage_error(error: StorageUnavailable) -> str:
+    """Return the operator's message for an object store error."""
+    return STORE_REJECTS.format(said=error) if error.misconfigured else STORE_UNREACHABLE
+
+
+def is_disk_full_error(error: BaseException) -> bool:
+    """Return whether an exception is a write that failed for lack of disk space."""
+    numbers = {one.errno for one in (error, error.__cause__) if isinstance(one, OSError)}
+    return bool(numbers & {errno.ENOSPC, errno.EDQUOT, errno.EFBIG})
+
+
+def explain_known_error(fault: Exception) -> str:
+    """Return an error's cause and remedy; return "" for a program bug and for most database errors."""
+    from mulin.core.refusals import Refusal  # noqa: PLC0415 - most commands end well
+
+    if isinstance(fault, NotReady | Unusable | Refusal | ImproperlyConfigured):
+        return str(fault)
+    if isinstance(fault, StorageUnavailable):
+        return explain_storage_error(fault)
+    if is_disk_full_error(fault):
+        return DISK_FULL
+    if isinstance(fault, OSError) and fault.filename:
+        cause = ERRNO_MESSAGES.get(fault.errno or 0, fault.strerror)
+        return f"{fault.filename} 用不了：{cause}。 Cannot use it: {fault.strerror}."
+    return ""
+
+
+def describe_unexpected_error(fault: Exception) -> str:
+    """Describe a program bug by exception type and source line, omitting the message, which may quote data."""
+    package, frames = Path(__file__).parents[1], traceback.extract_tb(fault.__traceback__)
+    own = [one for one in frames if Path(one.filename).is_relative_to(package)][-1]
+    what = f"{type(fault).__name__}, {Path(own.filename).relative_to(package)}:{own.lineno}"
+    return (
+        f"出了没有料到的错（{what}），这条命令没有做完。请运行 mulin check，并把这句话告诉维护的人。\n"
+        "The command stopped on an unexpected error. Run `mulin check`; MULIN_TRACEBACK=1 shows the details."
+    )
+
+
+def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
+    """Hide passwords inside URLs, and the secrets of the settings and arguments wherever they occur in a text."""
+    sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
+    secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY")}
+    for pattern in PASSWORDS:
+        secrets |= {form for found in pattern.finditer(sources) for form in (found[2], unquote(found[2]))}
+        text = pattern.sub(r"\1…", text)
+    for secret in secrets:
+        if len(secret) >= SHORTEST_SECRET:
+            text = text.replace(secret, "…")
+    return text

@@ -1,0 +1,115 @@
+"""The `mulin steward` command, which creates the first administrator or recovers a locked-out one."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+from datetime import datetime
+from typing import TYPE_CHECKING, Any
+
+from mulin.operations import address_parsing
+from mulin.operations.django_setup import prepare
+
+if TYPE_CHECKING:
+    from mulin.core.places.models import Place
+
+LOGIN = "steward"
+ROLE = "steward"
+
+
+def add_create_admin_parser(commands: Any) -> None:
+    one: argparse.ArgumentParser = commands.add_parser("steward", help="a one-time first password for a steward")
+    one.add_argument("name", help="her name, as colleagues see it")
+    one.add_argument("--login", default=LOGIN, metavar="LOGIN", help=f"her login name, without it: {LOGIN}")
+    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district, on an empty installation")
+    one.add_argument("--code", default="", metavar="CODE", help="its code of 2 to 8 capital letters, on an empty one")
+    one.set_defaults(run=run_create_admin_command)
+
+
+def run_create_admin_command(args: argparse.Namespace) -> int:
+    """Create or reset an administrator and print the one-time password; return 0, or 2 on refusal."""
+    prepare()
+    from django.conf import settings  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.refusals import Refusal  # noqa: PLC0415
+    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+
+    if count_pending_migrations():
+        sys.stderr.write("请先运行 mulin migrate。 Run `mulin migrate` first.\n")
+        return 2
+    try:
+        login, password = create_or_reset_admin(
+            name=args.name, username=args.login, street_name=args.street, code=args.code, now=timezone.now()
+        )
+    except Refusal as refusal:
+        sys.stderr.write(f"{refusal}\n")
+        return 2
+    origin = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", ""), https=settings.HTTPS)
+    sys.stdout.write(
+        f"登录名 login     {login}\n第一个密码 first password  {password}\n"
+        f"七天内打开 {origin}/in/staff/ ，换成自己的密码，再用手机设验证码。这个密码只显示这一次。\n"
+        "Open it within seven days, choose a password of your own, then set up your phone. Shown this once.\n"
+    )
+    return 0
+
+
+def create_or_reset_admin(*, name: str, username: str, street_name: str, code: str, now: datetime) -> tuple[str, str]:
+    """Create or reset an administrator's account; return its username and initial password.
+
+    On an empty installation the sub-district is created first. An existing administrator gets a new initial
+    password, may set up the second factor again, and is signed out everywhere. Every step is recorded in
+    the register as done by the system.
+    """
+    from django.db import transaction  # noqa: PLC0415
+    from django.utils.translation import gettext as _  # noqa: PLC0415
+
+    from mulin.core import events  # noqa: PLC0415
+    from mulin.core.access import actions  # noqa: PLC0415
+    from mulin.core.access.models import Login  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.core.refusals import Refusal  # noqa: PLC0415
+
+    with transaction.atomic():
+        street = get_or_create_street(street_name, code, now)
+        if not Login.objects.exists():
+            events.publish_event(events.FirstAdminCreated(now))
+        known = Login.objects.filter(username=username).first()
+        if known is None:
+            known = actions.create_staff_login(username=username, display_name=name, place=street, by=SYSTEM, now=now)
+            actions.grant_role(known, role=ROLE, place=street, by=SYSTEM, now=now)
+        elif not known.role_grants.current(to_local_date(now)).filter(role=ROLE).exists():
+            raise Refusal(_("登录名“%(name)s”是别人的，请用 --login 另起一个。") % {"name": username})
+        else:
+            actions.enable_login(known, by=SYSTEM, now=now)
+            actions.reset_second_factor(known, by=SYSTEM, now=now)
+        return known.username, actions.issue_initial_password(known, by=SYSTEM, now=now)
+
+
+def get_or_create_street(name: str, code: str, now: datetime) -> Place:
+    """Return the sub-district, creating it on an empty installation."""
+    from django.utils.translation import gettext as _  # noqa: PLC0415
+
+    from mulin.core.access.models import Login  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.places.actions import add_place  # noqa: PLC0415
+    from mulin.core.places.models import Kind  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict  # noqa: PLC0415
+    from mulin.core.practices.actions import disable_optional_features  # noqa: PLC0415
+    from mulin.core.practices.state import load_feature_switches  # noqa: PLC0415
+    from mulin.core.refusals import Refusal  # noqa: PLC0415
+
+    found = find_subdistrict()
+    if found is not None:
+        if not (
+            Login.objects.exists() or load_feature_switches().settings
+        ):  # made by an import, and nobody has used it yet
+            disable_optional_features(street=found, now=now)
+        return found
+    if not (name and code):
+        raise Refusal(_("还没有街道。请写上：mulin steward 姓名 --street 某某街道 --code BG"))
+    made = add_place(parent=None, kind=Kind.STREET, code=code, name=name, by=SYSTEM, now=now)
+    disable_optional_features(street=made, now=now)
+    return made

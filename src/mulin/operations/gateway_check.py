@@ -1,0 +1,73 @@
+"""The `mulin send-test` command: a test message through a gateway, without touching any record."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from dataclasses import replace
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Any
+from uuid import uuid4
+
+from mulin.operations.django_setup import prepare
+
+if TYPE_CHECKING:
+    from mulin.core.notifications.message import Message
+
+CHANNELS = ("sms", "email", "wechat")
+FORMS = ("news", "date", "moved", "cancelled", "answer", "due", "alarm")
+
+
+def add_send_test_parser(commands: Any) -> None:
+    one: argparse.ArgumentParser = commands.add_parser("send-test", help="send a test message through a gateway")
+    one.add_argument("to", help="a mobile number, an e-mail address or a WeChat openid")
+    one.add_argument("--way", choices=CHANNELS, help="without it, as the address suggests")
+    one.add_argument("--form", choices=FORMS, default="news", help="the kind of event whose template is tried")
+    one.set_defaults(run=run_send_test_command)
+
+
+def build_test_message(to: str, form: str, now: datetime) -> Message:
+    """Build a test notification of the given template kind that nobody can mistake for a real one."""
+    from django.conf import settings  # noqa: PLC0415
+
+    from mulin.core.notifications.message import build_text_message  # noqa: PLC0415
+    from mulin.core.notifications.template_fields import ShortMessage, TemplateKind  # noqa: PLC0415
+
+    short = ShortMessage("测试消息，不用理会", TemplateKind(form))
+    if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
+        was = now if form == TemplateKind.MOVED else None
+        short = replace(short, title="测试", event="测试", when=now + timedelta(days=1), was=was, place="测试地点")
+    return replace(
+        build_text_message(to, "这是睦邻的测试消息，不用理会。", uuid4().hex, now, short),
+        link=f"{settings.MULIN_ORIGIN}/",
+    )
+
+
+def run_send_test_command(args: argparse.Namespace) -> int:
+    """Send a test message, even at night; return 0 if accepted, 1 if not, 2 if the channel is not set up."""
+    prepare()
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.notifications import backends  # noqa: PLC0415
+    from mulin.core.notifications.models import Channel  # noqa: PLC0415
+
+    way = Channel(
+        args.way or ("email" if "@" in args.to else "wechat" if backends.OPENID.fullmatch(args.to) else "sms")
+    )
+    name = backends.GATEWAY_SETTINGS[way]
+    fault = backends.find_gateway_setting_error(way)
+    if fault or (gateway := backends.find_channel_backend(way)) is None:
+        sys.stderr.write(" ".join(fault or (f"请先设好 {name}。", f"Set {name} first.")) + "\n")
+        return 2
+    message = backends.fit_message_to_backend(gateway, build_test_message(args.to, args.form, timezone.now()))
+    try:
+        backends.send_through_backend(gateway, message)
+    except OSError as error:
+        sys.stderr.write(f"没有发出去：{error}\nNot sent. See docs/gateways.md.\n")
+        return 1
+    sys.stdout.write(
+        f"已经交给 {name}={backends.get_backend_setting(way)}，请看收到了没有。 Handed over; see whether it arrives.\n"
+    )
+    if not message.whole:
+        sys.stdout.write("模板放不下消息的内容，社工还得打电话。 The template cannot carry the content.\n")
+    return 0

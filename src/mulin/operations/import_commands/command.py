@@ -1,0 +1,306 @@
+"""The `mulin import` commands for lists: the same imports as in the browser, larger and with a progress bar."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from collections.abc import Callable, Iterable
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+from uuid import UUID
+
+from mulin.core.gc_tuning import reduce_garbage_collection
+from mulin.core.spreadsheet import BadTable
+from mulin.operations.django_setup import prepare
+from mulin.operations.import_commands.sheet_options import add_sheet_options, explain_unreadable_file
+
+if TYPE_CHECKING:
+    from mulin.core.imports.models import Import
+    from mulin.core.imports.plan import ImportPlan, RowProblem
+    from mulin.core.imports.questions import ImportDraft
+    from mulin.core.imports.registry import ImportType
+    from mulin.core.imports.rejected_rows import RejectedRowsFile
+    from mulin.core.imports.remembered_choices import RememberedChoices
+    from mulin.core.places.models import Place
+    from mulin.core.spreadsheet import Sheet
+
+
+def add_list_import_parsers(commands: Any) -> None:
+    """Add a `mulin import` subcommand for each type of list, and `mulin import undo`."""
+    kinds = {"places": "places", "people": "residents", "units": "units, committees, bureaus"}
+    kinds["logins"] = "workers and their roles"
+    kinds |= {"assets": "collective assets", "contracts": "earlier contracts", "stakes": "members and their stakes"}
+    for kind, what in {**kinds, "facilities": "shops, clinics, canteens ...", "books": "books"}.items():
+        one: argparse.ArgumentParser = commands.add_parser(kind, help=f"a list of {what}, XLSX, XLS or CSV")
+        one.add_argument("file", type=Path)
+        one.add_argument("--community", default="", metavar="CODE", help="whose they are when the list does not say")
+        one.add_argument("--map", action="append", default=[], metavar="WHAT=COLUMN", help="which column holds what")
+        add_answer_options(one)
+        add_sheet_options(one, run_list_import_command)
+        if kind in {"places", "facilities"}:
+            names = "wgs84 (GPS, Tianditu, OpenStreetMap), gcj02 (Amap, Tencent) or bd09 (Baidu)"
+            one.add_argument(
+                "--coordinates", choices=["wgs84", "gcj02", "bd09"], help=f"whose points they are: {names}"
+            )
+        if kind in {"assets", "contracts"}:
+            units = ["元", "千元", "万元", "亿元", "平方米", "亩", "公顷"]
+            one.add_argument(
+                "--unit", action="append", choices=units, help="what bare figures count; once for money, once for area"
+            )
+        one.add_argument("--dry-run", action="store_true", help="check only")
+        one.add_argument("--good-rows", action="store_true", help="bring the good rows in though others are wrong")
+        one.add_argument(
+            "--errors", type=Path, help="where to write the mistakes, as CSV; with --good-rows the rows to be mended"
+        )
+        one.set_defaults(kind=kind, unit=[])
+    back: argparse.ArgumentParser = commands.add_parser("undo", help="take back what a list brought in")
+    back.add_argument("which", type=UUID, nargs="?", help="its number; without it the last ones are listed")
+    back.set_defaults(run=run_undo_import_command)
+
+
+def add_answer_options(parser: argparse.ArgumentParser) -> None:
+    """Add the `--answer` and `--afresh` options, which control the answers to an import's questions."""
+    parser.add_argument(
+        "--answer", action="append", default=[], metavar="KEY=VALUE", help="answer a question that the command printed"
+    )
+    parser.add_argument(
+        "--afresh", action="store_true", help="ignore the columns and answers of the last list with these headings"
+    )
+
+
+def _print_progress_bar(done: int, of: int) -> None:
+    if sys.stderr.isatty() and (done == of or done % 100 == 0):
+        filled = 30 * done // max(of, 1)
+        sys.stderr.write(f"\r{'█' * filled}{'░' * (30 - filled)} {done}/{of} ")
+        sys.stderr.flush()
+
+
+def run_list_import_command(args: argparse.Namespace) -> int:
+    """Validate a list from a file and import it if nothing is wrong; return the exit status.
+
+    The status is 0 when every row is stored now or was already, 1 for mistakes or a list without a row to bring in, and
+    2 when the file is not readable or a question is open.
+    With mistakes nothing is written, or the good rows with `--good-rows`.
+    """
+    prepare()
+    try:
+        with reduce_garbage_collection():
+            return _import_list_file(args)
+    except BadTable as bad:
+        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
+        return 2
+
+
+def _resolve_column_mapping(
+    args: argparse.Namespace, fields: Any, head: tuple[str, ...], last: RememberedChoices
+) -> dict[str, int]:
+    from mulin.core.spreadsheet.fields import find_ambiguous_fields  # noqa: PLC0415
+    from mulin.operations.import_commands.console import describe_remembered_columns  # noqa: PLC0415
+
+    mapped = last.choose_columns(fields, head)
+    _print_lines(describe_remembered_columns(last, head))
+    known = {one.code for one in fields}
+    for part in args.map:
+        what, equals, column = part.partition("=")
+        if what not in known:
+            raise BadTable(f"没有“{what}”这一项；可以写：{'、'.join(sorted(known))}")
+        if equals and not column:  # --map phone= reads no column for it
+            mapped.pop(what, None)
+            continue
+        if column not in head:
+            raise BadTable(f"没有叫“{column}”的列。文件里有：{'、'.join(filter(None, head))}")
+        mapped = {code: at for code, at in mapped.items() if head[at] != column or code not in last.columns}
+        mapped[what] = head.index(column)
+    for what, columns in find_ambiguous_fields(fields, head).items():
+        if what not in {*mapped, *last.columns} and f"{what}=" not in args.map:
+            raise BadTable(f"有几列都可能是“{what}”：{'、'.join(columns)}。请用 --map '{what}={columns[0]}' 指明。")
+    return mapped
+
+
+def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
+    """Return the coordinate system of a list's points, if an option or the sheet indicates one."""
+    from mulin.core.imports.coordinates import detect_coordinate_system  # noqa: PLC0415
+    from mulin.core.imports.rejected_rows import find_embedded_coordinate_system  # noqa: PLC0415
+
+    if not kind.points or "lat" not in draft.mapped:
+        return ""
+    source = (
+        args.coordinates or detect_coordinate_system(draft.sheet.head) or find_embedded_coordinate_system(draft.sheet)
+    )
+    if not source:
+        sys.stdout.write("经纬度按 GPS 读。从高德、腾讯抄来的请加 --coordinates gcj02，从百度抄来的加 bd09。\n")
+    return source
+
+
+def _print_lines(lines: Iterable[str]) -> None:
+    sys.stdout.writelines(f"{line}\n" for line in lines)
+
+
+def _resolve_columns_and_answers(
+    args: argparse.Namespace, kind: ImportType, sheet: Sheet, community: Place | None
+) -> tuple[ImportDraft, RememberedChoices]:
+    """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.imports import remembered_choices  # noqa: PLC0415
+    from mulin.core.imports.lists import prepare_import_draft  # noqa: PLC0415
+    from mulin.core.imports.plan import list_unmapped_required_fields  # noqa: PLC0415
+    from mulin.operations.import_commands import console  # noqa: PLC0415
+
+    last = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
+    last = (remembered_choices.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
+    columns, answers = (
+        _resolve_column_mapping(args, kind.fields, sheet.head, last),
+        console.parse_answer_options(args.answer),
+    )
+    if absent := list_unmapped_required_fields(kind.fields, columns):
+        _print_lines(sheet.told)
+        raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
+    given = console.parse_measurement_unit_options(args.unit) | answers
+    draft = prepare_import_draft(
+        kind, sheet, columns, by=SYSTEM, community=community, given=given, remembered=last.answers
+    )
+    console.validate_given_answers(draft, answers, other_sheets=args.all_sheets)
+    _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
+    if draft.unread_columns:
+        _print_lines([f"没有读的列：{'、'.join(draft.unread_columns)}"])
+    _print_lines(console.describe_import_questions(draft))
+    console.require_all_answered(draft)
+    return draft, last.with_latest_choices(sheet.head, columns, draft)
+
+
+def _import_list_file(args: argparse.Namespace) -> int:
+    from django.db import transaction  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.imports import history, rejected_rows  # noqa: PLC0415
+    from mulin.core.imports.lists import import_list, with_coordinate_system  # noqa: PLC0415
+    from mulin.core.imports.quantities import list_quantity_columns  # noqa: PLC0415
+    from mulin.core.imports.registry import IMPORT_TYPES  # noqa: PLC0415
+    from mulin.core.imports.value_descriptions import build_parsed_preview  # noqa: PLC0415
+    from mulin.core.places.queries import list_communities  # noqa: PLC0415
+    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, read_spreadsheet  # noqa: PLC0415
+    from mulin.operations.import_commands import console  # noqa: PLC0415
+
+    if not args.file.is_file():
+        raise BadTable(f"没有这个文件：{args.file}")
+    community = list_communities().filter(code=args.community).first() if args.community else None
+    if args.community and community is None:
+        raise BadTable(f"没有代号是 {args.community} 的社区（村）。")
+    data = args.file.read_bytes()
+    original = rejected_rows.strip_error_column_and_example_rows(
+        read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
+    )
+    kind, now = IMPORT_TYPES[args.kind], timezone.now()
+    draft, chosen = _resolve_columns_and_answers(args, kind, original, community)
+    sheet, mapped, coordinates = draft.sheet, draft.mapped, _resolve_coordinate_system(args, kind, draft)
+    kind = with_coordinate_system(kind, coordinates)
+    if args.dry_run:
+        plan, source = (
+            kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _print_progress_bar),
+            None,
+        )
+    else:
+        with transaction.atomic():
+            source = history.create_import_record(
+                kind=kind.code,
+                name=args.file.name,
+                data=data,
+                by=SYSTEM,
+                now=now,
+                sheet=args.sheet,
+                memory=chosen,
+            )
+            plan = import_list(
+                kind,
+                sheet,
+                mapped,
+                by=SYSTEM,
+                now=now,
+                community=community,
+                progress=_print_progress_bar,
+                leave_out=args.good_rows,
+                source=source,
+            )
+            if not plan.good or (plan.problems and not args.good_rows):
+                # Rolling back also removes the `Import` row created above, so a failed import leaves no record.
+                transaction.set_rollback(True)
+                source = None
+            else:
+                history.mark_import_done(source)
+    _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
+    choices = rejected_rows.collect_choices_for_rejects_file(original.head, draft, coordinates)
+    quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
+    build = partial(rejected_rows.build_rejected_rows_file, data, original, choices=choices, quantities=quantities)
+    return _print_import_result(args, plan, source, partial(_write_errors_file, args, plan, build))
+
+
+def _print_import_result(
+    args: argparse.Namespace, plan: ImportPlan, source: Import | None, write_errors: Callable[[], None]
+) -> int:
+    """Print the result of an import and return the exit status."""
+    sys.stdout.writelines(f"{note}\n" for note in plan.notes)
+    for one in plan.problems[:50]:
+        sys.stdout.write(f"第 {one.line} 行 {one.column}：{one.what}\n")
+    if plan.problems and args.errors:
+        write_errors()
+    if plan.problems and source is None:
+        sys.stdout.write(f"有 {len(plan.problems)} 处要改，什么也没有存。\n")
+        return 1
+    if not plan.good:
+        sys.stdout.write("没有一行可以导入，什么也没有存。\n")
+        return 1
+    said = "试读，什么也没有存" if args.dry_run else "存好了"
+    sys.stdout.write(f"{said}：{plan.rows} 行，新 {plan.new}，改 {plan.changed}，没变 {plan.same}\n")
+    if plan.problems:
+        sys.stdout.write(f"有 {len({one.line for one in plan.problems})} 行没有存。\n")
+    if source is not None and plan.new and args.kind == "logins":
+        sys.stdout.write("初始密码请管理员在 /desk/logins/slips/ 印。\n")
+    if source is not None and (plan.new or plan.changed):
+        sys.stdout.write(f"选错了文件：mulin import undo {source.uuid}\n")
+    return 1 if plan.problems else 0
+
+
+def _write_errors_file(
+    args: argparse.Namespace, plan: ImportPlan, build: Callable[[list[RowProblem]], RejectedRowsFile]
+) -> None:
+    """Write the rejected rows for correction if `--good-rows` was given; otherwise write every error by line."""
+    from mulin.core.exports.spreadsheets import build_csv  # noqa: PLC0415
+
+    if args.good_rows:
+        args.errors.write_bytes(build(plan.problems).data)
+    else:
+        rows = [("行", "列", "问题"), *((one.line, one.column, one.what) for one in plan.problems)]
+        args.errors.write_bytes(build_csv(rows))
+
+
+def run_undo_import_command(args: argparse.Namespace) -> int:
+    """Undo an import or list recent ones; return 0 if done, 1 if some rows remain, 2 if no such import exists."""
+    prepare()
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.imports.models import Import  # noqa: PLC0415
+    from mulin.core.imports.undo import undoing  # noqa: PLC0415
+    from mulin.core.refusals import Refusal  # noqa: PLC0415
+
+    if args.which is None:
+        for one in Import.objects.order_by("-at")[:20]:
+            at = timezone.localtime(one.at)
+            figures = f"新 {one.new}，改 {one.changed}，{one.get_state_display()}"
+            sys.stdout.write(f"{one.uuid}  {at:%Y-%m-%d %H:%M}  {one}：{figures}\n")
+        return 0
+    source = Import.objects.filter(uuid=args.which).first()
+    if source is None:
+        sys.stdout.write("没有这次导入。不写编号，就列出最近的二十次。\n")
+        return 2
+    try:
+        source = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
+    except Refusal as refusal:
+        sys.stdout.write(f"{refusal}\n")
+        return 1
+    for stays in undoing.list_unreverted_rows(source):
+        sys.stdout.write(f"留着 {stays.who}：{stays.why}\n")
+    sys.stdout.write(f"{source.get_state_display()}\n")
+    return 0 if source.state == Import.State.UNDONE else 1

@@ -1,0 +1,89 @@
+"""The subcommands of `mulin import`."""
+
+from __future__ import annotations
+
+import argparse
+import sys
+from pathlib import Path
+from typing import Any
+
+from mulin.operations.django_setup import prepare
+from mulin.operations.import_commands import command as list_imports
+from mulin.operations.import_commands import holidays, sheet_options, streets
+
+
+def add_import_parser(commands: Any) -> None:
+    """Add `mulin import` with all its subcommands."""
+    imports = commands.add_parser("import", help="bring in real data").add_subparsers(dest="what", required=True)
+    list_imports.add_list_import_parsers(imports)
+    streets.add_streets_parser(imports)
+    holidays.add_holidays_parser(imports)
+    _add_messages_parser(imports)
+
+
+def _add_messages_parser(imports: Any) -> None:
+    parser = imports.add_parser("messages", help="messages people wrote, XLSX, XLS or CSV, into voices")
+    parser.add_argument("file", type=Path)
+    parser.add_argument("--community", default="", metavar="CODE", help="whose they are; without it the street's")
+    parser.add_argument(
+        "--map",
+        action="append",
+        default=[],
+        metavar="WHAT=COLUMN",
+        help="words, title, day, time, user, phone, where, id ...",
+    )
+    sheet_options.add_sheet_options(parser, run_import_messages_command)
+    parser.add_argument("--dry-run", action="store_true")
+    parser.add_argument("--rejects", type=Path, help="where the rows that did not come in are written")
+    parser.add_argument("--limit", type=int, default=0)
+    list_imports.add_answer_options(parser)
+
+
+def run_import_messages_command(args: argparse.Namespace) -> int:
+    """Import a file of messages and print the result; return the exit status."""
+    prepare()
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core import spreadsheet  # noqa: PLC0415
+    from mulin.core.gate import SYSTEM  # noqa: PLC0415
+    from mulin.core.places.queries import find_subdistrict, list_communities  # noqa: PLC0415
+    from mulin.operations.import_commands import message_import  # noqa: PLC0415
+
+    place = list_communities().filter(code=args.community).first() if args.community else find_subdistrict()
+    if place is None:
+        sys.stdout.write("还没有这个社区；先建好街道和社区（mulin demo，或导入地方）。\n")
+        return 2
+    try:
+        chosen = {what: column for what, _equals, column in (part.partition("=") for part in args.map)}
+        outcome = message_import.import_messages_file(
+            args.file,
+            place=place,
+            by=SYSTEM,
+            now=timezone.now(),
+            chosen=chosen,
+            dry=args.dry_run,
+            limit=args.limit,
+            sheet=args.sheet,
+            answers=args.answer,
+            afresh=args.afresh,
+            other_sheets=args.all_sheets,
+        )
+    except (spreadsheet.BadTable, ValueError) as bad:
+        sys.stdout.write(f"{sheet_options.explain_unreadable_file(bad)}\n")
+        return 2
+    kind = "试读，什么也没有存" if args.dry_run else f"存进了{place.name}"
+    sys.stdout.write(
+        f"\n{kind}：读了 {outcome.read} 条，新 {outcome.new}，已有 {outcome.known}，退回 {len(outcome.rejected)}\n"
+    )
+    for said in outcome.told:
+        sys.stdout.write(f"{said}\n")
+    if outcome.unread:
+        sys.stdout.write(f"没有读的列：{'、'.join(outcome.unread)}\n")
+    for line, why, _cells in outcome.rejected[:20]:
+        sys.stdout.write(f"  第 {line} 行：{why}\n")
+    if outcome.rejected and args.rejects:
+        message_import.write_rejects_file(args.rejects, outcome)
+        sys.stdout.write(f"退回的都在 {args.rejects}，改好以后可以再导入。\n")
+    if outcome.source and outcome.new:
+        sys.stdout.write(f"选错了文件：mulin import undo {outcome.source.uuid}\n")
+    return 0 if outcome.new or outcome.known else 1

@@ -1,0 +1,69 @@
+"""The `--sheet` and `--all-sheets` options of the import commands."""
+
+from __future__ import annotations
+
+import argparse
+import re
+import sys
+from collections.abc import Callable
+from copy import copy
+from functools import partial
+
+from mulin.core.spreadsheet import ALL_BYTES, BadTable, WhichSheet, list_importable_sheets
+from mulin.operations.django_setup import prepare
+
+CommandHandler = Callable[[argparse.Namespace], int]
+
+
+def add_sheet_options(parser: argparse.ArgumentParser, run: CommandHandler) -> None:
+    """Add the sheet options to a command, and have `run` called once for each chosen sheet."""
+    which = parser.add_mutually_exclusive_group()
+    which.add_argument(
+        "--sheet", default="", metavar="NAME", help="which sheet of a workbook; needed when several hold a list"
+    )
+    which.add_argument(
+        "--all-sheets", action="store_true", help="each sheet that holds a list, for the community it is named after"
+    )
+    parser.set_defaults(run=partial(_import_chosen_sheets, run))
+
+
+def explain_unreadable_file(bad: Exception) -> str:
+    """Explain why a file cannot be read, naming the sheet options if it has several sheets."""
+    hint = "只读一个，加 --sheet 名字；每个都读，加 --all-sheets。" if isinstance(bad, WhichSheet) else ""
+    return f"读不了：{bad}{hint}"
+
+
+def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
+    """Import the chosen sheets one after another; return the worst exit status."""
+    if not (args.sheet or args.all_sheets) or not args.file.is_file():
+        return run(args)
+    prepare()
+    from mulin.core.imports.workbooks import find_community_by_worksheet_name  # noqa: PLC0415
+
+    if args.sheet:
+        place = None if args.community else find_community_by_worksheet_name(args.sheet)
+        return run(_build_sheet_args(args, args.sheet, place.code if place else args.community))
+    try:
+        names = list_importable_sheets(args.file.read_bytes(), most_bytes=ALL_BYTES)
+    except BadTable as bad:
+        sys.stdout.write(f"{explain_unreadable_file(bad)}\n")
+        return 2
+    statuses = {}
+    for name in names:
+        place = find_community_by_worksheet_name(name)
+        sys.stdout.write(f"\n工作表“{name}”{f'，没写社区的行算{place.name}的' if place else ''}：\n")
+        statuses[name] = run(_build_sheet_args(args, name, place.code if place else args.community))
+    failed = "、".join(name for name, status in statuses.items() if status)
+    sys.stdout.write(f"\n读了 {len(names)} 个工作表。{f'这些没有存或者没有存全：{failed}' if failed else ''}\n")
+    return max(statuses.values())
+
+
+def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
+    """Copy the command's options for one sheet; with several sheets, each gets its own error file."""
+    one = copy(args)
+    one.sheet, one.community = name, community
+    for option in ("errors", "rejects") if args.all_sheets else ():
+        if path := getattr(args, option, None):
+            part = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)
+            setattr(one, option, path.with_stem(f"{path.stem}-{part}"))
+    return one

@@ -1,0 +1,60 @@
+"""Interpretation of a typed site address: whether it uses HTTPS, and where the server listens."""
+
+from __future__ import annotations
+
+import unicodedata
+from dataclasses import dataclass
+from ipaddress import ip_address
+from urllib.parse import urlsplit
+
+from django.core.exceptions import ImproperlyConfigured
+
+from mulin.operations import address_parsing
+from mulin.operations.django_setup import NotReady
+
+PORT = 8000
+LOCAL_ENDINGS = (".lan", ".local", ".internal", ".home.arpa")
+
+
+@dataclass(frozen=True)
+class SiteAddress:
+    """A site's public origin and bind address; `private` means that no public authority would certify it."""
+
+    origin: str
+    bind: str
+    private: bool
+
+    @property
+    def https(self) -> bool:
+        """Return whether the site uses HTTPS and therefore needs a proxy in front."""
+        return self.origin.startswith("https:")
+
+
+def parse_site_address(typed: str) -> SiteAddress:
+    """Parse a typed address: a public name gets HTTPS behind a proxy, and a local address is served directly."""
+    text = unicodedata.normalize("NFKC", typed).replace("。", ".").strip()
+    try:
+        parts = urlsplit(text if "://" in text else f"//{text}")
+        port, [host] = parts.port, address_parsing.parse_allowed_hosts(text)
+    except (ValueError, ImproperlyConfigured) as bad:
+        raise _build_address_error(typed) from bad
+    try:
+        number = ip_address(host.strip("[]"))
+    except ValueError:
+        number = None
+    mistyped = number.is_unspecified if number else host.replace(".", "").isdecimal() or host[0] in "*."
+    if mistyped or port == 0 or parts.scheme not in {"", "http", "https"} or "@" in text:
+        raise _build_address_error(typed)
+    local = not number.is_global if number else "." not in host or host.endswith(LOCAL_ENDINGS)
+    if parts.scheme == "https" or not (parts.scheme or local):
+        origin = f"https://{host}" + (f":{port}" if port not in {None, 443} else "")
+        return SiteAddress(origin, f"127.0.0.1:{PORT + (port == PORT)}", local or number is not None)
+    listen = host if number else "127.0.0.1" if host == "localhost" else "0.0.0.0"  # noqa: S104 - a name of the network
+    return SiteAddress(f"http://{host}:{port or PORT}", f"{listen}:{port or PORT}", local)
+
+
+def _build_address_error(typed: str) -> NotReady:
+    return NotReady(
+        f"网址“{typed}”看不懂，要像 mulin.example.cn 或 192.168.1.20:8000 这样写。\n"
+        "Write the address like mulin.example.cn or 192.168.1.20:8000."
+    )

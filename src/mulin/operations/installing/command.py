@@ -1,0 +1,189 @@
+"""The `mulin init` command: settings, tables, the sub-district and its first administrator; safe to rerun."""
+
+from __future__ import annotations
+
+import argparse
+import fcntl
+import os
+import secrets
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from mulin.operations import address_parsing, create_admin, settings_file
+from mulin.operations.django_setup import NotReady, prepare
+from mulin.operations.installing.address import SiteAddress, parse_site_address
+from mulin.operations.installing.service_files import write_service_files
+
+THIS_COMPUTER = "127.0.0.1:8000"
+UNSAVED_VARIABLES = ("MULIN_SETTINGS", "MULIN_TRACEBACK", "MULIN_SOAK", "MULIN_TEST")
+NO_NAME = """请写上街道的名称：mulin init --street 百果街道 --address mulin.example.cn
+Name the sub-district with --street, as above."""
+NO_KEY = """这里已经有一套睦邻，但是找不到它的密钥。请放回原来的 mulin.env，或者设好 MULIN_SECRET_KEY。
+An installation lives here, but its key is missing. Put its mulin.env back, or set MULIN_SECRET_KEY."""
+
+
+def add_init_parser(commands: Any) -> None:
+    one: argparse.ArgumentParser = commands.add_parser("init", help="set up a real, empty installation")
+    one.add_argument("--street", default="", metavar="NAME", help="name of the sub-district")
+    one.add_argument("--address", default="", metavar="URL", help=f"what people open; else {THIS_COMPUTER}")
+    one.add_argument("--code", default="", help="2 to 8 capital letters; else the initials of the name")
+    one.add_argument("--home", type=Path, metavar="DIR", help="folder of the data; else ~/.local/share/mulin")
+    one.add_argument("--settings", type=Path, metavar="FILE", help="else ~/.config/mulin/mulin.env")
+    one.add_argument("--bind", default="", metavar="HOST:PORT", help="where to listen; else taken from the address")
+    one.add_argument("--service", action="store_true", help="also write the files for systemd and Caddy")
+    one.set_defaults(run=run_init_command)
+
+
+def run_init_command(args: argparse.Namespace) -> int:
+    """Set up whatever is still missing; the settings are written only after the database has been checked."""
+    path = (args.settings or settings_file.get_settings_path()).resolve()
+    with _lock_settings_folder(path.parent):
+        _set_up_installation(args, path)
+    return 0
+
+
+def _set_up_installation(args: argparse.Namespace, path: Path) -> None:
+    stored = settings_file.read_settings_file(path)
+    if not stored and sys.stdin.isatty():
+        args.street = args.street or _prompt_operator("街道的名称 Name of the sub-district: ")
+        args.address = args.address or _prompt_operator(f"大家打开的网址 Address that people open [{THIS_COMPUTER}]: ")
+        if not args.service and parse_site_address(args.address or THIS_COMPUTER).https:
+            answer = _prompt_operator("写好 systemd 和 Caddy 的文件吗 Write the systemd and Caddy files? [Y/n] ")
+            args.service = answer.casefold() in {"", "y", "yes", "是", "好", "要"}
+    values = _merge_settings(args, path, stored)
+    had_key = bool(values.get("MULIN_SECRET_KEY"))
+    if not had_key:
+        values["MULIN_SECRET_KEY"] = secrets.token_urlsafe(64)
+    os.environ.update(values)
+    prepare()
+    name, code = _check_database(args, had_key=had_key)
+    chosen = {*(["MULIN_HOSTS", "MULIN_HTTPS"] if args.address else []), "MULIN_BIND"}
+    settings_file.update_settings_file(
+        path, {key: text for key, text in values.items() if key in chosen or not stored.get(key)}
+    )
+    _create_tables()
+    _finish_installation(args, path, name, code)
+
+
+@contextmanager
+def _lock_settings_folder(folder: Path) -> Iterator[None]:
+    """Lock the settings folder, so that two `mulin init` runs cannot each generate a secret key."""
+    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+    handle = os.open(folder, os.O_RDONLY)
+    try:
+        fcntl.flock(handle, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(handle)
+
+
+def _prompt_operator(question: str) -> str:
+    try:
+        return input(question).strip()
+    except EOFError:
+        return ""
+
+
+def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]) -> dict[str, str]:
+    """Merge the settings: command options override the environment, which overrides the file."""
+    ours = ("MULIN_", "DATABASE_URL")
+    values = stored | {key: text for key, text in os.environ.items() if key.startswith(ours) and text}
+    values = {key: text for key, text in values.items() if not key.startswith(UNSAVED_VARIABLES)}
+    if values.setdefault("MULIN_MODE", "production") != "production":
+        raise NotReady("mulin init 建的是正式的安装，请去掉 MULIN_MODE。 Unset MULIN_MODE first.")
+    shared = Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local/share", "mulin")
+    home = Path(args.home or values.get("MULIN_HOME") or (path.parent if path.parent.name == ".mulin" else shared))
+    if Path(stored.get("MULIN_HOME") or home).resolve() != home.resolve():
+        raise NotReady(
+            f"{path} 是 {stored['MULIN_HOME']} 那一套的设置。另建一套，请用 --settings 另起一个文件。\n"
+            "These settings belong to another folder. For a second installation name a new file with --settings."
+        )
+    values["MULIN_HOME"] = str(home.resolve())
+    if args.address or not values.get("MULIN_HOSTS"):
+        address = parse_site_address(args.address or THIS_COMPUTER)
+        hosts = [
+            address.origin,
+            *address_parsing.split_setting_list(values.get("MULIN_HOSTS", "")),
+        ]  # printed addresses stay valid
+        values["MULIN_HOSTS"], values["MULIN_HTTPS"] = ",".join(dict.fromkeys(hosts)), str(int(address.https))
+        values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
+    return values | ({"MULIN_BIND": args.bind} if args.bind else {})
+
+
+def _check_database(args: argparse.Namespace, *, had_key: bool) -> tuple[str, str]:
+    """Refuse a database that must not be touched; return the sub-district's name and code."""
+    from django.conf import settings  # noqa: PLC0415
+    from django.db import connection  # noqa: PLC0415
+
+    from mulin.core.places.actions import clean_place_code, clean_place_name  # noqa: PLC0415
+    from mulin.core.places.codes import suggest_place_code  # noqa: PLC0415
+    from mulin.core.places.models import Kind, Place  # noqa: PLC0415
+    from mulin.operations.backup import restore_marker  # noqa: PLC0415
+    from mulin.operations.serving import preflight  # noqa: PLC0415
+
+    if restore_marker.has_unfinished_restore(settings.HOME):
+        raise NotReady(preflight.RESTORING)
+    streets = Place.objects.filter(kind=Kind.STREET).values_list("name", "code")
+    if "places_place" in connection.introspection.table_names() and (known := streets.first()):
+        if why := preflight.find_startup_obstacle() or ("" if had_key else NO_KEY):
+            raise NotReady(why)
+        if args.street and clean_place_name(args.street) != known[0]:
+            raise NotReady(f"这里已经是{known[0]}，什么也没有改。 Another sub-district lives here.")
+        return known
+    if why := preflight.check_unknown_migrations() or ("" if args.street.strip() else NO_NAME):
+        raise NotReady(why)
+    name = clean_place_name(args.street)
+    return name, clean_place_code(Kind.STREET, args.code or suggest_place_code(name.removesuffix("办事处")))
+
+
+def _create_tables() -> None:
+    from django.db import connection  # noqa: PLC0415
+
+    from mulin.operations.installing.schema_dump import migrate_database  # noqa: PLC0415
+    from mulin.operations.serving.preflight import count_pending_migrations  # noqa: PLC0415
+
+    if not count_pending_migrations():
+        return
+    sys.stderr.write("正在建表…… Making the tables.\n")
+    if connection.vendor == "sqlite":
+        migrate_database()
+    elif subprocess.run([sys.executable, "-m", "mulin", "migrate"], check=False).returncode:  # as the tables' owner
+        raise NotReady("表没有建成，改好以后再运行一次 mulin init。 The tables were not made; run `mulin init` again.")
+
+
+def _finish_installation(args: argparse.Namespace, path: Path, name: str, code: str) -> None:
+    from django.conf import settings  # noqa: PLC0415
+    from django.db import transaction  # noqa: PLC0415
+    from django.urls import reverse  # noqa: PLC0415
+    from django.utils import timezone  # noqa: PLC0415
+
+    from mulin.core.access.actions.first_admin import create_first_admin_link  # noqa: PLC0415
+
+    with transaction.atomic():
+        street = create_admin.get_or_create_street(name, code, timezone.now())
+        token = create_first_admin_link(now=timezone.now())
+    origin = settings.MULIN_ORIGIN
+    said = [f"{street.name}（{street.code}）", f"数据 data      {settings.HOME}", f"设置 settings  {path}"]
+    said.append("设置里有密钥，请另抄一份收好。 It holds the key: keep a copy elsewhere.")
+    if not settings.HTTPS:
+        said.append("没有用 HTTPS，只适合本机或封闭的内网。 No HTTPS: for this computer or a closed network only.")
+    if args.service:
+        address = SiteAddress(origin, os.environ.get("MULIN_BIND", THIS_COMPUTER), parse_site_address(origin).private)
+        commands = write_service_files(home=settings.HOME, settings=path, address=address)
+        said += ["\n以 root 身份运行 Run as root:", *(f"  {command}" for command in commands)]
+    elif settings.HTTPS:
+        said.append("\nHTTPS 要由 Caddy 来接。 HTTPS needs Caddy in front; write its file with: mulin init --service")
+    if not args.service:
+        said.append(f"\n启动 Start:  {f'MULIN_SETTINGS={path} ' if args.settings else ''}mulin serve")
+    if token:
+        said.append("\n第一个管理员三天内打开这个链接，只能用一次。要换一个新的，再运行 mulin init。")
+        said.append("The first administrator opens this once, within three days. `mulin init` replaces it.")
+        said.append(f"  {origin}{reverse('first-steward')}?t={token}")
+    else:
+        said.append(f"\n已经有管理员了，请登录 An administrator exists; sign in: {origin}/in/staff/")
+        said.append("进不去 Locked out: mulin steward 姓名 --login 登录名")
+    sys.stdout.write("\n".join(said) + "\n")

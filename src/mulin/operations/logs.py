@@ -1,0 +1,83 @@
+"""Request logging: in production one JSON object per line, with no personal data.
+
+Log messages and exception texts may contain user input, so only a message's template and integers, and
+an exception's class and stack frames, are written. An error page shows the visitor the request's id,
+which appears in every log line about that request.
+"""
+
+from __future__ import annotations
+
+import logging
+import secrets
+import time
+from collections.abc import Callable
+from typing import Any
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse
+from django.utils.functional import LazyObject
+from gunicorn.glogging import Logger  # type: ignore[import-untyped]
+
+from mulin import canon
+from mulin.core.gate import Viewer
+from mulin.operations.log_format import request_number
+
+REQUEST_ID_LENGTH = 10
+STATUSES_WITHOUT_PATH = (400, 404)
+FIRST_ERROR_STATUS = 400
+log = logging.getLogger("mulin.request")
+
+
+class GunicornLogger(Logger):  # type: ignore[misc]
+    """A Gunicorn logger that passes its records on to the project's handlers."""
+
+    def setup(self, cfg: Any) -> None:
+        """Replace Gunicorn's handlers with those from the settings, and disable its access log."""
+        super().setup(cfg)
+        for logger in (self.error_log, self.access_log):
+            logger.handlers.clear()
+            logger.propagate = True
+        self.access_log.disabled = True
+
+
+def classify_visitor(request: HttpRequest) -> str:
+    """Return the visitor's category for the log if the viewer is already loaded; never query the database."""
+    lazy = isinstance(getattr(request, "viewer", None), LazyObject)
+    known: Viewer | None = getattr(request, "found_viewer" if lazy else "viewer", None)
+    if known is None:
+        return ""
+    kinds = {"staff": known.grants, "unit": known.groups, "resident": known.person, "login": known.ref}
+    return next((name for name, holds in kinds.items() if holds), "slip" if known.slips else "passer-by")
+
+
+class RequestLogMiddleware:
+    """Middleware that gives each request an id and logs one line about it."""
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
+        self.get_response = get_response
+
+    def __call__(self, request: HttpRequest) -> HttpResponse:
+        """Assign the request an id, get the response, and log one line."""
+        began = time.perf_counter()
+        number = canon.compute_check_code(secrets.token_hex(16), REQUEST_ID_LENGTH, 5)
+        request.number = number  # type: ignore[attr-defined]
+        token = request_number.set(number)
+        try:
+            response = self.get_response(request)
+            response["X-Request-ID"] = number
+            match = getattr(request, "resolver_match", None)
+            about = {
+                "event": "request",
+                "method": request.method,
+                # an address that led nowhere may hold anything: a name, a number pasted by mistake
+                "path": request.path if response.status_code not in STATUSES_WITHOUT_PATH else "",
+                "route": match.view_name or match.route if match else "",
+                "status": response.status_code,
+                "ms": round(1000 * (time.perf_counter() - began)),
+                "viewer": classify_visitor(request),
+            }
+            if not (response.status_code < FIRST_ERROR_STATUS and request.path.startswith(settings.STATIC_URL)):
+                log.info("request", extra=about)
+        finally:
+            request_number.reset(token)
+        return response

@@ -1,0 +1,92 @@
+"""The `mulin migrate` command, which on PostgreSQL runs as the role that owns the tables.
+
+`MULIN_MIGRATE_URL` names that role. The application's own role (`DATABASE_URL`) then owns nothing: it
+cannot alter a table or drop the register's triggers, and may not change rows of append-only tables even
+without those triggers.
+"""
+
+from __future__ import annotations
+
+import argparse
+import os
+import sys
+from typing import Any
+from urllib.parse import unquote, urlsplit
+
+from mulin.operations.django_setup import prepare
+
+OWNER_URL = "MULIN_MIGRATE_URL"
+
+
+def add_migrate_parser(commands: Any) -> None:
+    one = commands.add_parser("migrate", help="bring the database up to date")
+    one.set_defaults(run=run_migrate_command)
+
+
+def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
+    """Apply the migrations, then grant the application's database role its privileges."""
+    app, owner = os.environ.get("DATABASE_URL", ""), os.environ.get(OWNER_URL, "")
+    if owner and not app:
+        sys.stderr.write(f"{OWNER_URL} 要和 DATABASE_URL 一起用。 {OWNER_URL} wants DATABASE_URL beside it.\n")
+        return 2
+    if owner:
+        os.environ["DATABASE_URL"] = owner
+    prepare()
+    from django.conf import settings  # noqa: PLC0415
+    from django.core.management import call_command  # noqa: PLC0415
+
+    from mulin.operations.backup import restore_marker  # noqa: PLC0415
+    from mulin.operations.serving.preflight import RESTORING, check_unknown_migrations  # noqa: PLC0415
+
+    if why := RESTORING if restore_marker.has_unfinished_restore(settings.HOME) else check_unknown_migrations():
+        sys.stderr.write(f"{why}\n")
+        return 2
+    call_command("migrate", verbosity=1, interactive=False)
+    role = unquote(urlsplit(app).username or "")
+    if owner and role != unquote(urlsplit(owner).username or ""):
+        grant_application_privileges(role)
+    return 0
+
+
+def switch_to_owner_role() -> str:
+    """Connect as the tables' owner, if one is set for this same database; return the application's role.
+
+    An operator who restores into another database sets only DATABASE_URL, and the owner's URL must not
+    lead back to the old database.
+    """
+    app, owner = (urlsplit(os.environ.get(name, "")) for name in ("DATABASE_URL", OWNER_URL))
+    places = {(one.netloc.rpartition("@")[2], one.path, one.query) for one in (app, owner)}
+    if len(places) > 1 or app.username == owner.username:
+        return ""
+    os.environ["DATABASE_URL"] = os.environ[OWNER_URL]
+    return unquote(app.username or "")
+
+
+def grant_application_privileges(role: str) -> None:
+    """Grant a database role read and write access to rows, but only insert on append-only tables."""
+    from django.db import connection, transaction  # noqa: PLC0415
+
+    from mulin.core.records import appendonly  # noqa: PLC0415
+
+    quote = connection.ops.quote_name
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute("SELECT current_schema()")
+        schema, name = quote(cursor.fetchone()[0]), quote(role)
+        cursor.execute(f"GRANT USAGE ON SCHEMA {schema} TO {name}")
+        cursor.execute(f"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA {schema} TO {name}")
+        cursor.execute(f"GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA {schema} TO {name}")
+        for table in appendonly.list_append_only_tables():
+            cursor.execute(f"REVOKE UPDATE, DELETE, TRUNCATE ON {schema}.{quote(table)} FROM {name}")
+        cursor.execute(f"REVOKE INSERT, UPDATE, DELETE ON {schema}.{quote('django_migrations')} FROM {name}")
+
+
+def list_owned_tables() -> list[str]:
+    """List the tables owned by the current PostgreSQL role."""
+    from django.db import connection  # noqa: PLC0415
+
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT relname FROM pg_class WHERE relkind IN ('r', 'p') AND pg_get_userbyid(relowner) = current_user "
+            "AND relnamespace = to_regnamespace(current_schema()) ORDER BY relname"
+        )
+        return [row[0] for row in cursor.fetchall()]

@@ -1,0 +1,128 @@
+"""The `mulin move` command: copies an installation to another database, all or nothing; the source stays."""
+
+from __future__ import annotations
+
+import argparse
+import os
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+from mulin.core import storage
+from mulin.operations.command_errors import redact_secrets
+from mulin.operations.django_setup import prepare
+from mulin.operations.moving import schemas
+from mulin.operations.moving.target import MoveProgress, NotMoved
+
+PROGRESS_BAR_WIDTH = 30
+MIGRATE = ("django", "migrate", "--settings", "mulin.project.settings", "--no-input", "--skip-checks")
+VERIFY = ("mulin", "verify")
+
+
+def add_move_parser(commands: Any) -> None:
+    one = commands.add_parser("move", help="carry everything into another, empty database")
+    targets = "postgresql://… or sqlite:///path/mulin.sqlite3; for the files alone: store (MULIN_S3_*) or home"
+    one.add_argument("--to", required=True, metavar="URL", help=targets)
+    one.add_argument("--schema", default="", metavar="NAME", help="the PostgreSQL schema to live in")
+    one.set_defaults(run=run_move_command)
+
+
+def run_move_command(args: argparse.Namespace) -> int:
+    """Run `mulin move`: copy the database, or only the files, to a new location."""
+    prepare()
+    if args.to in {"store", "home"}:
+        return _run_file_move(into_store=args.to == "store")
+    where = "MULIN_HOME/files" if storage.is_storage_local() else storage.get_storage_backend().describe()
+    try:
+        rows, url = move_database(args.to, args.schema, progress=_print_progress_bar)
+    except (NotMoved, schemas.BadSchema) as no:
+        sys.stderr.write(f"\n✗ {redact_secrets(str(no), [args.to])}\n")
+        return 2
+    sys.stdout.write(
+        f"\n✓ 搬好了，原来的库没有动 · moved: {rows} 行 rows\n  以后用 from now on: {redact_secrets(url)}\n"
+        f"  附件还在 {where}。 Files stay in {where}.\n"
+    )
+    return 0
+
+
+def _run_file_move(*, into_store: bool) -> int:
+    from mulin.operations.moving.files import move_stored_files  # noqa: PLC0415 - Django is set up by now
+
+    try:
+        count, source, target = move_stored_files(into_store=into_store, progress=_print_progress_bar)
+    except NotMoved as no:
+        sys.stderr.write(f"\n✗ {no}\n")
+        return 2
+    sys.stdout.write(
+        f"\n✓ 搬好了 · moved: {count} 个文件 files → {target}\n"
+        f"  看过没问题以后请删掉 {source}：以后的删除管不到那里。\n"
+        "  Delete the old place once all is well: erasures no longer reach it.\n"
+    )
+    if not into_store:
+        sys.stdout.write("  启动以前去掉 MULIN_S3_* 设置。 Remove the MULIN_S3_* settings before you start.\n")
+    return 0
+
+
+def _print_progress_bar(name: str, done: int, size: int) -> None:
+    if sys.stderr.isatty():
+        part = PROGRESS_BAR_WIDTH if not size else PROGRESS_BAR_WIDTH * done // size
+        sys.stderr.write(f"\r[{'█' * part}{' ' * (PROGRESS_BAR_WIDTH - part)}] {done}/{size} {name:32}")
+        sys.stderr.flush()
+
+
+def move_database(url: str, schema: str, *, progress: MoveProgress) -> tuple[int, str]:
+    """Copy the default database into a target; return the number of rows and the target's URL.
+
+    Raises
+    ------
+    NotMoved
+        The source is written to or not up to date, the target is not empty, or something arrived otherwise than it was.
+    """
+    from mulin.operations.moving import destinations  # noqa: PLC0415 - Django is set up by now
+
+    place = destinations.build_move_destination(url, schema)
+    with destinations.freeze_source_database() as still:
+        place.prepare()
+        try:
+            _run_command_on_target_database(
+                place.working_url, MIGRATE, "目标库的表没有建成。 The tables of the target could not be made."
+            )
+            tables = place.fill(progress)
+            # A write to the source during the copy would be missing from the target.
+            _require_unchanged_source_database(still())
+            _run_command_on_target_database(
+                place.working_url, VERIFY, "搬过去的库核对不过。 The target does not verify."
+            )
+            place.finish()
+        except BaseException:
+            place.forget()
+            raise
+    return sum(table.rows for table in tables), place.url
+
+
+def _require_unchanged_source_database(still: bool) -> None:  # noqa: FBT001 - one answer
+    if not still:
+        raise NotMoved(
+            "搬的时候有人在写原来的库。请停下服务再搬。 The source was written to meanwhile: stop the server."
+        )
+
+
+def _run_command_on_target_database(url: str, command: tuple[str, ...], failed: str) -> None:
+    """Run a command in a process that sees only the target, so data migrations cannot touch the source."""
+    told = subprocess.run(  # noqa: S603 - our own commands
+        [sys.executable, "-m", *command],
+        env={**os.environ, **build_database_env(url)},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    if told.returncode:
+        raise NotMoved(f"{failed}\n{(told.stdout + told.stderr)[-800:]}")
+
+
+def build_database_env(url: str) -> dict[str, str]:
+    """Build the environment variables that point Mulin at a database URL."""
+    if url.startswith("sqlite:///"):
+        return {"DATABASE_URL": "", "MULIN_HOME": str(Path(url.removeprefix("sqlite:///")).parent)}
+    return {"DATABASE_URL": url}

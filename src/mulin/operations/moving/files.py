@@ -1,0 +1,52 @@
+"""Copying files between the home folder and the object store; each is read back, and the originals stay."""
+
+from __future__ import annotations
+
+import re
+
+from mulin.core import storage
+from mulin.core.records.models import Attachment
+from mulin.core.storage.copying import copy_files
+from mulin.core.storage.filesystem import DurableFileSystemStorage
+from mulin.operations.moving import destinations
+from mulin.operations.moving.target import MoveProgress, NotMoved
+from mulin.operations.server_reports import FOLDER
+from mulin.operations.serving import peer_checks
+
+ATTACHMENT = re.compile(r"[0-9a-f]{2}/[0-9a-f]{32}\..*")
+
+
+def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int, str, str]:
+    """Copy the installation's files into or out of the object store; return the count, source and target.
+
+    Raises
+    ------
+    NotMoved
+        No store is set, it is another street's, or the server is running.
+    """
+    if storage.is_storage_local():
+        raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
+    store, home = storage.get_storage_backend(), DurableFileSystemStorage()
+    source, target = (home, store) if into_store else (store, home)
+    if peer_checks.is_object_store_claimed_elsewhere():
+        raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))
+    running = NotMoved("睦邻还在运行，请停下服务再搬。 Mulin is running: stop every server first.")
+    if peer_checks.is_any_worker_running():
+        raise running
+    with destinations.freeze_source_database() as still:
+        wanted = set(Attachment.objects.values_list("path", flat=True))
+        names = [
+            file.name
+            for file in source.list_files()
+            # a photo without a row was erased since an earlier run, and must not come back
+            if not file.name.startswith(FOLDER) and (file.name in wanted or not ATTACHMENT.fullmatch(file.name))
+        ]
+        copy_files(names, source, target, progress)
+        if not still():
+            raise running
+        for file in [] if into_store else home.list_files():  # nor may it stay from before the move into the store
+            if ATTACHMENT.fullmatch(file.name) and file.name not in wanted:
+                target.delete(file.name)
+        if into_store:
+            peer_checks.claim_object_store()
+    return len(names), source.describe(), target.describe()

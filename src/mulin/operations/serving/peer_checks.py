@@ -1,0 +1,177 @@
+"""Checks that this server shares its files and secret key with the servers already running.
+
+A running worker writes a file into the storage and holds a database lock whose number follows from that file's name and
+time of creation. A starting server must find a file for every such lock: another folder has none, and in a copied
+folder the time differs. Nothing is stored in the database, so a restore, a move or a new home finds no obstacle.
+"""
+
+from __future__ import annotations
+
+import json
+import secrets
+import zlib
+from contextlib import suppress
+from datetime import datetime, timedelta
+
+from django.conf import settings
+from django.db import connection
+from django.utils.crypto import salted_hmac
+
+from mulin.core import storage
+from mulin.core.db import servers
+from mulin.core.records.models import Attachment, Entry
+from mulin.operations import command_errors
+from mulin.operations.server_reports import FOLDER
+
+RUNNING, OWNER = ".running", f"{FOLDER}owner"
+SAMPLE_SIZE = 20
+LEFT_BEHIND = timedelta(days=2)
+OTHER_FILES = """另一台服务器正在用这个数据库，可是它的文件不在 {where}，所以不启动。
+请给两台设一样的 MULIN_S3_*，或者把同一个共享文件夹挂到 MULIN_HOME/files。只是换了文件夹的，请先停掉原来的那个。
+Another server works on this database and does not share the files in {where}, so this one does not start.
+Give both the same MULIN_S3_*, or mount one shared folder at MULIN_HOME/files.
+After a change of home, stop the old server first."""
+OTHER_KEY = """{server} 正在用这个数据库，它的 MULIN_SECRET_KEY 和这里的不一样，回执和登录会对不上，所以不启动。
+请设成一样的；要换密钥，先把所有服务器都停下。
+{server} works on this database with another MULIN_SECRET_KEY. Use the same; to change it, stop all servers first."""
+OTHER_STREET = """{where} 里放着另一个街道的文件。请给每个街道各设一个 MULIN_S3_PREFIX 或 MULIN_S3_BUCKET。
+{where} holds the files of another street. Give each street its own MULIN_S3_PREFIX or MULIN_S3_BUCKET."""
+EMPTY_STORE = """数据库里记着照片和附件，{where} 里却没有。
+请核对 MULIN_S3_PREFIX；还没搬进去的，运行 mulin move --to store。
+The database names files that are not in {where}. Check MULIN_S3_PREFIX, or run `mulin move --to store`."""
+NO_FOLDER = """数据库里记着照片和附件，这里却没有 {where}。第二台服务器要和第一台共用文件（MULIN_S3_* 或共享文件夹）；
+换了 MULIN_HOME 的，请把 files 一起搬过来；文件确实丢了，建一个空的 {where} 就能启动。
+The database names files, and there is no {where}. A second server must share the first one's files (MULIN_S3_* or a
+shared folder). After a change of home bring `files` along; if they are lost, create the folder empty."""
+
+
+def _get_installation_id() -> bytes:
+    """Return the hash of the register's first entry, which is unique to an installation."""
+    return (Entry.objects.filter(seq=1).values_list("hash", flat=True).first() or "").encode()
+
+
+def is_object_store_claimed_elsewhere() -> bool:
+    """Return whether another installation has claimed this object store location."""
+    return not storage.is_storage_local() and storage.read_file(OWNER) not in {None, _get_installation_id()}
+
+
+def claim_object_store() -> None:
+    """Mark the object store location as this installation's, unless it is already claimed."""
+    if not storage.is_storage_local() and storage.read_file(OWNER) is None and (street := _get_installation_id()):
+        storage.save_file(OWNER, street)
+
+
+def check_storage_matches_database() -> str:
+    """Return a message if the storage cannot hold this database's files, else ""."""
+    backend = storage.get_storage_backend()
+    if backend.is_local and not servers.supports_multiple_servers():
+        return ""
+    newest = list(Attachment.objects.order_by("-pk").values_list("path", flat=True)[:SAMPLE_SIZE])
+    if backend.is_local:
+        return NO_FOLDER.format(where=backend.describe()) if newest and not backend.exists("") else ""
+    try:
+        if is_object_store_claimed_elsewhere():
+            return OTHER_STREET.format(where=backend.describe())
+        if newest and not backend.exists(OWNER) and not any(map(backend.exists, newest)):
+            return EMPTY_STORE.format(where=backend.describe())
+    except storage.StorageUnavailable as error:
+        return command_errors.explain_storage_error(error)
+    return ""
+
+
+def _compute_server_presence_lock_id(name: str) -> int:
+    created = storage.get_storage_backend().get_created_time(name)
+    return servers.FIRST_TOKEN + zlib.crc32(f"{name} {created.timestamp()}".encode()) % 2**30
+
+
+def _sign_with_secret_key(name: str) -> str:
+    return salted_hmac("mulin.presence", name, secret=settings.SECRET_KEY, algorithm="sha256").hexdigest()
+
+
+def _list_running_server_marker_files() -> dict[int, storage.StoredFile]:
+    found = {}
+    for file in storage.list_files(FOLDER):
+        with suppress(FileNotFoundError):  # its server has just stopped
+            if file.name.endswith(RUNNING):
+                found[_compute_server_presence_lock_id(file.name)] = file
+    return found
+
+
+def find_server_conflict() -> str:
+    """Return a message if this server's files or secret key differ from a running server's, else ""."""
+    tokens = servers.list_running_server_tokens() if servers.supports_multiple_servers() else set()
+    if not tokens:
+        return ""
+    signs = _list_running_server_marker_files()
+    for token in tokens & servers.list_running_server_tokens():  # asked again: one may have stopped meanwhile
+        if token not in signs:
+            return OTHER_FILES.format(where=storage.get_storage_backend().describe())
+        name = signs[token].name
+        # The file holds only an HMAC of its own name, so secret keys are compared without being stored.
+        if (said := json.loads(storage.read_file(name) or b"{}")) and said["key"] != _sign_with_secret_key(name):
+            return OTHER_KEY.format(server=said["server"])
+    return ""
+
+
+def is_any_worker_running() -> bool:
+    """Return whether any server's worker is connected to this PostgreSQL database."""
+    return servers.supports_multiple_servers() and bool(servers.list_running_server_tokens())
+
+
+def is_server_running(server_id: str) -> bool:
+    """Return whether a given server's worker is connected to the database."""
+    tokens = servers.list_running_server_tokens()
+    return any(
+        token in tokens and server_id in file.name for token, file in _list_running_server_marker_files().items()
+    )
+
+
+class WorkerPresence:
+    """A running worker's announcement to other servers: a file in the storage and a database lock."""
+
+    def __init__(self) -> None:
+        self.name = f"{FOLDER}{servers.get_server_id()}-{secrets.token_hex(8)}{RUNNING}"
+        self.token = 0
+        self.held_by: object = None
+
+    def join_servers(self) -> str:
+        """Announce this server, or return the conflict that prevents it; of two starting at once, one wins."""
+        with servers.hold_cross_server_lock(servers.JOINING):
+            conflict = find_server_conflict()
+            if not conflict:
+                with suppress(OSError):  # a full disk must not keep the worker from its work
+                    self.announce_worker()
+        return conflict
+
+    def announce_worker(self) -> None:
+        """Write the presence file and take the lock, again if a failover or a manual deletion removed them."""
+        claim_object_store()
+        if not servers.supports_multiple_servers():
+            return
+        if not storage.get_storage_backend().exists(self.name):
+            storage.save_file(
+                self.name,
+                json.dumps({"server": servers.describe_server(), "key": _sign_with_secret_key(self.name)}).encode(),
+            )
+        token = _compute_server_presence_lock_id(self.name)
+        connection.ensure_connection()
+        if self.held_by is connection.connection:
+            if token == self.token:
+                return
+            servers.release_advisory_lock(self.token, shared=True)
+        servers.hold_server_running_lock(token)
+        self.token, self.held_by = token, connection.connection
+
+    def renew_presence(self, now: datetime) -> str:
+        """Renew the announcement, delete files left by stopped servers, and return any new conflict."""
+        self.announce_worker()
+        if servers.supports_multiple_servers():
+            tokens = servers.list_running_server_tokens()
+            living = {file.name for token, file in _list_running_server_marker_files().items() if token in tokens}
+            for file in storage.list_files(FOLDER):
+                passing = file.name != OWNER and not file.name.endswith(".json")
+                if passing and file.name not in living and now - file.modified > LEFT_BEHIND:
+                    storage.delete_file(file.name)
+        if is_object_store_claimed_elsewhere():
+            return OTHER_STREET.format(where=storage.get_storage_backend().describe())
+        return find_server_conflict()

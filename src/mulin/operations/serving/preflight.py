@@ -1,0 +1,85 @@
+"""Preflight checks: reasons why an installation must not start, with remedies in Chinese and English."""
+
+from __future__ import annotations
+
+from django.apps import apps
+from django.conf import settings
+from django.db import DatabaseError, Error, InterfaceError, OperationalError, connection
+from django.db.migrations.executor import MigrationExecutor
+from django.db.migrations.loader import MigrationLoader
+from django.db.migrations.recorder import MigrationRecorder
+
+from mulin.operations import command_errors, demo_marker
+from mulin.operations.backup import restore_marker
+
+NOT_PRODUCTION = """这里只跑正式的安装：先运行 mulin init，或者设好 MULIN_MODE=production。演示请用 mulin demo。
+MULIN_MODE is not production. For a demo run `mulin demo`; for real work `mulin init`, or set MULIN_MODE=production."""
+DEMO = """数据库里是演示数据，正式运行拒绝使用。请另指一个 MULIN_HOME 或 DATABASE_URL，再运行 mulin migrate。
+The database holds the demo. Name another MULIN_HOME or DATABASE_URL, then run `mulin migrate`."""
+EMPTY = """这里还没有建库。请运行：mulin migrate
+There is no database here yet. Run: mulin migrate"""
+NO_HOSTS = """没有写明网址，谁也打不开。请设 MULIN_HOSTS，比如 mulin.example.cn，几个用逗号隔开。
+MULIN_HOSTS is empty: nobody could open a page. Name the hosts people use, comma-separated."""
+MIGRATIONS_PENDING = """数据库还没跟上这个版本（差 {n} 步）。请先备份，再运行：mulin migrate
+The database is behind this version ({n} migrations). Back it up, then run: mulin migrate"""
+RESTORING = """有一次恢复没有做完，这里的东西是半套的，不能用。请再运行一次：mulin restore
+A restore was cut off: what lies here is half an installation. Run `mulin restore` once more."""
+DATABASE_NEWER = """数据库已经被更新的版本升级过（{step}），这个旧版本不能用它。请装回新版本，或者恢复升级以前的备份。
+A newer version has migrated this database ({step}). Install it again, or restore a backup from before the upgrade."""
+
+
+def check_unknown_migrations() -> str:
+    """Return an error message if the database has migrations that this version does not know, else ""."""
+    loader = MigrationLoader(connection)
+    known = {*loader.disk_migrations, *(old for one in loader.disk_migrations.values() for old in one.replaces)}
+    ours = {config.label for config in apps.get_app_configs()}  # an outside app may have been taken out again
+    unknown = sorted(step for step in loader.applied_migrations if step[0] in ours and step not in known)
+    return DATABASE_NEWER.format(step=".".join(unknown[0])) if unknown else ""
+
+
+def count_pending_migrations() -> int:
+    """Count the migrations not yet applied to the database."""
+    executor = MigrationExecutor(connection)
+    return len(executor.migration_plan(executor.loader.graph.leaf_nodes()))
+
+
+def diagnose_database() -> str:
+    """Return a message on why the database is unusable, or "" if it is fine."""
+    try:
+        if restore_marker.has_unfinished_restore(settings.HOME):
+            return RESTORING
+        if not MigrationRecorder(connection).has_table():
+            return EMPTY
+        if why := check_unknown_migrations():
+            return why
+        steps = count_pending_migrations()
+    except DatabaseError as error:
+        return command_errors.explain_database_error(error)
+    return MIGRATIONS_PENDING.format(n=steps) if steps else ""
+
+
+def diagnose_database_error(fault: Error) -> str:
+    """Explain a database error from the error or the database's state; return "" if it is a program bug."""
+    # Django raises its own error while it handles the refusal to make the table of migrations
+    for one in (fault, fault.__context__):
+        if one and (said := command_errors.explain_database_error(one)) != command_errors.UNREACHABLE:
+            return said
+    return diagnose_database() or (
+        command_errors.UNREACHABLE if isinstance(fault, OperationalError | InterfaceError) else ""
+    )
+
+
+def find_startup_obstacle() -> str:
+    """Return the first reason why the server must not start, or "" if there is none."""
+    if not settings.PRODUCTION:
+        return NOT_PRODUCTION
+    if not settings.ALLOWED_HOSTS:
+        return NO_HOSTS
+    try:
+        if restore_marker.has_unfinished_restore(
+            settings.HOME
+        ):  # before anything else is asked: asking SQLite makes the file
+            return RESTORING
+        return check_unknown_migrations() or (DEMO if demo_marker.find_demo_marker() else diagnose_database())
+    except DatabaseError as error:
+        return command_errors.explain_database_error(error)

@@ -1,0 +1,83 @@
+"""Startup: waiting for transient problems to pass, and refusing those that need an operator."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import suppress
+from itertools import count
+from time import sleep
+
+from mulin.operations import command_errors
+from mulin.operations.django_setup import NotReady, prepare
+
+RETRY_SECONDS = 2  # seconds between two tries
+REMINDER = 150  # tries after which the same cause is logged again
+WAITING = "睦邻等着，好了自己会起来。 Mulin waits, and starts by itself once this is over."
+
+
+def wait_until_ready(*, static: bool) -> None:
+    """Block until the database is usable and, if requested, the static files are collected.
+
+    Raises
+    ------
+    NotReady
+        Waiting would not help.
+    """
+    said = ""
+    for attempt in count():
+        why = _attempt_startup(static=static)
+        if not why:
+            return
+        if why not in command_errors.TRANSIENT_ERRORS:
+            raise NotReady(why)
+        if why != said or attempt % REMINDER == 0:
+            with suppress(OSError):  # the log may lie on the disk that is full
+                sys.stderr.write(f"{why}\n{WAITING}\n")
+        said = why
+        sleep(RETRY_SECONDS)
+
+
+def _attempt_startup(*, static: bool) -> str:
+    try:
+        prepare()
+        from django.db import connections  # noqa: PLC0415
+
+        from mulin.operations.serving.preflight import find_startup_obstacle  # noqa: PLC0415
+
+        why = find_startup_obstacle() or _check_shared_storage(peers=static)
+        connections.close_all()
+        if static and not why:
+            _collect_static()
+    except (OSError, NotReady) as error:
+        if not command_errors.is_disk_full_error(error):
+            raise
+        return command_errors.DISK_FULL
+    return why
+
+
+def _check_shared_storage(*, peers: bool) -> str:
+    """Check the storage and, with `peers`, other servers; the worker checks those itself while joining."""
+    from django.db import DatabaseError  # noqa: PLC0415
+
+    from mulin.core.storage import StorageUnavailable  # noqa: PLC0415
+    from mulin.operations.serving import peer_checks  # noqa: PLC0415
+
+    try:
+        return peer_checks.check_storage_matches_database() or (peer_checks.find_server_conflict() if peers else "")
+    except StorageUnavailable as error:
+        return command_errors.explain_storage_error(error)
+    except DatabaseError as error:
+        return command_errors.explain_database_error(error)
+
+
+def _collect_static() -> None:
+    """Collect static files, from scratch after an interrupted run, as Django would keep a half-written file."""
+    from django.conf import settings  # noqa: PLC0415
+    from django.core.management import call_command  # noqa: PLC0415
+
+    mark = settings.HOME / ".collecting"
+    # The marker file outlives only a run that was interrupted.
+    cut_off = mark.exists()
+    mark.touch()
+    call_command("collectstatic", interactive=False, verbosity=0, clear=cut_off)
+    mark.unlink(missing_ok=True)

@@ -1,0 +1,109 @@
+"""A process supervisor that restarts a dead child, with a delay that grows while it keeps dying."""
+
+from __future__ import annotations
+
+import ctypes
+import json
+import logging
+import os
+import signal
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from mulin.operations.log_format import JsonFormatter
+
+POLL_SECONDS = 0.2  # seconds between two looks at the children
+HEALTHY_AFTER_SECONDS = 60.0  # seconds after which a child counts as well
+LONGEST_PAUSE = 10.0  # what keeps dying costs a start each time; what is mended is back soon
+GRACE = 40.0  # seconds for everything to end
+STOP_ALL = 78  # the status of a child that found this server must not run (EX_CONFIG)
+PR_SET_PDEATHSIG = 1
+log = logging.getLogger("mulin.operations.serving.supervisor")  # also when it runs as __main__
+
+
+@dataclass
+class SupervisedProcess:
+    """A child process that the supervisor keeps running."""
+
+    command: Sequence[str]
+    process: subprocess.Popen[bytes] | None = None
+    began: float = 0
+    pause: float = 0
+    due: float = 0
+    refused: bool = False
+
+    def poll_or_start(self, now: float) -> None:
+        """Check whether the process has died, or start it if its restart is due."""
+        if self.process is not None:
+            self.schedule_restart_if_dead(now)
+        elif now >= self.due:
+            self.process, self.began = subprocess.Popen(self.command), now  # noqa: S603 - our own command
+
+    def schedule_restart_if_dead(self, now: float) -> None:
+        """If the process has died, log its status and set the time of its next start."""
+        status = self.process.poll() if self.process else None
+        if status is None:
+            return
+        if status == STOP_ALL:
+            self.process, self.refused = None, True
+            return
+        self.pause = (
+            1.0 if now - self.began >= HEALTHY_AFTER_SECONDS or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
+        )
+        self.process, self.due = None, now + self.pause
+        log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
+
+    def send_signal(self, number: int) -> None:
+        """Send the process a signal if it is alive."""
+        if self.process is not None and self.process.poll() is None:
+            self.process.send_signal(number)
+
+
+def supervise_processes(commands: Sequence[Sequence[str]]) -> int:
+    """Keep one process per command alive until SIGTERM or SIGINT, then stop them; return 0 if all end cleanly."""
+    stop = threading.Event()
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, lambda *_: stop.set())
+    children = [SupervisedProcess(command) for command in commands]
+    while not stop.is_set() and not any(child.refused for child in children):
+        for child in children:
+            child.poll_or_start(time.monotonic())
+        stop.wait(POLL_SECONDS)
+    for child in children:
+        child.schedule_restart_if_dead(time.monotonic())  # one that died since the last look did not fail to end
+        child.send_signal(signal.SIGTERM)
+    until = time.monotonic() + GRACE
+    statuses = [_wait_or_kill(child, until) for child in children]
+    if any(child.refused for child in children):
+        return 2
+    # ended by the signal itself: it had only just been started and held nothing yet
+    return 0 if all(status in {0, -signal.SIGTERM} for status in statuses) else 1
+
+
+def _wait_or_kill(child: SupervisedProcess, until: float) -> int:
+    if child.process is None:
+        return 0
+    try:
+        return child.process.wait(max(0.0, until - time.monotonic()))
+    except subprocess.TimeoutExpired:
+        child.process.kill()
+        return child.process.wait()
+
+
+def exit_with_parent(parent: int) -> None:
+    """Make this process exit with its parent, even a killed one; an orphan would keep the port."""
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGTERM)
+    if os.getppid() != parent:
+        os.kill(os.getpid(), signal.SIGTERM)
+
+
+if __name__ == "__main__":  # `mulin serve` becomes this once it has checked the installation
+    handler = logging.StreamHandler()
+    handler.setFormatter(JsonFormatter())
+    log.addHandler(handler)
+    raise SystemExit(supervise_processes(json.loads(sys.argv[1])))

@@ -1,0 +1,134 @@
+"""The background worker, which runs jobs until stopped and does time-driven work each minute."""
+
+from __future__ import annotations
+
+import logging
+import signal
+import threading
+import time
+
+from django.conf import settings
+from django.db import connections
+from django.utils import timezone
+
+from mulin.core.db import servers, shared_cache
+from mulin.core.jobs.running import run_next_job
+from mulin.core.jobs.work import Stopped
+from mulin.core.records import vacuum
+from mulin.core.storage import StorageUnavailable
+from mulin.operations import server_reports
+from mulin.operations.backup import status
+from mulin.operations.backup.other_servers import refresh_local_backup_keys
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.serving.clock_jumps import ClockJumpDetector
+from mulin.operations.serving.peer_checks import WorkerPresence
+from mulin.operations.tick import run_minute_tick
+from mulin.operations.upkeep.alerts import AlertSender
+from mulin.operations.upkeep.system_status import HEARTBEAT_FILE
+
+MINUTE = 60
+IDLE_SECONDS = 0.5  # seconds between two looks for work
+STOP_GRACE_SECONDS = 10.0  # seconds in which a step under way may end
+ERROR_BACKOFF_SECONDS = 5.0  # seconds of rest when the database does not answer
+log = logging.getLogger(__name__)
+
+
+def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = None) -> None:
+    """Run jobs until `stop` is set; a running job finishes its step and is handed to the next worker.
+
+    Errors are logged and the work is retried: a worker ends only when it is told to.
+    """
+    ticked, clock, alerts = -float(MINUTE), ClockJumpDetector(), AlertSender()
+    while not stop.is_set():
+        if time.monotonic() - ticked >= MINUTE:
+            ticked = time.monotonic()
+            _run_periodic_tasks_if_clock_trusted(clock)
+            if presence:
+                _sync_with_other_servers(presence, clock)
+            _send_due_alerts(alerts, clock)
+        try:
+            shared_cache.apply_pending_cache_invalidations()
+            rest = IDLE_SECONDS if run_next_job(timezone.now, stop.is_set) is None else 0
+        except Stopped:
+            break
+        except Exception:
+            log.exception("taking a job failed")
+            connections.close_all()
+            rest = ERROR_BACKOFF_SECONDS
+        stop.wait(rest)
+    signal.setitimer(signal.ITIMER_REAL, 0)
+    connections.close_all()
+
+
+def _sync_with_other_servers(presence: WorkerPresence, clock: ClockJumpDetector) -> None:
+    """Publish this server's presence and backup status, and follow the other servers' backups."""
+    try:
+        now = timezone.now()
+        if conflict := presence.renew_presence(now):
+            log.error("%s", conflict)
+        if servers.supports_multiple_servers():
+            server_reports.publish_server_report(now, worked_at=now.isoformat(), conflict=bool(conflict))
+            status.publish_backup_status(now)
+            if not clock.jumped:
+                refresh_local_backup_keys(now)
+    except Stopped:
+        log.info("stopped while the other servers were looked at")
+    except (StorageUnavailable, Unusable, OSError) as error:
+        log.warning("the other servers could not be followed: %s", error)
+    except Exception:
+        log.exception("looking at the other servers failed")
+        connections.close_all()
+
+
+def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
+    try:
+        alerts.send_due_alerts(timezone.now(), clock_jumped=clock.jumped)
+    except Stopped:
+        log.info("stopped while alerts were sent")
+    except Exception:
+        log.exception("sending alerts failed")
+        connections.close_all()
+
+
+def _run_periodic_tasks_if_clock_trusted(clock: ClockJumpDetector) -> None:
+    try:
+        now = timezone.now()
+        if clock.is_clock_trusted(now, uptime=time.monotonic()):
+            (settings.HOME / HEARTBEAT_FILE).touch()
+            run_minute_tick(now)
+        else:
+            log.error("the clock jumped ahead, so deadlines wait: set it right, or restart Mulin if it is right")
+        vacuum.checkpoint_database_wal()
+    except Stopped:
+        log.info("stopped while the minute's work was done")
+    except Exception:
+        log.exception("the tick failed")
+        connections.close_all()
+
+
+def install_stop_handlers() -> threading.Event:
+    """Return an event that SIGTERM and SIGINT set.
+
+    A job in a long computation is interrupted a little later, wherever it is: its uncommitted work is
+    rolled back, and the job waits for the next worker.
+    """
+    stop = threading.Event()
+
+    def request_stop(*_: object) -> None:
+        stop.set()
+        signal.setitimer(signal.ITIMER_REAL, STOP_GRACE_SECONDS)
+
+    def interrupt_job(*_: object) -> None:
+        raise Stopped
+
+    for number in (signal.SIGTERM, signal.SIGINT):
+        signal.signal(number, request_stop)
+    signal.signal(signal.SIGALRM, interrupt_job)
+    return stop
+
+
+def start_worker_thread(*_: object) -> threading.Event:
+    """Start a worker in a thread of this process, for the demo; return the event that stops it."""
+    stop = threading.Event()
+    threading.Thread(target=run_worker_loop, args=(stop,), name="worker", daemon=True).start()
+    return stop

@@ -1,0 +1,76 @@
+"""The settings file that `mulin init` writes and every command reads; environment variables override it."""
+
+from __future__ import annotations
+
+import os
+import re
+from collections.abc import Mapping
+from pathlib import Path
+
+from mulin.operations.django_setup import NotReady
+
+NAME = "mulin.env"
+LINE = re.compile(r"\s*([A-Za-z_]\w*)\s*=\s*(.*?)\s*")
+FILE_HEADER = "# Settings of Mulin. Keep a copy elsewhere: a restore needs the key. More in deploy/mulin.env.example.\n"
+
+
+def get_settings_path() -> Path:
+    """Return the settings file's path, existing or not; an environment-configured installation has its own."""
+    if named := os.environ.get("MULIN_SETTINGS"):
+        return Path(named)
+    here = Path(".mulin", NAME)
+    if home := os.environ.get("MULIN_HOME"):
+        return Path(home, NAME)
+    if os.environ.get("MULIN_MODE") or os.environ.get("MULIN_SECRET_KEY") or os.access(here, os.F_OK):
+        return here
+    return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config", "mulin", NAME)
+
+
+def read_settings_file(path: Path) -> dict[str, str]:
+    """Read the variables of a file in systemd's EnvironmentFile format; empty if the file is missing."""
+    if not os.access(path, os.F_OK):
+        return {}
+    found = (LINE.fullmatch(line) for line in path.read_text(encoding="utf-8-sig").splitlines())
+    return {one[1]: _unquote(one[2]) for one in found if one}
+
+
+def _unquote(text: str) -> str:
+    if len(text) < 2 or text[0] != text[-1] or text[0] not in "'\"":
+        return text
+    return text[1:-1] if text[0] == "'" else re.sub(r'\\([\\"$`])', r"\1", text[1:-1])
+
+
+def _quote(text: str) -> str:
+    return '"' + re.sub(r'([\\"$`])', r"\\\1", text) + '"' if re.search(r"""[\s\\"'$`]""", text) else text
+
+
+def update_settings_file(path: Path, values: Mapping[str, str]) -> None:
+    """Set variables in the settings file atomically, keeping all other lines; a new file is owner-only."""
+    known = read_settings_file(path)
+    changed = {name: text for name, text in values.items() if known.get(name) != text}
+    if not changed:
+        return
+    path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+    before = path.stat() if path.exists() else None
+    lines = (path.read_text(encoding="utf-8-sig") if before else FILE_HEADER).splitlines()
+    lines = [line for line in lines if not ((one := LINE.fullmatch(line)) and one[1] in changed)]
+    lines += [f"{name}={_quote(text)}" for name, text in changed.items()]
+    part = path.with_name(f"{path.name}.part")
+    part.unlink(missing_ok=True)
+    with os.fdopen(os.open(part, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
+        if before:
+            os.fchown(file.fileno(), before.st_uid, before.st_gid)
+            os.fchmod(file.fileno(), before.st_mode & 0o660)
+        file.write("\n".join(lines) + "\n")
+        file.flush()
+        os.fsync(file.fileno())
+    part.replace(path)
+
+
+def load_settings_file() -> None:
+    """Copy the settings file's variables into the environment, unless they are already set."""
+    path = get_settings_path()
+    if os.environ.get("MULIN_SETTINGS") and not os.access(path, os.F_OK):
+        raise NotReady(f"找不到 MULIN_SETTINGS 写的文件 {path}。 The file named by MULIN_SETTINGS is missing.")
+    for name, text in read_settings_file(path).items():
+        os.environ.setdefault(name, text)

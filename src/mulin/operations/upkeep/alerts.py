@@ -1,0 +1,94 @@
+"""Sending of grave alarms to the phone numbers and e-mail addresses in MULIN_ALERT_TO, each once a day.
+
+Alerts go straight to the gateways and need nothing stored, because the problem may be the disk or the
+database.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import logging
+import os
+from contextlib import suppress
+from datetime import date, datetime
+from itertools import product
+
+from django.conf import settings
+from django.db import Error, connections
+from django.utils.translation import gettext as _
+
+from mulin.core import storage
+from mulin.core.db import servers
+from mulin.core.notifications import backends, rules
+from mulin.core.notifications.models import Channel
+from mulin.core.records.days import to_local_date
+from mulin.operations import address_parsing, server_reports
+from mulin.operations.upkeep.alarms import list_operator_alarms
+from mulin.operations.upkeep.system_status import collect_system_status
+from mulin.operations.upkeep.tasks import list_failed_nightly_jobs
+
+CHECK_INTERVAL_MINUTES = 10  # minutes; the first ones also give a machine that was off the time to catch up
+log = logging.getLogger(__name__)
+
+
+def list_alert_recipients() -> list[tuple[Channel, str]]:
+    """List the (channel, address) pairs configured in MULIN_ALERT_TO."""
+    return [
+        (Channel.EMAIL if "@" in to else Channel.SMS, to)
+        for to in address_parsing.split_setting_list(os.environ.get("MULIN_ALERT_TO", ""))
+    ]
+
+
+def list_grave_problems(now: datetime) -> list[str]:
+    """List the problems that need an operator today, one sentence each."""
+    try:
+        found = [str(one.what) for one in list_operator_alarms(collect_system_status(now), now) if one.grave]
+        return [_("夜里的备份、演练或核对没有做成。"), *found] if list_failed_nightly_jobs().exists() else found
+    except Error:
+        connections.close_all()
+        return [_("连不上数据库。")]
+
+
+def _was_alert_sent(key: str) -> bool:
+    """Return whether another server has sent this alert; in doubt, return False so that it goes out twice."""
+    with suppress(storage.StorageUnavailable, OSError):
+        return (
+            servers.supports_multiple_servers() and storage.read_file(f"{server_reports.FOLDER}{key}.alert") is not None
+        )
+    return False
+
+
+def _mark_alert_sent(key: str) -> None:
+    with suppress(storage.StorageUnavailable, OSError):
+        if servers.supports_multiple_servers():
+            storage.save_file(f"{server_reports.FOLDER}{key}.alert", b"sent")
+
+
+class AlertSender:
+    """A sender of operator alerts that remembers which ones this worker has sent today."""
+
+    def __init__(self) -> None:
+        self.minutes = 0
+        self.sent: dict[tuple[str, str], date] = {}
+
+    def send_due_alerts(self, now: datetime, *, clock_jumped: bool = False) -> None:
+        """Send any due alerts; called each minute. None is sent at night, and a failed one is retried."""
+        self.minutes += 1
+        if self.minutes % CHECK_INTERVAL_MINUTES or not list_alert_recipients() or rules.skip_quiet_hours(now) != now:
+            return
+        found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
+        today, host = to_local_date(now), next(iter(settings.ALLOWED_HOSTS), "")
+        for (way, to), trouble in product(list_alert_recipients(), found):
+            port = backends.find_channel_backend(way)
+            if port is None or self.sent.get((to, trouble)) == today:
+                continue
+            text = f"{host} {trouble}" if way == Channel.EMAIL else trouble  # SMS providers refuse a host name
+            key = hashlib.sha256(f"{today} {to} {text}".encode()).hexdigest()[:32]
+            try:
+                if not _was_alert_sent(key):
+                    port.send(to=to, text=text, key=key)
+                    _mark_alert_sent(key)
+            except Exception:  # whatever one gateway raises, the other recipients are still told
+                log.exception("an alert was not sent")
+            else:
+                self.sent[to, trouble] = today

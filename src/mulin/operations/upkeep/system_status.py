@@ -1,0 +1,167 @@
+"""The installation's current status, as plain values."""
+
+from __future__ import annotations
+
+import json
+import platform
+import shutil
+import sqlite3
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from importlib.metadata import PackageNotFoundError, version
+from pathlib import Path
+
+from django.conf import settings
+from django.db import connection
+from django.db.models import Subquery, Sum
+
+from mulin.core import storage
+from mulin.core.jobs import queries as jobs
+from mulin.core.jobs.models import Job, State
+from mulin.core.records.models import Attachment, Chain, Entry
+from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.operations import server_reports
+from mulin.operations.backup import status
+from mulin.operations.backup.refusals import Unusable
+from mulin.operations.backup.status import BackupSummary, DrillResult
+from mulin.operations.nightly import VERIFY
+
+HEARTBEAT_FILE = "worker"  # a file in the home folder; its time is the worker's last sign of life
+
+
+@dataclass(frozen=True)
+class VerificationResult:
+    """The result of the last nightly verification of the register."""
+
+    at: datetime
+    found: int
+    rows: int
+
+
+@dataclass(frozen=True)
+class SystemStatus:
+    """The values that the operator's page shows and its alarms are based on; sizes are in bytes."""
+
+    production: bool
+    mulin: str
+    database: str
+    python: str
+    database_size: int
+    files_size: int
+    disk_free: int
+    disk_total: int
+    overdue_since: datetime | None
+    worker_seen: datetime | None
+    failed_lately: int
+    verified: VerificationResult | None
+    backups_on: bool
+    backups_unreadable: str
+    encrypted: bool
+    backup: BackupSummary | None
+    drill: DrillResult | None
+    written: datetime | None
+    sealed_day: date | None
+    sealed_code: str
+    chains: tuple[tuple[str, int, str], ...]
+    copy_missing: bool = False
+    store_away: bool = False
+    servers_differ: bool = False
+
+
+def get_mulin_version() -> str:
+    """Return the version of the installed package, or of the source tree it runs from."""
+    try:
+        return version("mulin")
+    except PackageNotFoundError:
+        import tomllib  # noqa: PLC0415 - only where nothing is installed
+
+        project = settings.PACKAGE.parent.parent / "pyproject.toml"
+        return str(tomllib.loads(project.read_text(encoding="utf-8"))["project"]["version"]) if project.exists() else ""
+
+
+def _get_database_version_and_size() -> tuple[str, int]:
+    """Return the database engine's name with its version, and the size of the data in bytes."""
+    if connection.vendor == "sqlite":
+        file = Path(connection.settings_dict["NAME"])
+        parts = (file, file.with_name(file.name + "-wal"))
+        return f"SQLite {sqlite3.sqlite_version}", sum(part.stat().st_size for part in parts if part.exists())
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT current_setting('server_version'), sum(pg_total_relation_size(c.oid)) FROM pg_class c"
+            " WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'r'"
+        )
+        number, size = cursor.fetchone()
+    return f"PostgreSQL {number.split()[0]}", int(size or 0)
+
+
+def _find_last_verification() -> VerificationResult | None:
+    row = Job.objects.filter(kind=VERIFY, state=State.DONE).order_by("-ended_at").first()
+    if row is None or row.ended_at is None:
+        return None
+    told = json.loads(row.told)
+    return VerificationResult(row.ended_at, told["found"], told["rows"])
+
+
+def _find_worker_heartbeat() -> datetime | None:
+    """Return the time of the worker's last heartbeat; None if it never ran on this machine."""
+    try:
+        return datetime.fromtimestamp((settings.HOME / HEARTBEAT_FILE).stat().st_mtime, UTC)
+    except OSError:
+        return None
+
+
+def _is_store_unreachable() -> bool:
+    try:
+        storage.get_file_size(server_reports.FOLDER + "owner")
+    except storage.StorageUnavailable:
+        return True
+    return False
+
+
+def collect_system_status(now: datetime) -> SystemStatus:
+    """Collect the status of the database, the disk, the worker and the backups."""
+    database, size = _get_database_version_and_size()
+    disk = shutil.disk_usage(settings.HOME)
+    latest = Subquery(Entry.objects.order_by("-seq").values("at")[:1])
+    heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
+    day = find_latest_day_with_checksum()
+    overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
+    unreadable, plan = "", None
+    try:
+        plan = status.read_backup_settings()
+    except Unusable as no:
+        unreadable = str(no)
+    store_away = _is_store_unreachable()
+    reports = [] if store_away else server_reports.load_server_reports()
+    only_here = plan.root if plan and store_away else None
+    backup = status.find_latest_backup(only_here) if plan else None
+    seen = [
+        _find_worker_heartbeat(),
+        *(datetime.fromisoformat(one["worked_at"]) for one in reports if "worked_at" in one),
+    ]
+    return SystemStatus(
+        production=settings.PRODUCTION,
+        mulin=get_mulin_version(),
+        database=database,
+        python=platform.python_version(),
+        database_size=size,
+        files_size=Attachment.objects.aggregate(size=Sum("size"))["size"] or 0,
+        disk_free=disk.free,
+        disk_total=disk.total,
+        overdue_since=overdue,
+        worker_seen=max(filter(None, seen), default=None),
+        failed_lately=Job.objects.filter(state=State.FAILED, ended_at__gte=now - timedelta(days=7)).count(),
+        verified=_find_last_verification(),
+        backups_on=bool(plan and plan.on),
+        backups_unreadable=unreadable,
+        encrypted=bool(plan and plan.recipient),
+        backup=backup,
+        copy_missing=bool(plan and backup and not status.is_backup_mirrored(plan, backup)),
+        store_away=store_away,
+        servers_differ=any(one.get("conflict") and server_reports.is_server_report_recent(one, now) for one in reports),
+        drill=status.find_latest_restore_drill(only_here) if plan else None,
+        written=heads[0][3] if heads else None,
+        sealed_day=day.date if day else None,
+        sealed_code=day.code if day else "",
+        chains=tuple((name, seq, head) for name, seq, head, _written in heads),
+    )

@@ -1,0 +1,43 @@
+"""The operator's task for a failed nightly job, open until the same job next succeeds."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db.models import Exists, OuterRef, QuerySet, Value
+from django.urls import reverse
+from django.utils.translation import gettext_lazy as _
+
+from mulin.core import gate
+from mulin.core.gate import Viewer
+from mulin.core.jobs.models import Job, State
+from mulin.core.jobs.policies import RUN
+from mulin.core.records import tasks
+from mulin.operations.backup.schedule import BACKUP, DRILL
+from mulin.operations.nightly import VERIFY
+
+
+def list_failed_nightly_jobs() -> QuerySet[Job]:
+    """Return the backup, drill and verification jobs whose most recent run failed."""
+    later = Job.objects.filter(kind=OuterRef("kind"), pk__gt=OuterRef("pk"), state__in=[State.DONE, State.FAILED])
+    return Job.objects.filter(~Exists(later), kind__in=[BACKUP, DRILL, VERIFY], state=State.FAILED)
+
+
+def _list_visible_failed_jobs(viewer: Viewer, _now: datetime) -> QuerySet[Job]:
+    return gate.filter_visible(list_failed_nightly_jobs(), viewer, "read")
+
+
+def register_tasks() -> None:
+    tasks.register(
+        tasks.TaskType(
+            name="upkeep.night",
+            title=_("夜里的备份、演练或核对没有做成，请看原因"),
+            verb=RUN,
+            rows=_list_visible_failed_jobs,
+            day="ended_at",
+            text=Value(""),
+            key="uuid",
+            urgent=True,
+            url=lambda _key: f"{reverse('upkeep')}?state={State.FAILED}",
+        )
+    )

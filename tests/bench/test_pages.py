@@ -1,0 +1,65 @@
+"""The bench of the pages on a tiny town: every binding figure is measured, the town is whole, queries do not grow."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.voice.models import Matter, Voice
+from mulin.bench import contract, pages
+from mulin.bench.pages import measuring, routes, thread_clones
+from mulin.bench.pages.town import SEED, TownSize
+from mulin.core.records import checks
+from mulin.demo import build
+from tests.queries import no_query_per_row
+
+TODAY = date(2026, 11, 24)
+TINY = TownSize(150, 60)
+LISTS = {"home", "matter_list", "matter_detail", "thread_public", "desk", "intake_post", "register", "office", "search"}
+LISTS |= {"unit", "slip"}
+OPENED = ("matter_detail", "thread_public", "slip")
+LAST = ("matter_list_deep", "register_deep")
+NAMING = ("register",)  # asks for staff, units and programs only where its latest lines name some
+
+
+@pytest.fixture
+def town(requests_inside: None) -> None:
+    build.seed_database(build.DemoOptions(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
+
+
+def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:
+    list(thread_clones.clone_matters_to_target_count(TINY.matters, others=10, seed=SEED))
+    assert Matter.objects.count() == TINY.matters
+    found = list(pages.bench_all_pages(TINY, rounds=1, times=1))
+    assert (
+        contract.list_missing_benchmark_measurements(
+            "pages", (figure.name for figure in found if figure.value is not None)
+        )
+        == []
+    )
+    targets = {figure.name: figure.target for figure in found if figure.name.endswith(".ratio_to_list")}
+    assert {name for name, target in targets.items() if target == 10} == {
+        "desk.ratio_to_list",
+        "search.ratio_to_list",
+        "office.ratio_to_list",
+    }
+    assert (targets["matter_detail.ratio_to_list"], targets["intake_post.ratio_to_list"]) == (4, None)
+    few = {figure.name: figure.value for figure in found if figure.name.endswith(".queries")}
+    assert {name.partition(".")[0] for name in few} >= LISTS
+
+    list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))
+    assert Matter.objects.count() == 2 * TINY.matters
+    assert Voice.objects.count() > 2 * TINY.matters
+    assert list(checks.run_integrity_checks()) == []
+    more = {}
+    with measuring.disable_page_caches():
+        for route in routes.list_benchmarked_pages(routes.format_today()):
+            route.ours()
+            route.ours()
+            with no_query_per_row():
+                more[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
+    for one in (*OPENED, *LAST, *NAMING):  # other matters are opened now, and so small a town ends before page 500
+        few.pop(f"{one}.queries")
+        more.pop(f"{one}.queries")
+    assert more == few

@@ -1,0 +1,170 @@
+"""From an empty installation to the first report, through the pages of the checklist."""
+
+from __future__ import annotations
+
+import lxml.html
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.voice.actions.routes import add_assignment_route
+from mulin.apps.voice.models import Route
+from mulin.apps.voice.queries.routes import suggest_responsible_units
+from mulin.checklist.models import Setup
+from mulin.core.access import pending_sign_in
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.groups.models import Group
+from mulin.core.groups.queries import list_units_for_place
+from mulin.core.jobs.models import Job
+from mulin.core.places.models import Place
+from mulin.operations.create_admin import create_or_reset_admin
+from tests.core.access.sign_in_steps import sign_in
+
+
+@pytest.fixture
+def admin(db):
+    create_or_reset_admin(name="周敏", username="steward", street_name="百果街道", code="BG", now=timezone.now())
+    client = Client()
+    sign_in(client, Login.objects.get())
+    return client
+
+
+def press(client, answer, **typed):
+    """Send the page's first form as a browser would."""
+    page = lxml.html.fromstring(answer.content.decode())
+    form = page.xpath("//main//form[@method='post']")[0]
+    query = answer.request.get("QUERY_STRING", "")
+    return client.post(f"{answer.request['PATH_INFO']}?{query}", dict(form.form_values()) | typed, follow=True)
+
+
+def save(client, step, **typed):
+    preview = press(client, client.get(f"/desk/setup/{step}/"), **typed)
+    assert "还没有存" in preview.text
+    return press(client, preview)
+
+
+def list_ticks(client):
+    return [step.name for step in client.get("/desk/setup/").context["steps"] if step.done]
+
+
+def suggest(path, category):
+    return suggest_responsible_units(path, [category], units=list_units_for_place(path), day=timezone.localdate())[
+        category
+    ].unit.name
+
+
+def test_a_backup_from_before_the_residents_ticks_nothing(admin):
+    press(admin, admin.get("/desk/setup/backup/"))
+    Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now())
+    assert list_ticks(admin) == []
+    assert "导入名单以后请再备份一次" in admin.get("/desk/setup/").text
+    assert 'href="/desk/practices/">功能开关</a></p>' in admin.get("/desk/setup/").text
+
+
+def test_the_steps_tick_themselves(admin, django_capture_on_commit_callbacks):
+    assert (pending_sign_in.get_landing_url(Login.objects.get()), list_ticks(admin)) == ("/desk/setup/", [])
+    save(admin, "communities", lines="1、桂花社区 0571-88001234\n荷塘村")
+    assert sorted(Place.objects.values_list("path", "kind")) == [
+        ("BG/", "street"),
+        ("BG/GH/", "community"),
+        ("BG/HT/", "village"),
+    ]
+    slips = save(admin, "staff", lines="王芳 书记 桂花社区")
+    assert list_ticks(admin) == ["communities"]
+    press(admin, slips)
+
+    upload = press(admin, admin.get("/desk/setup/office/?then=imports:people"))
+    assert upload.request["PATH_INFO"] == "/desk/import/people/"
+    rows = "姓名,社区,住址\n赵春兰,桂花社区,桂花园3幢2单元201室\n钱秋生,桂花社区,银河苑3幢101\n孙冬梅,荷塘村,六组1号\n"
+    preview = admin.post("/desk/import/people/", {"file": SimpleUploadedFile("名单.csv", rows.encode())}, follow=True)
+    assert "桂花社区 · 桂花园" in preview.text
+    press(admin, preview, do="store")
+    assert Place.objects.filter(kind="door").count() == 3
+
+    save(admin, "units", lines="安和物业 0571-88005678 桂花园")
+    names = {"安和物业", "百果街道办事处", "桂花社区居委会", "荷塘村委会"}
+    assert set(Group.objects.values_list("name", flat=True)) == names
+    with django_capture_on_commit_callbacks(execute=True):
+        save(admin, "routes")
+    assert suggest("BG/GH/GHY/", "shared") == "安和物业"
+    assert suggest("BG/GH/YHY/", "shared") == suggest("BG/GH/GHY/", "property") == "桂花社区居委会"
+    assert suggest("BG/HT/", "school") == "百果街道办事处"
+    count = Route.objects.count()
+    save(admin, "routes")
+    assert Route.objects.count() == count
+    with django_capture_on_commit_callbacks(execute=True):
+        save(admin, "routes", category_shared="committee")
+    assert suggest("BG/GH/GHY/", "shared") == "桂花社区居委会"
+
+    press(admin, admin.get("/desk/setup/phones/"), phone_BG="0571-88000000", phone_BG_HT="0571-88003333")
+    assert Group.objects.get(name="荷塘村委会").phone == "0571-88003333"
+    press(admin, admin.get("/desk/setup/backup/"))
+    assert list_ticks(admin) == ["communities", "staff", "residents", "units", "routes", "phones"]
+    assert Job.objects.filter(kind="backup").update(state="done", ended_at=timezone.now()) == 1
+    said = {"community": Place.objects.get(code="GH").pk, "kind": "complaint", "key": "a" * 32, "words": "路灯不亮了"}
+    assert Client().post("/say/", said).status_code == 302
+    assert len(list_ticks(admin)) == 8
+    assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
+
+
+def test_an_upgraded_installation_does_not_land_there(admin):
+    Setup.objects.all().delete()
+    create_or_reset_admin(name="周敏", username="steward", street_name="", code="", now=timezone.now())
+    assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
+
+
+def test_she_can_put_the_checklist_away(admin):
+    admin.post("/desk/setup/end/")
+    assert pending_sign_in.get_landing_url(Login.objects.get()) == "/desk/"
+
+
+def test_a_doubtful_line_is_named_and_nothing_is_stored(admin):
+    answer = admin.post("/desk/setup/communities/", {"lines": "荷塘村\n桂花新村"})
+    assert answer.status_code == 422
+    assert "第 2 行“桂花新村”：“桂花新村”是社区还是村" in answer.text
+    assert Place.objects.count() == 1
+
+
+@pytest.mark.parametrize(
+    ("line", "stored"),
+    [
+        ("桂花社区居委会\t0571-8800 1234", [("桂花社区", "community", "GH")]),
+        ("荷塘村村民委员会 hta", [("荷塘村", "village", "HTA")]),
+        ("桂花新村 社区", [("桂花新村社区", "community", "GHXC")]),
+        ("桂花社区、观湖社区", [("桂花社区", "community", "GH"), ("观湖社区", "community", "GHA")]),
+    ],
+)
+def test_communities_are_read_as_people_write_them(admin, line, stored):
+    save(admin, "communities", lines=line)
+    assert list(Place.objects.order_by("path").values_list("name", "kind", "code"))[1:] == stored
+    assert "都已经登记过了" in admin.post("/desk/setup/communities/", {"lines": line}).text
+
+
+def test_lines_changed_after_the_preview_are_shown_again(admin):
+    preview = press(admin, admin.get("/desk/setup/communities/"), lines="荷塘村")
+    assert "还没有存" in press(admin, preview, lines="柳园社区").text
+    assert Place.objects.count() == 1
+
+
+def test_the_administrator_of_one_community_has_no_checklist(admin):
+    save(admin, "communities", lines="荷塘村")
+    save(admin, "staff", lines="王芳 管理员 荷塘村 wangfang")
+    login = Login.objects.get(username="wangfang")
+    local = sign_in(Client(), login)
+    assert pending_sign_in.get_landing_url(login) == "/desk/"
+    for step in ("", "communities/", "staff/", "units/", "routes/", "phones/", "backup/", "office/", "end/"):
+        assert local.get(f"/desk/setup/{step}").status_code == 404, step
+
+
+def test_a_route_that_was_added_by_itself_is_kept(admin):
+    save(admin, "communities", lines="荷塘村")
+    save(admin, "units", lines="自来水公司")
+    water, village, now = Group.objects.get(name="自来水公司"), Place.objects.get(code="HT"), timezone.now()
+    by = build_login_viewer(Login.objects.get(), today=timezone.localdate())
+    add_assignment_route(
+        place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now
+    )
+    save(admin, "routes")
+    assert list(Route.objects.filter(category="school").values_list("unit__name", "ends_on")) == [("自来水公司", None)]

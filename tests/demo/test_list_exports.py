@@ -1,0 +1,117 @@
+"""Every list of the office can be saved as a table, as long as the list on the page and in Chinese."""
+
+from __future__ import annotations
+
+import csv
+import io
+
+import pytest
+from django.test import Client
+
+from mulin.apps.voice.imports.columns import VOICES
+from mulin.apps.voice.models import Commitment
+from mulin.core.groups.models import Group
+from mulin.core.meetings.models import Listed
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from mulin.demo import build
+
+SAVED = {
+    "/desk/people/": "姓名",
+    "/desk/places/": "类别",
+    "/desk/groups/": "名称",
+    "/desk/nearby/facilities/": "名称",
+    "/desk/matters/": "台账号",
+    "/office/list/?state=running": "台账号",
+    "/desk/calls/": "台账号",
+    "/desk/meetings/": "台账号",
+    "/desk/hours/?state=credited": "谁去帮",
+    "/desk/hours/teams/": "义工队",
+    "/desk/hours/asked/?past": "姓名",
+    "/desk/care/contacts/": "哪里",
+    "/desk/nearby/coming/": "哪一家",
+    "/desk/told/": "台账号",
+    "/desk/surveys/": "台账号",
+    "/office/meetings/held/": "台账号",
+    "/office/meetings/raised/": "台账号",
+    "/desk/briefs/": "台账号",
+    "/desk/press/?state=published": "台账号",
+    "/desk/signs/": "立在哪里",
+    "/desk/nearby/gaps/market/": "社区",
+}
+OTHERS = {  # lines of the table are not rows of the page
+    "/desk/voices/": "台账号",
+    "/desk/resolutions/": "台账号",
+    "/desk/hours/card/": "卡号",
+    "/desk/care/?show=all": "姓名",
+    "/desk/care/?list=helpers": "姓名",
+    "/desk/care/?list=visits": "去谁家",
+    "/office/meetings/": "社区",
+    "/desk/rights/": "号码",
+    "/desk/care/asks/": "姓名",
+}
+
+
+@pytest.fixture
+def office(demo: build.DemoInfo, settings: object) -> Client:
+    settings.MULIN_MODE = "demo"
+    client = Client(headers={"accept-language": "en"})
+    client.post("/demo/step/office/")
+    return client
+
+
+@pytest.fixture
+def steward(office: Client) -> Client:
+    office.post("/demo/step/steward/")
+    return office
+
+
+def _table(client: Client, path: str) -> list[list[str]]:
+    answer = client.get(f"{path}{'&' if '?' in path else '?'}save=csv", follow=True)
+    assert answer.status_code == 200, path
+    return list(csv.reader(io.StringIO(answer.content.decode("utf-8-sig"))))
+
+
+def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
+    for path, head in SAVED.items():
+        page, lines = office.get(path, follow=True), _table(office, path)
+        assert "save=xlsx" in page.content.decode(), path
+        assert lines[0][0] == head, path
+        assert len(lines) - 1 == page.context["page"].paginator.count, path
+        assert {len(line) for line in lines} == {len(lines[0])}, path
+
+
+def test_tables_that_are_longer_than_their_page(office: Client) -> None:
+    for path, head in OTHERS.items():
+        lines = _table(office, path)
+        assert lines[0][0] == head, path
+        assert {len(line) for line in lines} == {len(lines[0])}, path
+
+
+def test_saved_voices_are_known_by_their_number(office: Client) -> None:
+    """What is here already must not come in a second time."""
+    assert {"words", "number"} <= guess_column_mapping(VOICES, tuple(_table(office, "/desk/voices/")[0])).keys()
+
+
+def test_the_steward_saves_who_can_sign_in(steward: Client) -> None:
+    page, lines = steward.get("/desk/logins/"), _table(steward, "/desk/logins/")
+    assert lines[0] == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
+    assert len(lines) - 1 == page.context["page"].paginator.count
+
+
+def test_who_belongs_to_a_team_and_who_may_come_to_a_meeting(office: Client) -> None:
+    team = office.get("/desk/hours/teams/").context["page"][0]
+    assert _table(office, f"/desk/hours/teams/{team.uuid}/")[0] == ["姓名", "社区", "哪天参加"]
+    meeting = Listed.objects.values_list("meeting__thread__number", flat=True)[0]
+    lines = _table(office, f"/desk/meetings/{meeting}/roll/")
+    assert lines[0][0] == "姓名"
+    assert len(lines) - 1 == Listed.objects.filter(meeting__thread__number=meeting).count()
+
+
+def test_what_was_promised_is_a_table_too(office: Client) -> None:
+    lines = _table(office, "/desk/matters/?list=promises")
+    assert lines[0][4:7] == ["答应了什么", "哪天答应的", "哪天前办好"]
+    assert len(lines) - 1 == Commitment.objects.count()
+    office.post("/demo/step/unit/")
+    unit = Group.objects.get(name="桂花新村物业")
+    assert {line[7] for line in _table(office, "/unit/")[1:]} == {unit.name}
+    assert "save=xlsx" in office.get("/unit/").content.decode()

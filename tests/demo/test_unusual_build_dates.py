@@ -1,0 +1,51 @@
+"""A small demo built by `mulin demo` on days that are unlike others: it verifies, and the same doors open."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, timedelta
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import pytest
+from pytest_django.plugin import DjangoDbBlocker
+
+from mulin.core.records.days import start_of_day
+from mulin.demo import build
+from mulin.demo.start_page import KEEPER, ROLES, DemoRole
+from mulin.project.cli import main
+from tests.demo.conftest import Home, lives_in
+from tests.demo.link_crawler import walk
+
+HERE = [role for role in ROLES if role.key != KEEPER]  # his village is not in the small demo
+DAYS = {  # each with half of the roles
+    "New Year, a public holiday": (date(2026, 1, 1), HERE[::2]),
+    "29 February, a Sunday": pytest.param(date(2032, 2, 29), HERE[1::2], marks=pytest.mark.soak),
+}
+
+
+@pytest.mark.once
+@pytest.mark.usefixtures("_unset_paper")  # test_links_by_role.py typesets
+@pytest.mark.parametrize(("today", "roles"), DAYS.values(), ids=DAYS)
+def test_every_door_opens_on(
+    *,
+    today: date,
+    roles: Sequence[DemoRole],
+    tmp_path: Path,
+    settings: Any,
+    time_machine: Any,
+    monkeypatch: pytest.MonkeyPatch,
+    django_db_blocker: DjangoDbBlocker,
+) -> None:
+    time_machine.move_to((start_of_day(today) + timedelta(hours=10)).timestamp())
+    settings.MULIN_MODE = "demo"
+    monkeypatch.setenv("MULIN_MODE", "demo")
+    monkeypatch.setattr(build, "DemoOptions", partial(build.DemoOptions, communities=("GH", "HB")))
+    with django_db_blocker.unblock(), lives_in(Home(tmp_path / "mulin.sqlite3", tmp_path / "files")):
+        assert main(["demo", "--no-serve", "--residents", "220"]) == 0
+        built = build.find_installed_demo()
+        assert built is not None
+        assert built.today == today
+        for role in roles:
+            walk(role, strolls=role.key in {"card", "worker"})

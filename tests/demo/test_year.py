@@ -1,0 +1,179 @@
+"""The year as it stands in the register."""
+
+from __future__ import annotations
+
+from collections import Counter
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+from pytest_django.plugin import DjangoDbBlocker
+
+from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
+from mulin.apps.care.queries.due import filter_overdue_pairs
+from mulin.apps.election.models import Election, Pledge
+from mulin.apps.election.queries.election_file import load_election_with_state
+from mulin.apps.timebank.models import Help
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.rules.matter import Outcome, Phase
+from mulin.core.access.models import Login, RoleGrant
+from mulin.core.indicators import compute
+from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.people.models import Person
+from mulin.core.places.models import Kind, Place
+from mulin.core.records import checks
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.indicator_definitions import shift_month
+from mulin.core.records.models import Attachment, Day, Entry, Measured
+from mulin.demo import build, diaries, hotline, year
+from mulin.operations.tick import run_minute_tick
+from tests.demo.conftest import FEW, TODAY, Home, lives_in
+from tests.portal import indicator_recount
+
+
+def test_it_is_a_year_of_life(demo: build.DemoInfo, all_stories: list[object]) -> None:
+    outcomes = Counter(Matter.objects.values_list("outcome", flat=True))
+    from_diaries = sum("title" in raw for writer in diaries.WRITERS for raw in diaries.load_diary_entries(writer))
+    pledged = Pledge.objects.exclude(number="").count()
+    assert sum(outcomes.values()) - from_diaries - pledged - hotline.MATTERS == len(all_stories) >= 60
+    not_solved = sum(outcomes.values()) - pledged - outcomes[Outcome.SOLVED]
+    assert not_solved >= 30
+    assert outcomes[Outcome.SOLVED] > not_solved
+    assert demo.actions <= 20_000
+    assert demo.residents == Person.objects.count() > 2900
+    assert Place.objects.filter(kind__in=[Kind.COMMUNITY, Kind.VILLAGE]).count() == 15
+
+
+def test_one_election_is_over_and_one_is_today(demo: build.DemoInfo) -> None:
+    over, coming = Election.objects.order_by("starts_at")
+    assert (over.phase, over.boxes.count(), over.candidates.exclude(office=None).count()) == ("done", 4, 5)
+    assert (coming.phase, to_local_date(coming.starts_at), coming.candidates.count()) == ("preparing", demo.today, 7)
+    assert load_election_with_state(coming).headcount == (41, 38)
+
+
+def test_eleven_hundred_are_paired_and_hours_were_earned_everywhere(demo: build.DemoInfo) -> None:
+    assert Counter(Helper.objects.values_list("kind", flat=True)) == {"party": 101, "volunteer": 1000}  # one left
+    assert Pair.objects.filter(state=Pair.State.ACTIVE).count() >= 1095  # a helper may have left this week
+    assert Visit.objects.filter(state=Visit.State.CONFIRMED).datetimes("ended_at", "month").count() >= 11
+    assert Help.objects.filter(state=Help.State.CREDITED).values("home_path").distinct().count() == 15
+    assert 3 <= filter_overdue_pairs(Pair.objects.all(), demo.today).count() <= 20
+    assert FollowUp.objects.filter(kind=FollowUp.Kind.NOT_MET, done_at=None).exists()
+
+
+def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo: build.DemoInfo) -> None:
+    month = shift_month(demo.today, -1)
+    assert Measured.objects.values("month").distinct().count() == 12
+    assert Measured.objects.filter(key="respect", place="BG/").count() == 2
+    assert (
+        indicator_recount.of(compute.compute_monthly_indicators(month, "BG/")) == indicator_recount.Recount(month).sums
+    )
+
+
+def test_nothing_is_wrong_with_it(demo: build.DemoInfo) -> None:
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
+    today = to_local_date(timezone.now())
+    days = list(Day.objects.order_by("date").values_list("date", flat=True))
+    assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)  # a visitor of a later day seals the days before
+    assert days == [days[0] + timedelta(days=step) for step in range(len(days))]
+    assert len(days) >= 365
+
+
+def test_time_only_goes_forward(demo: build.DemoInfo) -> None:
+    moments = list(Entry.objects.order_by("seq").values_list("at", flat=True))
+    assert moments == sorted(moments)
+    assert to_local_date(moments[-1]) <= max(TODAY, to_local_date(timezone.now()))
+
+
+def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
+    phases = Counter(Matter.objects.values_list("phase", flat=True))
+    for phase in (Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.DONE):
+        assert phases[phase] >= 1, phase
+    states = Counter(Voice.objects.values_list("state", flat=True))
+    assert set(states) == set(Voice.State.values) - {Voice.State.MISTAKE}, "no list was undone"
+    assert states[Voice.State.WAITING] >= 12
+    stack = Voice.objects.filter(stack__isnull=False)
+    assert stack.count() >= 3
+    assert not stack.exclude(slip_printed_at=None).exists()
+    assert Meeting.objects.filter(state__in=HELD_STATES).count() >= 3
+
+
+def test_hotline_tickets_have_deadlines_that_rule(demo: build.DemoInfo) -> None:
+    tickets = Voice.objects.filter(ticket_due_at__isnull=False).order_by("pk")
+    assert [(one.replied_at is not None, one.confidential) for one in tickets] == [
+        (True, False),
+        (False, False),
+        (False, False),
+        (False, True),
+    ]
+    promised = Matter.objects.get(ticket_due_at__isnull=False, phase=Phase.PROMISED)
+    assert promised.due_at == promised.ticket_due_at < start_of_day(promised.commitments.get().due_on)
+
+
+def test_danger_is_answered_within_two_hours(demo: build.DemoInfo) -> None:
+    dangers = Matter.objects.filter(klass="danger")
+    assert dangers.count() >= 5
+    for matter in dangers:
+        first = Entry.objects.filter(thread=matter.thread, verb__in=["promised", "explained"]).earliest("seq")
+        assert first.at - matter.clock_start <= timedelta(hours=2), matter
+
+
+def test_what_was_delivered_can_be_seen(demo: build.DemoInfo, demo_home: Home) -> None:
+    rows = Attachment.objects.all()
+    assert rows.count() >= 100
+    assert all((demo_home.files / row.path).is_file() for row in rows)
+
+
+def test_nobody_who_owned_a_matter_judged_it(demo: build.DemoInfo) -> None:
+    units = {f"login:{uuid}" for uuid in Login.objects.filter(kind=Login.Kind.UNIT).values_list("uuid", flat=True)}
+    assert units
+    assert not Entry.objects.filter(verb="judged", actor__in=units).exists()
+    by_workers = Entry.objects.filter(verb="judged", actor__startswith="login:").values_list("actor", flat=True)
+    callback = RoleGrant.objects.get(role="callback").login
+    assert Counter(by_workers)[f"login:{callback.uuid}"] >= 50
+
+
+Head = tuple[int, str, str]
+
+
+def _head() -> Head:
+    last = Entry.objects.latest("seq")
+    return last.seq, last.hash, Day.objects.latest("date").code
+
+
+@pytest.fixture(scope="module")
+def head_of_another(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Head:
+    """The end of the register that the same seed and day gave in a file of its own."""
+    folder = tmp_path_factory.mktemp("another")
+    with django_db_blocker.unblock(), lives_in(Home(folder / "mulin.sqlite3", folder / "files")):
+        build.build_demo(FEW)
+        return _head()
+
+
+@pytest.mark.postgresql
+@pytest.mark.django_db
+def test_it_can_be_built_into_the_database_of_the_run(head_of_another: Head) -> None:
+    """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
+    assert build.is_database_empty()
+    built = build.seed_database(FEW)
+    assert build.find_installed_demo() == built
+    assert not build.is_database_empty()
+    assert _head() == head_of_another
+    assert head_of_another[0] > 200
+    said = Entry.objects.count()
+    run_minute_tick(start_of_day(TODAY) + year.MORNING)
+    assert Entry.objects.count() == said  # what falls due was done already; doing it again changes nothing
+    assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
+
+
+@pytest.mark.once
+@pytest.mark.django_db
+def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPatch) -> None:
+    found = checks.Finding("#1", "不对")
+    monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([found]))
+    monkeypatch.setattr(year, "seed_demo_year", lambda *_args, **_words: None)
+    with pytest.raises(build.DemoIsWrong, match="#1"):
+        build.seed_database(build.DemoOptions(TODAY, residents=60, communities=("CP",)))

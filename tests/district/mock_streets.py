@@ -1,0 +1,129 @@
+"""Streets that answer what a test tells them to, each from a server of its own on loopback."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import ssl
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, contextmanager, suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+from urllib.parse import parse_qs, urlsplit
+
+from django.utils import timezone
+
+from mulin.apps.reports.queries.overview import Period
+from mulin.apps.voice.rules.month import Month, parse_month
+from mulin.core.gate import SYSTEM
+from mulin.district import actions, polling
+from mulin.district.api_schemas import MONTHLY_COUNTS
+from mulin.district.models import Street
+
+TOKEN = "a-token-of-22-signs_ab"
+
+
+def digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()
+
+
+class MockStreet:
+    """`instead` replaces the answer of an endpoint: by JSON, a status, bytes, or a function of the handler."""
+
+    def __init__(self, name: str) -> None:
+        self.name, self.address, self.tokens = name, "", list[str]()
+        self.entries = [digest(f"{name} {seq}") for seq in range(5)]
+        self.days = {"2026-01-01": "AAAA-AAAA-AAAA", "2026-01-02": "BBBB-BBBB-BBBB"}
+        self.counts: dict[str, int] = {}  # of the last month asked for
+        self.distances: list[dict[str, Any]] = []
+        self.files: list[str] = []
+        self.received: list[str] = []
+        self.status: dict[str, Any] = {}
+        self.instead: dict[str, Any] = {}
+
+    def answer(self, name: str, query: dict[str, str]) -> Any:
+        if name == "status":
+            nights = {"backups_on": True, "backup": None, "drill": None, "verification": None}
+            who = {"identity": self.entries[0], "name": self.name, "name_en": "", "version": "0.3.0"}
+            return {"format": 1, "made_at": timezone.now().isoformat(), **who, **nights, **self.status}
+        if name == "history":
+            return {
+                "days": [{"day": day, "code": code} for day, code in self.days.items()],
+                "head": {"seq": len(self.entries), "hash": self.entries[-1]},
+                "entry_hash": dict(enumerate(self.entries, 1)).get(int(query["entry"])),
+            }
+        if name == "figures":
+            months = [one.text for one in Period.ending_this_month(Month(parse_month(query["last"])).start, 12).months]
+            return {
+                "months": months,
+                "least": 10,
+                "categories": [],
+                "monthly": [
+                    {"month": months[-1], "category": "shared", **dict.fromkeys(MONTHLY_COUNTS, 0), **self.counts}
+                ],
+                "standing": [{"category": "shared", "running": 3, "late": 1, "week": 0}],
+                "requests": [{"month": month, "heard": 0} for month in months],
+                "waiting": 0,
+            }
+        if name == "distances":
+            return {"month": query["month"], "figures": self.distances}
+        if name == "offers":
+            card = json.loads(self.received[-1])["cards"][0]
+            return {"card": card["uuid"], "revision": card["revision"], "state": "waiting"}
+        return {"files": self.files, "offers": []}
+
+    def add(self) -> Street:
+        return actions.connect_street_server(address=self.address, token=TOKEN, by=SYSTEM, now=timezone.now())
+
+
+@contextmanager
+def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[str]:
+    """Give an address at which the street answers."""
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            url = urlsplit(self.path)
+            name, query = url.path.rpartition("/")[2], {key: one[0] for key, one in parse_qs(url.query).items()}
+            street.tokens.append(self.headers["Authorization"])
+            answer = street.instead[name] if name in street.instead else street.answer(name, query)
+            with suppress(OSError):  # the district may hang up
+                if callable(answer):
+                    answer(self)
+                    return
+                self.send_response(answer if isinstance(answer, int) else 200)
+                self.end_headers()
+                self.wfile.write(answer if isinstance(answer, bytes) else json.dumps(answer).encode())
+
+        def do_POST(self) -> None:
+            street.received.append(json.loads(self.rfile.read(int(self.headers["Content-Length"])))["file"])
+            self.do_GET()
+
+        def log_message(self, *_args: object) -> None:
+            pass
+
+    with ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server:
+        if tls:
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
+        threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
+        try:
+            yield f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
+        finally:
+            server.shutdown()
+
+
+@contextmanager
+def mock_streets() -> Iterator[Callable[[str], MockStreet]]:
+    """Give a function that starts one."""
+    with ExitStack() as stack:
+
+        def start(name: str) -> MockStreet:
+            street = MockStreet(name)
+            street.address = stack.enter_context(serving(street))
+            return street
+
+        yield start
+
+
+def read_all() -> None:
+    polling.poll_streets(list(Street.objects.filter(removed_at=None)), timezone.now())

@@ -1,0 +1,40 @@
+"""A street's certificate is verified before the token is sent."""
+
+from __future__ import annotations
+
+import ssl
+from datetime import UTC, datetime
+from ipaddress import ip_address
+
+import pytest
+from cryptography import x509
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+
+from mulin.core.refusals import Refusal
+from tests.district.mock_streets import MockStreet, serving
+
+
+def write_certificate(path):
+    key, name = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=street")
+    valid = datetime(2000, 1, 1, tzinfo=UTC), datetime(2200, 1, 1, tzinfo=UTC)
+    certificate = (
+        x509.CertificateBuilder(name, name, key.public_key(), 1, *(at.replace(tzinfo=None) for at in valid))
+        .add_extension(x509.SubjectAlternativeName([x509.IPAddress(ip_address("127.0.0.1"))]), critical=False)
+        .sign(key, hashes.SHA256())
+    )
+    private = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
+    path.write_bytes(certificate.public_bytes(Encoding.PEM) + private)
+
+
+def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch):
+    write_certificate(pem := tmp_path / "street.pem")
+    street, tls = MockStreet("甲街道"), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(pem)
+    with serving(street, tls) as street.address:
+        with pytest.raises(Refusal, match="证书没有通过验证"):
+            street.add()
+        assert street.tokens == []
+        monkeypatch.setenv("SSL_CERT_FILE", str(pem))
+        assert street.add().problem == ""

@@ -1,0 +1,32 @@
+"""Who sees the district's view, and a street's offers."""
+
+from mulin.district.models import Alarm, MethodCard, Offer, Street
+from tests.access.tables import access_table
+
+
+@access_table(
+    (Street, Alarm, MethodCard),
+    """
+    visible: list read | may: read
+        any    office steward system
+    may: system.run
+        any    steward system
+    may: office.see
+        any    office system
+    may: delete
+        any    NOBODY
+    """,
+)
+def test_view(town):
+    return {"street": town.make(Street), "alarm": town.make(Alarm), "card": town.make(MethodCard)}
+
+
+@access_table(
+    Offer,
+    """
+    visible: list read | may: read press.publish
+        any    office
+    """,
+)
+def test_offer(town):
+    return {"offer": town.make(Offer, place_path=town.street.path)}

@@ -1,0 +1,250 @@
+"""A district reads its streets: totals, silence, bad answers, and changes to the list."""
+
+from __future__ import annotations
+
+import csv
+import io
+import time
+from datetime import timedelta
+
+import pytest
+import time_machine
+from django.utils import timezone
+
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs import running
+from mulin.core.jobs.models import Job
+from mulin.core.refusals import Refusal
+from mulin.district import actions, client, polling
+from mulin.district.addresses import parse_street_url
+from mulin.district.models import Alarm, Street
+from mulin.operations.upkeep.alerts import list_grave_problems
+from tests.browsers import signed_in
+from tests.district.mock_streets import TOKEN, read_all, serving
+from tests.queries import statements
+
+PAGE = "/desk/district/"
+
+
+def total(office, query=""):
+    return [cell.text for cell in office.get(PAGE + query).context["total"]]
+
+
+def exported(office, query=""):
+    return list(csv.DictReader(io.StringIO(office.get(f"{PAGE}?save=csv{query}").content.decode("utf-8-sig"))))
+
+
+def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, office):
+    small, large = start("小街道"), start("大街道")
+    small.counts, large.counts = {"opened": 10, "judged": 10, "solved": 10}, {"opened": 95, "judged": 90, "solved": 45}
+    small.add()
+    second = large.add()
+    assert total(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
+    assert [(row["街道"], row["受理"]) for row in exported(office)] == [
+        ("小街道", "10"),
+        ("大街道", "95"),
+        ("合计", "105"),
+    ]
+    large.counts["solved"] = 40
+    read_all()
+    assert total(office)[4] == "50%"
+    actions.change_street_display_position(street=second, position=1, by=SYSTEM)
+    assert [row["街道"] for row in exported(office)] == ["大街道", "小街道", "合计"]
+
+
+def distance(key, version=1, amounts=(), **kept):
+    days = {"first": "2026-01-01", "last": "2026-01-31", "distance": "care", "recounted": None}
+    counted = [{"amount": amount, "n": n} for amount, n in amounts]
+    kept = {"good": 0, "silent": 0, "median": None, **kept}
+    return {"key": key, "version": version, **days, "kept": kept, "amounts": counted}
+
+
+def test_distances_pool_amounts_and_leave_out_another_version(start, office):
+    first, second, newer = start("甲街道"), start("乙街道"), start("丙街道")
+    first.distances = [distance("helped", good=10, n=10), distance("walk", 2, amounts=[(2, 9), (4, 1)], n=10, median=2)]
+    second.distances = [distance("helped", good=10, n=40), distance("walk", 2, amounts=[(20, 3)], n=3, median=20)]
+    second.distances[0]["recounted"] = {"good": 20, "n": 40, "silent": 0, "median": None}
+    newer.distances = [distance("helped", 99, good=50, n=50), distance("unheard-of", good=1, n=1)]
+    for one in (first, second, newer):
+        one.add()
+    care = next(one for one in office.get(PAGE).context["distances"] if one["title"] == "弱势关爱")
+    assert [(cell.text, cell.note) for cell in care["total"]] == [
+        ("40%", "20/50 · 重数后 60%"),
+        ("—", "没有可比的数"),
+        ("2 分钟", "13"),
+    ]
+    assert "丙街道" in care["lacking"]
+    assert [value for head, value in exported(office)[-1].items() if "几分钟" in head] == ["2", "13"]
+
+
+def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, office, world):
+    silent, other = start("甲街道"), start("乙街道")
+    silent.counts, other.counts = {"opened": 7}, {"opened": 5}
+    answered = silent.add().answered_at
+    other.add()
+    silent.instead["status"] = 401
+    read_all()
+    assert total(office)[0] == 12
+    assert "只有旧数据" in office.get(PAGE).text
+    assert exported(office)[-1]["数据情况"].startswith("旧数据：甲街道")
+    assert Street.objects.get(name="甲街道").answered_at == answered
+    assert "已被街道作废" in office.get(f"{PAGE}streets/").text
+    with time_machine.travel(timezone.now() + timedelta(days=32)):
+        read_all()
+        later = signed_in("office-1", "office", world.street)
+        rows = exported(later, "&span=1")
+        assert [(row["受理"], row["在办"]) for row in rows] == [("", ""), ("5", "3"), ("5", "3")]
+        assert rows[-1]["数据情况"].startswith("缺：甲街道")
+        assert "有街道一天以上没有应答。" in list_grave_problems(timezone.now())
+
+
+def trickle(handler):
+    handler.send_response(200)
+    handler.end_headers()
+    for _turn in range(3000):
+        handler.wfile.write(b" ")
+        time.sleep(0.02)
+
+
+@pytest.mark.parametrize(
+    ("part", "answer", "problem"),
+    [
+        ("status", 404, "too-old"),
+        ("status", {"format": 2}, "too-new"),
+        ("status", 503, "busy"),
+        ("status", b"<html>", "invalid"),
+        ("history", b"[" * 5000, "invalid"),
+        ("history", lambda _handler: None, "unreachable"),
+        ("figures", {"months": []}, "invalid"),
+        ("figures", b" " * 20_001, "too-large"),
+        ("distances", trickle, "slow"),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part, answer, problem):
+    street = start("甲街道")
+    street.counts = {"opened": 7}
+    street.add()
+    monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 20_000)
+    monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5 if problem == "slow" else 20)
+    street.counts, street.instead[part] = {"opened": 8}, answer
+    read_all()
+    assert (Street.objects.get().problem, total(office)[0], Alarm.objects.count()) == (problem, 7, 0)
+
+
+@pytest.mark.parametrize("counts", [{"opened": -1}, {"opened": 1.5}, {"opened": True}, {"opened": "3"}, {"solved": 1}])
+def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start, office, counts):
+    street = start("甲街道")
+    street.counts = counts
+    row = street.add()
+    assert (row.problem, row.figures, row.codes.count()) == ("invalid", "", 2)
+    assert total(office) == ["—"] * 5
+
+
+def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
+    street = start("<b>甲</b>")
+    street.status, street.counts = {"version": "9.0", "added_later": [1.5]}, {"opened": 2, "added_later": 4}
+    assert street.add().problem == ""
+    text = office.get(PAGE).text
+    assert "&lt;b&gt;甲" in text
+    assert ">9.0<" in text
+
+
+def test_the_token_does_not_follow_a_redirect(start):
+    street, elsewhere = start("甲街道"), start("别处")
+
+    def redirect(handler):
+        handler.send_response(307)
+        handler.send_header("Location", elsewhere.address + handler.path)
+        handler.end_headers()
+
+    street.instead["status"] = redirect
+    with pytest.raises(Refusal, match="转到了别处"):
+        street.add()
+    assert (street.tokens, elsewhere.tokens, Street.objects.count()) == ([f"Bearer {TOKEN}"], [], 0)
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "http://street.example",
+        "street.example",
+        "https://a:b@street.example",
+        "https://",
+        "https://a b",
+        "https://[::1",
+    ],
+)
+def test_addresses_that_are_refused_unasked(typed):
+    with pytest.raises(Refusal):
+        parse_street_url(typed)
+
+
+def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
+    street, other = start("甲街道"), start("乙街道")
+    row, how = street.add(), {"by": SYSTEM, "now": timezone.now()}
+    assert street.add() == row
+    assert TOKEN not in row.token
+    with serving(street) as second:
+        with pytest.raises(Refusal, match="已经接入了"):
+            actions.connect_street_server(address=second, token=TOKEN, **how)
+        with pytest.raises(Refusal, match="不是同一本"):
+            actions.change_street_server_url(street=row, address=other.address, **how)
+        actions.change_street_server_url(street=row, address=f"{second}/desk/", **how)
+        assert Street.objects.get().address == second
+    actions.disconnect_street_server(street=row, **how)
+    assert (Street.objects.get().token, office.get(PAGE).context["rows"]) == ("", [])
+    street.days["2026-01-02"] = "CCCC-CCCC-CCCC"
+    assert street.add() == row
+    assert Alarm.objects.get().kind == "changed"
+
+
+def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(start, office):
+    streets = [start(f"第{number}街道") for number in range(7)]
+    streets[0].add()
+    office.get(PAGE)
+    with statements() as few:
+        office.get(PAGE)
+    for one in streets:
+        one.add()
+        one.counts = {"opened": 2}
+    streets[0].instead["status"] = 500
+    now = timezone.now()
+    for _twice in range(2):
+        polling.queue_hourly_poll(now)
+    assert running.run_next_job(timezone.now).told == '{"answered":6,"silent":1}'
+    assert (Job.objects.count(), total(office)[0]) == (1, 12)
+    with statements() as many:
+        office.get(PAGE)
+    assert len(many) <= len(few)
+
+
+def test_the_administrator_adds_a_street_in_the_browser(start, world):
+    street, steward = start("甲街道"), signed_in("gh-colleague", "steward", world.street)
+    sent = {"do": "add", "address": street.address, "token": f" {TOKEN}\n"}
+    street.instead["status"] = 401
+    refused = steward.post(f"{PAGE}streets/", sent)
+    assert (refused.status_code, "已被街道作废" in refused.text, street.address in refused.text) == (422, True, True)
+    street.instead.clear()
+    assert "BBBB-BBBB-BBBB" in steward.post(f"{PAGE}streets/", sent, follow=True).text
+
+
+def test_an_ordinary_street_sees_none_of_it(office, settings):
+    polling.queue_hourly_poll(timezone.now())
+    assert not Job.objects.exists()
+    assert PAGE not in office.get("/desk/menu/").text
+    assert [office.get(PAGE + path).status_code for path in ("", "streets/", "methods/")] == [404] * 3
+    settings.MULIN_DISTRICT = True
+    assert PAGE in office.get("/desk/menu/").text
+    assert "还没有接入街道" in office.get(PAGE).text
+
+
+def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(start, office):
+    answering, broken = start("甲街道"), start("乙街道")
+    answering.counts, broken.instead["figures"] = {"opened": 7}, 503
+    answering.add()
+    broken.add()
+    page = office.get(PAGE)
+    assert "2 个街道，1 个有应答" in page.text
+    drawn, unknown = (sparkline for _row, sparkline, _cells in page.context["rows"])
+    assert ("<desc>0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 7</desc>" in drawn, unknown) == (True, "—")

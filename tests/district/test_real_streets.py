@@ -1,0 +1,58 @@
+"""A district without communities reads two real installations over loopback HTTP, added by command."""
+
+from __future__ import annotations
+
+import io
+from contextlib import ExitStack
+
+import pytest
+from django.utils import timezone
+
+from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM
+from mulin.core.places.actions import add_place
+from mulin.district.models import Alarm, Street
+from mulin.project import cli
+from tests.browsers import signed_in
+from tests.district.mock_streets import read_all
+from tests.project.homes import new_home
+from tests.schema_dump import furnish
+from tests.trust.servers import server
+
+pytestmark = [pytest.mark.full, pytest.mark.django_db]
+FILL = """
+from tests.portal.api.sample_data import matter
+from tests.world import build
+world = build()
+world.street.name = {name!r}
+world.street.save()
+for number in range({matters}):
+    matter(world, f"路灯 {{number}}")
+"""
+
+
+def test_two_real_streets(tmp_path, settings, monkeypatch, capsys):
+    settings.MULIN_DISTRICT = True
+    top = add_place(parent=None, kind="street", code="QU", name="青山区", by=SYSTEM, now=timezone.now())
+    Login.objects.create(username="clerk", display_name="区里", kind="staff", created_at=timezone.now(), password="!")
+    office = signed_in("clerk", "office", top)
+    with ExitStack() as stack:
+        for folder, name, matters in (("first", "百果街道", 2), ("second", "青石街道", 3)):
+            home = stack.enter_context(new_home(tmp_path / folder))
+            furnish(home.folder, home.url)
+            home.ask(FILL.format(name=name, matters=matters))
+            monkeypatch.setattr("sys.stdin", io.StringIO(home.succeeds("district", "token")))
+            port = stack.enter_context(server(home.env(), threads=1)).port
+            assert cli.main(["district", "add", f"http://127.0.0.1:{port}/desk/"]) == 0
+            assert name in capsys.readouterr().out
+        rows = office.get("/desk/district/").context["rows"]
+        assert [(row.street.name, row.old, row.counts["opened"]) for row, _sparkline, _cells in rows] == [
+            ("百果街道", False, 2),
+            ("青石街道", False, 3),
+        ]
+        home.succeeds("district", "revoke")
+        read_all()
+    assert list(Street.objects.order_by("pk").values_list("problem", flat=True)) == ["", "refused"]
+    page = office.get("/desk/district/")
+    assert (page.context["total"][0].text, "只有旧数据" in page.text, Alarm.objects.count()) == (5, True, 0)
+    assert office.get("/desk/").status_code == 200

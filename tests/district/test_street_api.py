@@ -1,0 +1,125 @@
+"""What a street answers to its district's key, and method cards on their way between streets."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+import time_machine
+from django.test import Client
+from django.utils import timezone
+
+from mulin.apps.press.models import Method
+from mulin.apps.reports.queries.overview import TOTAL, compute_overview
+from mulin.apps.voice.actions import evaluations, unit_actions
+from mulin.apps.voice.models import Commitment
+from mulin.core.access.actions import create_api_key, revoke_api_key
+from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.indicators import compute
+from mulin.core.jobs import running
+from mulin.core.records.models import Thread
+from mulin.district import api_schemas, validation
+from mulin.district.models import Delivery, MethodCard, Offer
+from tests.browsers import signed_in
+from tests.district.method_cards import UUID, card_file
+from tests.district.mock_streets import read_all
+from tests.portal.api.sample_data import NAME, PHONE, WORDS, make
+from tests.world import photo
+
+PARTS = ("status", "history", "figures", "distances", "methods")
+
+
+def issue(world, scope="district.read"):
+    made = create_api_key(world.street, name="区里", scope=scope, by=SYSTEM, now=timezone.now())
+    return made, Client(headers={"Authorization": f"Bearer {made.token}"})
+
+
+def statuses(client):
+    return {client.get(f"{api_schemas.ROOT}/{part}").status_code for part in PARTS}
+
+
+def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, office):
+    made, district = issue(world)
+    assert (statuses(Client()), statuses(office), statuses(issue(world, "open311.post")[1])) == ({401},) * 3
+    assert statuses(district) == {200}
+    headers = district.get(f"{api_schemas.ROOT}/status").headers
+    assert (headers["Cache-Control"], "Access-Control-Allow-Origin" in headers) == ("private, no-store", False)
+    assert "来自 127.0.0.1，累计 6 次" in signed_in("gh-colleague", "steward", world.street).get("/desk/keys/").text
+    revoke_api_key(made.row, world.street, by=SYSTEM, now=timezone.now())
+    assert statuses(district) == {401}
+    assert api_schemas.ROOT not in Client().get("/api/").text
+
+
+def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words(world):
+    numbers, now = make(world), timezone.now()
+    promise, photos = Commitment.objects.get(matter__thread__number=numbers[0]), [unit_actions.Photo(photo())]
+    unit_actions.deliver_commitment(
+        number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now
+    )
+    speaker = Viewer(slips=frozenset(numbers))
+    evaluations.record_evaluation(
+        voice=numbers[0], heard=True, solved=True, satisfied=5, how="slip", by=speaker, now=now, key="j"
+    )
+    Thread.objects.filter(number=numbers[2]).update(public=False)
+    district = issue(world)[1]
+    with time_machine.travel(now + timedelta(days=31)):
+        compute.store_monthly_indicators(now=timezone.now())
+        answers = {part: district.get(f"{api_schemas.ROOT}/{part}") for part in PARTS}
+        own = compute_overview(world.clerk, span=12, now=timezone.now())
+    figures = validation.validate_case_statistics_response(
+        answers["figures"].json(), [month.text for month in own.year.months]
+    )
+    monthly, standing = ("opened", "delivered", "judged", "solved"), ("running", "late")
+    sent = [sum(row[name] for row in figures["monthly"]) for name in (*monthly, "due", "on_time")]
+    sent += [sum(row[name] for row in figures["standing"]) for name in standing]
+    shown = [*map(own.sum_period, monthly), *(own.counts[name, TOTAL] for name in ("due", "on-time", *standing))]
+    assert sent == shown == [3, 1, 1, 1, 3, 1, 2, 2]
+    assert {row["category"]: row["opened"] for row in figures["monthly"] if row["opened"]} == {"green": 1, "shared": 2}
+    distances = validation.validate_indicators_response(answers["distances"].json(), "2999-01")
+    assert {row["distance"] for row in distances["figures"]} == {"voice", "care", "culture", "contact"}
+    assert not [word for word in (WORDS, NAME, PHONE, "河边的树") for one in answers.values() if word in one.text]
+    fixed = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
+    assert (fixed["months"], fixed["monthly"]) == (["2019-12", "2020-01", "2020-02"], [])
+
+
+@pytest.mark.parametrize("query", ["last=2026-13", "last=x", "months=0", "last=2999-12&months=25"])
+def test_a_bad_question_is_refused(world, query):
+    assert issue(world)[1].get(f"{api_schemas.ROOT}/figures?{query}").status_code == 400
+
+
+def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(world, office):
+    district = issue(world)[1]
+
+    def offer(body):
+        return district.post(f"{api_schemas.ROOT}/offers", body, content_type="application/json")
+
+    assert [offer(body).status_code for body in ("{", {}, {"file": "{}"}, {"file": card_file()})] == [
+        400,
+        400,
+        400,
+        200,
+    ]
+    assert offer({"file": card_file()}).json() == {"card": UUID, "revision": 1, "state": "waiting"}
+    url = f"/desk/method-offers/{Offer.objects.get().uuid}/"
+    assert (url in office.get("/desk/").text, Method.objects.count()) == (True, 0)
+    offer({"file": card_file(2)})
+    assert office.post(url, {"do": "accept", "place": "BG", "revision": 1}).status_code == 422
+    assert "青石街道河东社区" in office.post(url, {"do": "accept", "place": "BG", "revision": 2}, follow=True).text
+    answer = district.get(f"{api_schemas.ROOT}/methods").json()
+    assert answer == {"files": [], "offers": [{"card": UUID, "revision": 2, "state": "taken"}]}
+
+
+def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
+    source, target = start("青石街道"), start("乙街道")
+    source.files = ["not a card", card_file()]
+    source.add()
+    row, url = target.add(), f"/desk/district/methods/{MethodCard.objects.get().uuid}/"
+    assert url in office.get("/desk/district/methods/").text
+    for _twice in range(2):
+        assert office.post(url, {"do": "send", "streets": [row.uuid]}).status_code == 302
+    running.run_next_job(timezone.now)
+    read_all()
+    assert (target.received, Delivery.objects.get().state) == ([card_file()], "waiting")
+    source.files = []
+    read_all()
+    assert office.get(url).status_code == 404

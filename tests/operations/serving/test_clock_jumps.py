@@ -1,0 +1,51 @@
+"""A clock that runs 30 days ahead and comes back."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from mulin.core.jobs.models import Job
+from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.records.models import Day
+from mulin.operations import nightly
+from mulin.operations.serving import worker
+from mulin.operations.serving.clock_jumps import ClockJumpDetector
+from tests.project.homes import settle
+
+pytestmark = pytest.mark.django_db
+MONTH = timedelta(days=30)
+
+
+def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
+    settle()
+    now, watch, sealed = timezone.now(), ClockJumpDetector(), []
+    for ahead in (timedelta(0), MONTH, timedelta(0)):
+        time_machine.move_to(now + ahead, tick=False)
+        worker._run_periodic_tasks_if_clock_trusted(watch)
+        sealed.append((Day.objects.count(), watch.jumped))
+    assert sealed == [(3, False), (3, True), (3, False)]
+
+
+def test_a_jump_that_lasts_a_day_is_believed() -> None:
+    now, watch = timezone.now(), ClockJumpDetector()
+    assert watch.is_clock_trusted(now, uptime=0)
+    later = [
+        watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)
+    ]
+    assert later == [False, False, True, True]
+
+
+def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
+    written, watch = settle().photo.thread.opened_at, ClockJumpDetector()
+    assert watch.is_clock_trusted(written - 100 * MONTH, uptime=0)
+    assert watch.is_clock_trusted(written + timedelta(hours=12), uptime=60)
+
+
+def test_a_night_done_under_the_wrong_clock_is_done_again_on_its_day() -> None:
+    noon = start_of_day(to_local_date(timezone.now())) + timedelta(hours=12)
+    for now in (noon + MONTH, noon, noon + MONTH, noon + MONTH):
+        nightly.queue_due_nightly_jobs(now)
+    assert Job.objects.filter(kind=nightly.VERIFY).count() == 3

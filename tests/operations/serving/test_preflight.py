@@ -1,0 +1,127 @@
+"""What must not be served: another mode, a demo, a database that is behind or does not answer."""
+
+from __future__ import annotations
+
+import errno
+import socket
+from datetime import timedelta
+from unittest.mock import Mock
+
+import pytest
+from django.db import OperationalError
+from django.db.migrations.recorder import MigrationRecorder
+from django.utils import timezone
+
+from mulin.core.records import retention
+from mulin.core.records.models import Once
+from mulin.demo import build
+from mulin.demo.context import build_story_form_token
+from mulin.operations import command_errors, demo_marker
+from mulin.operations.django_setup import NotReady
+from mulin.operations.serving import command, preflight, startup
+from mulin.project.cli import main
+
+
+@pytest.fixture(autouse=True)
+def _production(settings: object, db: None) -> None:
+    settings.PRODUCTION = True  # type: ignore[attr-defined]
+
+
+def test_nothing_stands_in_the_way_of_a_sound_installation() -> None:
+    assert preflight.find_startup_obstacle() == ""
+
+
+def test_only_production(settings: object) -> None:
+    settings.PRODUCTION = False  # type: ignore[attr-defined]
+    assert preflight.find_startup_obstacle() == preflight.NOT_PRODUCTION
+
+
+def test_no_server_that_nobody_could_reach(settings: object) -> None:
+    settings.ALLOWED_HOSTS = []  # type: ignore[attr-defined]
+    assert preflight.find_startup_obstacle() == preflight.NO_HOSTS
+
+
+def test_no_demo() -> None:
+    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    Once.objects.create(key=build.BUILT_KEY, result=built.text, at=timezone.now())
+    assert preflight.find_startup_obstacle() == preflight.DEMO
+
+
+def test_a_demo_is_known_however_old_it_grows() -> None:
+    long_ago = timezone.now() - timedelta(days=400)
+    built = build.DemoInfo(timezone.localdate(), 1, 3000, 5)
+    for key in (build.BUILT_KEY, build_story_form_token("a-story"), "form-of-a-year-ago"):
+        Once.objects.create(key=key, result=built.text, at=long_ago)
+    kept = retention.find_retention_category("records.once")
+    assert kept is not None
+    assert retention.delete_expired_batch(kept, now=timezone.now()) == 1
+    assert set(Once.objects.values_list("key", flat=True)) == {build.BUILT_KEY, build_story_form_token("a-story")}
+    assert preflight.find_startup_obstacle() == preflight.DEMO
+
+
+def test_no_database_that_is_behind() -> None:
+    MigrationRecorder.Migration.objects.filter(app="voice").order_by("-pk").first().delete()
+    assert "mulin migrate" in preflight.find_startup_obstacle()
+    assert "1 migrations" in preflight.find_startup_obstacle()
+
+
+def test_no_database_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
+    def silent() -> None:
+        raise OperationalError
+
+    monkeypatch.setattr(demo_marker, "find_demo_marker", silent)
+    assert preflight.find_startup_obstacle() == command_errors.UNREACHABLE
+
+
+def test_a_port_that_is_taken_is_seen() -> None:
+    with socket.socket() as other:
+        other.bind(("127.0.0.1", 0))
+        other.listen()
+        bind = f"127.0.0.1:{other.getsockname()[1]}"
+        assert command._is_port_in_use(bind)
+    assert not command._is_port_in_use(bind)
+    assert not command._is_port_in_use("unix:/run/mulin.sock")
+
+
+@pytest.mark.parametrize("words", ["migrate", "verify", "backup", "reindex", "steward 周敏", "import undo", "check"])
+def test_a_database_of_a_newer_version_is_refused(words: str, capsys: pytest.CaptureFixture[str]) -> None:
+    MigrationRecorder.Migration.objects.create(app="voice", name="9999_later")
+    assert "voice.9999_later" in preflight.find_startup_obstacle()
+    assert main(words.split()) == 2
+    assert "A newer version" in "".join(capsys.readouterr())
+
+
+def test_an_outside_app_that_was_taken_out_is_no_newer_version() -> None:
+    MigrationRecorder.Migration.objects.create(app="gardens", name="0001_initial")
+    assert preflight.find_startup_obstacle() == ""
+
+
+@pytest.fixture
+def pauses(monkeypatch: pytest.MonkeyPatch) -> Mock:
+    monkeypatch.setattr(startup, "sleep", sleep := Mock(side_effect=[None] * 5))
+    monkeypatch.setattr("django.db.connections.close_all", Mock())
+    return sleep
+
+
+def test_a_late_database_and_a_full_disk_are_waited_for(pauses: Mock, monkeypatch, capsys) -> None:
+    late = [OperationalError("Connection refused"), OperationalError("the database system is starting up")]
+    monkeypatch.setattr(demo_marker, "find_demo_marker", Mock(side_effect=[*late, "", ""]))
+    collect = Mock(side_effect=[OSError(errno.ENOSPC, "full"), None])
+    monkeypatch.setattr("django.core.management.call_command", collect)
+    startup.wait_until_ready(static=True)
+    said = capsys.readouterr().err
+    assert (pauses.call_count, said.count(command_errors.UNREACHABLE), said.count(command_errors.DISK_FULL)) == (
+        3,
+        1,
+        1,
+    )
+    assert [call.kwargs["clear"] for call in collect.mock_calls] == [False, True], "half-written files are not kept"
+
+
+def test_a_wrong_password_is_not_waited_for(pauses: Mock, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(
+        demo_marker, "find_demo_marker", Mock(side_effect=OperationalError("password authentication failed"))
+    )
+    with pytest.raises(NotReady, match="rejects the role"):
+        startup.wait_until_ready(static=False)
+    assert not pauses.called

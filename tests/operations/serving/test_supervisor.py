@@ -1,0 +1,153 @@
+"""Children that die are started again, after pauses that grow; a signal ends them all."""
+
+from __future__ import annotations
+
+import os
+import signal
+import subprocess
+import sys
+import textwrap
+import time
+from pathlib import Path
+
+import pytest
+
+from mulin.operations.serving import supervisor
+from mulin.operations.serving.supervisor import SupervisedProcess
+
+pytestmark = pytest.mark.once
+
+
+def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() -> None:
+    child = SupervisedProcess([sys.executable, "-c", "raise SystemExit(3)"])
+    now, pauses = 1000.0, []
+    for _ in range(7):
+        child.poll_or_start(now)
+        assert child.process is not None
+        child.process.wait(30)
+        child.poll_or_start(now)
+        assert child.process is None
+        child.poll_or_start(now + child.pause - 0.01)
+        assert child.process is None, "not before its pause is over"
+        pauses.append(child.pause)
+        now += child.pause
+    assert pauses == [1, 2, 4, 8, 10, 10, 10]
+
+
+def test_a_child_that_was_well_for_long_starts_again_at_once() -> None:
+    child = SupervisedProcess([sys.executable, "-c", ""], pause=30)
+    child.poll_or_start(0)
+    assert child.process is not None
+    child.process.wait(30)
+    child.poll_or_start(supervisor.HEALTHY_AFTER_SECONDS + 1)
+    assert child.pause == 1
+
+
+KEEPER = """
+import sys
+from mulin.operations.serving import supervisor
+script = "import os, time; os.write(1, str(os.getpid()).encode() + bytes([10])); time.sleep(600)"
+supervisor.GRACE = float(sys.argv[2])
+commands = [[sys.executable, "-c", script], [sys.executable, "-c", sys.argv[1]]]
+raise SystemExit(supervisor.supervise_processes(commands))
+"""
+DRAINS = """
+import os, signal, sys, time
+def end(*_):
+    time.sleep(0.3)
+    os.write(1, b"drained\\n")
+    sys.exit(0)
+signal.signal(signal.SIGTERM, end)
+os.write(1, b"%d\\n" % os.getpid())
+time.sleep(600)
+"""
+
+
+def lines_of(process: subprocess.Popen[str], many: int) -> list[str]:
+    assert process.stdout is not None
+    return [process.stdout.readline().strip() for _ in range(many)]
+
+
+def test_a_killed_child_comes_back_and_sigterm_waits_for_both_to_end() -> None:
+    command = [sys.executable, "-c", KEEPER, DRAINS, "30"]
+    keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    try:
+        first, second = lines_of(keeper, 2)
+        os.kill(int(first), signal.SIGKILL)
+        (again,) = lines_of(keeper, 1)
+        assert again not in {first, second}
+        keeper.send_signal(signal.SIGTERM)
+        assert lines_of(keeper, 1) == ["drained"]
+        assert keeper.wait(30) == 0
+    finally:
+        keeper.kill()
+        keeper.wait()
+
+
+def test_a_child_that_died_just_before_sigterm_is_no_failure_to_end() -> None:
+    slow_keeper = KEEPER.replace("supervisor.GRACE", "supervisor.POLL_SECONDS = 600\nsupervisor.GRACE")
+    assert {"POLL_SECONDS", "GRACE"} <= vars(supervisor).keys()  # the program would set a misspelt name in silence
+    command = [sys.executable, "-c", slow_keeper, DRAINS, "30"]
+    keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
+    try:
+        first, _second = lines_of(keeper, 2)
+        os.kill(int(first), signal.SIGKILL)
+        while _lives(int(first)):
+            time.sleep(0.01)
+        keeper.send_signal(signal.SIGTERM)
+        _out, log = keeper.communicate(timeout=30)
+        assert keeper.returncode == 0
+        assert "a child died with status -9" in log
+    finally:
+        keeper.kill()
+        keeper.wait()
+
+
+DEAF = """
+import os, signal, time
+signal.signal(signal.SIGTERM, signal.SIG_IGN)
+os.write(1, b"%d\\n" % os.getpid())
+time.sleep(600)
+"""
+
+
+def test_a_child_that_does_not_end_is_killed_and_that_is_told() -> None:
+    command = [sys.executable, "-c", KEEPER, DEAF, "0.3"]
+    keeper = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    both = lines_of(keeper, 2)
+    keeper.send_signal(signal.SIGTERM)
+    assert keeper.wait(30) == 1
+    assert not [pid for pid in both if _lives(int(pid))]
+
+
+def test_a_child_ends_with_a_parent_that_was_killed() -> None:
+    follower = textwrap.dedent(
+        """
+        import os, sys, time
+        from mulin.operations.serving import supervisor
+        supervisor.exit_with_parent(int(sys.argv[1]))
+        os.write(1, b"%d\\n" % os.getpid())
+        time.sleep(600)
+        """
+    )
+    parent = (
+        "import os, subprocess, sys, time\n"
+        "subprocess.Popen([sys.executable, '-c', sys.argv[1], str(os.getpid())])\ntime.sleep(600)"
+    )
+    process = subprocess.Popen([sys.executable, "-c", parent, follower], stdout=subprocess.PIPE, text=True)
+    (child,) = lines_of(process, 1)
+    process.kill()
+    process.wait()
+    for _ in range(300):
+        if not _lives(int(child)):
+            return
+        time.sleep(0.05)
+    pytest.fail("the child lives on alone")
+
+
+def _lives(pid: int) -> bool:
+    try:
+        state = Path(f"/proc/{pid}/stat").read_text(encoding="ascii").rpartition(")")[2].split()[0]
+    except FileNotFoundError:
+        return False
+    return state != "Z"

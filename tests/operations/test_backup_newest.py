@@ -1,0 +1,132 @@
+"""Which set a restore takes after a wrong clock, what becomes of a lost photo, and the copies in a second place."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+from django.utils import timezone
+
+from mulin.apps.voice.actions import intake
+from mulin.core.people.models import Person
+from mulin.core.records import attachments
+from mulin.operations.backup import copies, creation, manifest, opening, restoring, status
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.operations.backup.refusals import Unusable
+from mulin.project.cli import main
+from tests.project.homes import Town, new_home, settle
+
+DAY = timedelta(days=1)
+
+
+@pytest.fixture
+def town(transactional_db: None) -> Town:
+    return settle()
+
+
+@pytest.fixture
+def shelf(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder:
+    for name, folder in (("DIR", "backups"), ("COPY_DIR", "copy"), ("KEYS_DIR", "safe")):
+        (tmp_path / folder).mkdir()
+        monkeypatch.setenv(f"MULIN_BACKUP_{name}", str(tmp_path / folder))
+    return BackupFolder(tmp_path / "backups")
+
+
+def night(shelf: BackupFolder, days: int) -> creation.BackupResult:
+    now = timezone.now() + days * DAY
+    made = creation.create_backup_set(shelf, BackupRetention(), now=now)
+    copies.copy_backup_to_mirrors(made, status.read_backup_settings(), now=now)
+    return made
+
+
+def chosen(root: Path, keys: Path | None = None) -> tuple[str, int]:
+    """The set that a restore takes from there, and the sequence of the keys."""
+    with opening.opened(root, None, root) as found:
+        newest = restoring.newest_keys(found, opening.keys_files(found.folder, keys), root / "plain")
+        restoring.fit(found, newest)
+        return found.folder.name, newest.sequence
+
+
+@pytest.mark.parametrize("days", [(0, 30, 1, 2), (0, -400, 1)])
+def test_the_last_state_is_taken_even_without_a_new_entry(
+    town: Town, shelf: BackupFolder, tmp_path: Path, days
+) -> None:
+    for day in days:
+        Person.objects.update(birth_year=1950 + day % 7)
+        made = night(shelf, day)
+        wanted = made.folder.name, made.manifest.sequence
+        assert chosen(shelf.root) == chosen(tmp_path / "copy", tmp_path / "safe") == wanted
+        assert status.find_latest_backup().name == made.folder.name
+    assert shelf.list_keys_files()[-1] == made.keys, "keys dated ahead would keep erased texts readable"
+
+
+def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFolder) -> None:
+    first = night(shelf, 0)
+    manifest.write_manifest(first.folder, replace(first.manifest, heads={"register": [10**6, ""]}))
+    second = night(shelf, 100)
+    assert shelf.list_complete_sets() == [second.folder, first.folder]
+    assert status.find_latest_backup().overtaken_by == first.folder.name
+
+
+def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
+    first, second = night(shelf, 0), night(shelf, 1)
+    second.keys.write_bytes(b"cut")
+    with pytest.raises(Unusable, match=second.keys.name):
+        chosen(first.folder)
+    (second.folder / "manifest.json").write_text("{")
+    with pytest.raises(Unusable, match=second.folder.name):
+        chosen(shelf.root)
+
+
+def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
+    town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    night(shelf, 30)
+    world = town.world
+    speaker = intake.Speaker(person=world.li)
+    intake.record_voice(
+        by=world.worker, now=timezone.now(), words="最后一句", channel="counter", place=world.door, speaker=speaker
+    )
+    (attachments.get_media_folder() / town.photo.path).unlink()
+    assert main(["backup"]) == 0
+    assert town.photo.path in capsys.readouterr().out
+    assert status.find_latest_backup().missing == 1
+    with new_home(tmp_path / "new") as home:
+        home.folder.mkdir()
+        (home.folder / "mulin.sqlite3").touch()  # as `mulin check` leaves it on a new machine
+        done = home.run("restore", str(tmp_path / "copy"), "--keys", str(tmp_path / "safe"))
+        assert done.returncode == 0, done.stderr
+        assert town.first in done.stdout
+        assert "erased again" not in done.stdout
+        assert "最后一句" in home.ask("from mulin.core.records.models import Sealed; print(*Sealed.objects.values())")
+
+
+def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
+    made = [night(shelf, day) for day in (0, 100, 105)]
+    copy, safe = BackupFolder(tmp_path / "copy"), BackupFolder(tmp_path / "safe")
+    assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in made[1:]]
+    assert [one.name for one in safe.list_keys_files()] == [made[2].keys.name]
+    assert copy.list_keys_files() == safe.list_complete_sets() == []
+    assert len({(one / "files" / town.photo.path).stat().st_ino for one in copy.list_complete_sets()}) == 1
+
+
+def test_a_place_that_is_not_mounted_is_reported_and_the_other_served(
+    town: Town, shelf: BackupFolder, tmp_path: Path
+) -> None:
+    (tmp_path / "safe").rmdir()
+    with pytest.raises(Unusable, match="mounted"):
+        night(shelf, 0)
+    [copy] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    assert not status.is_backup_set_in_all_mirrors(status.read_backup_settings(), copy.name)
+    assert not (tmp_path / "safe").exists()
+
+
+def test_the_copies_of_another_street_are_left_alone(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
+    made = night(shelf, 0)
+    [theirs] = BackupFolder(tmp_path / "copy").list_complete_sets()
+    manifest.write_manifest(theirs, replace(made.manifest, first="another"))
+    with pytest.raises(Unusable, match="another installation"):
+        night(shelf, 100)
+    assert theirs.exists()

@@ -1,0 +1,69 @@
+"""Backups and drills at night: asked once, done by the worker, said in figures."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from datetime import datetime
+from pathlib import Path
+from zoneinfo import ZoneInfo
+
+import pytest
+from django.utils import timezone
+
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM
+from mulin.core.jobs import running
+from mulin.core.jobs.models import Job, State
+from mulin.operations import nightly
+from mulin.operations.backup import schedule, status
+from mulin.operations.backup.backup_folder import BackupFolder
+from tests.project.homes import settle
+
+NIGHT = datetime(2026, 3, 3, 2, 1, tzinfo=ZoneInfo("Asia/Shanghai"))
+
+
+@pytest.fixture
+def switched(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Iterator[pytest.MonkeyPatch]:
+    monkeypatch.setenv("MULIN_BACKUP_DIR", str(tmp_path / "backups"))
+    with nightly._added_hours.override(clear=True):
+        yield monkeypatch
+
+
+def test_nights_are_asked_for_where_backups_are_switched_on(switched: pytest.MonkeyPatch, db: None) -> None:
+    switched.setenv("MULIN_BACKUP", "off")
+    schedule.register_backup_jobs()
+    assert {schedule.BACKUP, schedule.DRILL}.isdisjoint(kind for _hour, kind in nightly.list_nightly_job_schedule())
+    switched.setenv("MULIN_BACKUP", "on")
+    schedule.register_backup_jobs()
+    schedule.register_backup_jobs()
+    assert [kind for _hour, kind in nightly.list_nightly_job_schedule()].count(schedule.DRILL) == 1
+    for _ in range(2):
+        nightly.queue_due_nightly_jobs(NIGHT)
+    assert Job.objects.filter(kind=schedule.BACKUP).count() == 1
+    assert not Job.objects.filter(kind=schedule.DRILL).exists(), "half past three"
+
+
+def test_the_worker_makes_the_set_and_says_what_it_holds(
+    switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
+) -> None:
+    settle()
+    job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
+    assert running.run_next_job(timezone.now)
+    job.refresh_from_db()
+    assert job.state == State.DONE
+    last = status.find_latest_backup()
+    assert last is not None
+    assert json.loads(job.told)["files"] == last.files == 1
+    assert BackupFolder(tmp_path / "backups").list_complete_sets()
+
+
+def test_a_setting_nobody_can_read_is_the_jobs_failure(
+    switched: pytest.MonkeyPatch, transactional_db: None, tmp_path: Path
+) -> None:
+    switched.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
+    job = jobs.enqueue_job(schedule.BACKUP, by=SYSTEM, now=timezone.now())
+    running.run_next_job(timezone.now)
+    job.refresh_from_db()
+    assert "MULIN_BACKUP_RECIPIENT" in job.failure
+    assert not BackupFolder(tmp_path / "backups").list_complete_sets()

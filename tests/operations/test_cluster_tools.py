@@ -1,0 +1,179 @@
+"""The parts of tools/cluster that start nothing: a machine's files, choosing a street, and counting."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import pytest
+from django.test import Client
+
+from mulin.operations.checking.environment import KNOWN_VARIABLES
+from mulin.operations.storage_settings import build_storage_settings
+from mulin.project.settings import build_database_settings
+from tools.cluster import config, streets
+from tools.cluster.config import Cluster, ClusterError
+from tools.cluster.counting import Receipt, Stored, count
+from tools.cluster.loopback import check_programs
+from tools.cluster.streets import Street, choose_street, read_site
+
+FILLED = {"CLUSTER_SECRET": "s" * 32, "STORE_ACCESS_KEY": "key", "STORE_SECRET_KEY": "a$b"}
+BAIGUO = Street("baiguo", "https://baiguo.example.cn", 8101)
+RECEIPTS = [Receipt("灯", "GH-1", 1, 2), Receipt("门", "GH-2", 9, 11), Receipt("水", "GH-3", 29, 30)]
+STORED = [Stored(one.words, one.number, photo_readable=True) for one in RECEIPTS]
+
+
+def read_example(folder: Path, **changes: str) -> tuple[Cluster, config.Machine]:
+    """The example file, filled in."""
+    text = (config.TEMPLATES / "cluster.env.example").read_text(encoding="utf-8")
+    for name, value in (FILLED | changes).items():
+        text = re.sub(rf"(?m)^{name}=.*", f"{name}={value}", text)
+    (folder / "cluster.env").write_text(text, encoding="utf-8")
+    return config.read_cluster(folder / "cluster.env")
+
+
+@pytest.fixture
+def cluster(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Cluster:
+    """The example's three machines, each with its files in a folder."""
+    monkeypatch.setattr(config, "find_postgres", lambda: Path("/pg"))
+    monkeypatch.setattr(config.shutil, "chown", lambda *_path, **_owner: None)
+    read, _this = read_example(tmp_path)
+    return replace(read, machines=tuple(replace(one, root=f"{tmp_path}/{one.name}") for one in read.machines))
+
+
+@pytest.mark.parametrize(
+    ("changes", "said"),
+    [
+        ({"MACHINES": "10.0.0.1 10.0.0.2"}, "must name three machines"),
+        ({"MACHINES": "10.0.0.1 10.0.0.2 10.0.0.2"}, "must name three machines"),
+        ({"MACHINES": "db1 db2 db3"}, "takes IPv4 addresses"),
+        ({"THIS_MACHINE": "10.0.0.4"}, "must be one of MACHINES"),
+        ({"CLUSTER_SECRET": "s" * 31}, "at least 32 characters"),
+        ({"STORE_BUCKET": ""}, "lacks STORE_BUCKET"),
+    ],
+)
+def test_a_wrong_line_of_the_clusters_file_is_named(tmp_path: Path, changes: dict[str, str], said: str) -> None:
+    with pytest.raises(ClusterError, match=said):
+        read_example(tmp_path, **changes)
+
+
+def test_the_third_machine_gets_etcd_and_needs_no_secret(cluster: Cluster, tmp_path: Path) -> None:
+    assert read_example(tmp_path, THIS_MACHINE="10.0.0.3", CLUSTER_SECRET="")[1].name == "machine3"
+    settings, fence = config.configure(cluster, cluster.machines[2])
+    assert config.read_env(settings)["ETCD_INITIAL_CLUSTER"] == (
+        "machine1=http://10.0.0.1:2380,machine2=http://10.0.0.2:2380,machine3=http://10.0.0.3:2380"
+    )
+    assert "IPAddressAllow=localhost 10.0.0.1 10.0.0.2 10.0.0.3\n" in fence.read_text(encoding="utf-8")
+
+
+def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(cluster: Cluster) -> None:
+    files = {path.name: path for path in config.configure(cluster, cluster.servers[1])}
+    lines = {line.strip() for line in files["config.yml"].read_text(encoding="utf-8").splitlines()}
+    assert {"synchronous_mode: true", "listen: 10.0.0.2:5432", 'mode: "off"'} <= lines
+    assert "hosts: 10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379" in lines
+    password = cluster.derive("role postgres")
+    assert [name for name, path in files.items() if password in path.read_text(encoding="utf-8")] == ["config.yml"]
+    assert files["config.yml"].stat().st_mode & 0o777 == 0o640
+    assert "--bind ${ADDRESS}:${PORT}\n" in files["cluster.conf"].read_text(encoding="utf-8")
+
+
+def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
+    other, found = Street("qu", "https://qu.example.cn", 8102, is_district=True), []
+    for server, street in ((cluster.servers[0], BAIGUO), (cluster.servers[1], BAIGUO), (cluster.servers[0], other)):
+        streets.write_settings(cluster, server, street)
+        found.append(streets.build_environment(server, street))
+    first, second, district = found
+    assert {name for name in first if name.startswith("MULIN_")} <= KNOWN_VARIABLES
+    for name in ("MULIN_SECRET_KEY", "DATABASE_URL", "MULIN_MIGRATE_URL", "MULIN_S3_PREFIX"):
+        assert first[name] == second[name] != district[name]
+    entry = build_database_settings(first["DATABASE_URL"])
+    assert (entry["HOST"], entry["USER"]) == ("10.0.0.1,10.0.0.2", "street_baiguo_app")
+    assert entry["OPTIONS"]["target_session_attrs"] == "read-write"
+    store = build_storage_settings(first)["OPTIONS"]
+    assert (store["location"], store["secret_key"]) == ("baiguo/files", "a$b")
+    assert (first["MULIN_HTTPS"], first["MULIN_DISTRICT"], district["MULIN_DISTRICT"]) == ("1", "0", "1")
+    assert cluster.servers[0].path("/etc/systemd/system/mulin@qu.service.d/outbound.conf").exists()
+
+
+def test_the_proxy_has_both_servers_no_size_limit_and_keeps_the_operators_changes(cluster: Cluster) -> None:
+    streets.write_settings(cluster, cluster.servers[0], BAIGUO)
+    entry = cluster.servers[0].path("/etc/caddy/streets/baiguo.caddy")
+    text = entry.read_text(encoding="utf-8")
+    assert "reverse_proxy 10.0.0.1:8101 10.0.0.2:8101 {" in text
+    assert not re.search(r"(?m)max_size|lb_try|lb_retries|^\s*log\b", text)
+    entry.write_text("mine", encoding="utf-8")
+    streets.write_settings(cluster, cluster.servers[0], BAIGUO)
+    assert entry.read_text(encoding="utf-8") == "mine"
+
+
+def test_the_proxys_check_passes_without_a_database_or_the_streets_name(client: Client, settings: Any) -> None:
+    settings.SECURE_SSL_REDIRECT, settings.SECURE_PROXY_SSL_HEADER = True, ("HTTP_X_FORWARDED_PROTO", "https")
+    text = (config.TEMPLATES / "street.caddy").read_text(encoding="utf-8")
+    ((path, header, value),) = re.findall(r"health_uri (\S+)\s+health_headers \{\s+(\S+) (\S+)", text)
+    assert client.head(path, headers={header: value, "Host": "10.0.0.2:8101"}).status_code == 200
+
+
+def test_a_street_is_found_again_and_a_new_one_gets_the_next_port() -> None:
+    assert choose_street("baiguo", read_site(" Baiguo.example.cn/"), []) == BAIGUO
+    assert choose_street("baiguo", BAIGUO.site, [BAIGUO]) == BAIGUO
+    assert choose_street("xihe", "https://xihe.example.cn", [BAIGUO]).port == 8102
+
+
+@pytest.mark.parametrize(
+    ("key", "address", "is_district", "said"),
+    [
+        ("百果", "a.example.cn", False, "small letters and digits"),
+        ("xihe", "a.example.cn {", False, "Write the address like"),
+        ("xihe", "http://a.example.cn", False, "needs HTTPS"),
+        ("xihe", "baiguo.example.cn", False, "baiguo already has the address"),
+        ("baiguo", "a.example.cn", False, "baiguo already has the address"),
+        ("baiguo", "baiguo.example.cn", True, "baiguo is already a street"),
+        ("xihe", "a.example.cn", True, "qu is already the district"),
+    ],
+)
+def test_a_street_that_would_clash_is_refused(key: str, address: str, said: str, *, is_district: bool) -> None:
+    known = [BAIGUO, Street("qu", "https://qu.example.cn", 8102, is_district=True)]
+    with pytest.raises(ClusterError, match=said):
+        choose_street(key, read_site(address), known, is_district=is_district)
+
+
+def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PATH", "")
+    with pytest.raises(ClusterError, match=r"(?s)Missing: etcd, patroni, caddy.*deploy/install-cluster-packages"):
+        check_programs()
+
+
+def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
+    unanswered = Stored("路", "GH-4", photo_readable=False)
+    outcome = count(RECEIPTS, [*STORED, unanswered], kills={"primary killed": 10}, verified=True)
+    assert outcome.describe().splitlines() == [
+        "acknowledged writes: 3",
+        "acknowledged writes lost: 0 (must be 0)",
+        "doubled: 0 (must be 0)",
+        "photos readable: 3 of 3",
+        "seconds until writes work again, primary killed: 20.0 (goal 30)",
+        "mulin verify: nothing wrong",
+        "It held.",
+    ]
+
+
+@pytest.mark.parametrize(
+    ("stored", "expected"),
+    [
+        (STORED[:2], (1, 0, 2)),
+        ([*STORED[:2], Stored("路", "GH-3", photo_readable=True)], (1, 0, 2)),  # its number was given out again
+        ([*STORED, Stored("灯", "GH-4", photo_readable=True)], (0, 1, 3)),
+        ([*STORED[:2], Stored("水", "GH-3", photo_readable=False)], (0, 0, 2)),
+    ],
+)
+def test_a_lost_or_doubled_report_or_a_lost_photo_fails(stored: list[Stored], expected: tuple[int, int, int]) -> None:
+    outcome = count(RECEIPTS, stored, kills={}, verified=True)
+    assert ((outcome.lost, outcome.doubled, outcome.photos), outcome.held) == (expected, False)
+
+
+def test_so_do_no_writes_writes_that_never_return_and_a_broken_register() -> None:
+    assert not count([], [], kills={}, verified=True).held
+    assert not count(RECEIPTS, STORED, kills={"server killed": 31}, verified=True).held
+    assert not count(RECEIPTS, STORED, kills={}, verified=False).held

@@ -1,0 +1,175 @@
+"""Restoring and moving cut off by kill -9 at every stage: nothing half is taken for whole, and once more is enough."""
+
+from __future__ import annotations
+
+import json
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+import psycopg
+import pytest
+from django.db import connection
+from django.utils import timezone
+
+from mulin.operations.backup import creation
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
+from tests import schema_dump
+from tests.cluster import empty_database
+from tests.project.homes import SAID, SECOND, Home, new_home, settle
+
+PRODUCTION = {"MULIN_MODE": "production", "MULIN_SECRET_KEY": "k7Q-" * 16, "MULIN_HOSTS": "127.0.0.1"}
+KILLED = """
+import os, signal, sys
+from importlib import import_module
+owner, name, after, *words = sys.argv[1:]
+if words[0] == "restore":
+    os.environ["MULIN_HOME"] = words[-1] + "/.restoring"
+    os.makedirs(os.environ["MULIN_HOME"], exist_ok=True)
+from mulin.operations.django_setup import prepare
+prepare()
+module = import_module(owner.partition(":")[0])
+thing = getattr(module, owner.partition(":")[2]) if ":" in owner else module
+plain = getattr(thing, name)
+def cut(*args, **more):
+    if after == "after":
+        plain(*args, **more)
+    os.kill(os.getpid(), signal.SIGKILL)
+setattr(thing, name, cut)
+from mulin.project.cli import main
+sys.exit(main(words))
+"""
+LOOK = """
+from mulin.core.records.models import Attachment, Entry, Sealed
+from mulin.core.people.models import Person
+from mulin.core.records import checks
+import json
+print(json.dumps([sorted(Sealed.objects.values_list("text", flat=True)), Person.objects.count(), Entry.objects.count(),
+    [row.path for row in Attachment.objects.all()], [str(one) for one in checks.run_integrity_checks()]],
+    ensure_ascii=False))
+"""
+NO_ROOM = """
+import resource, runpy, sys
+resource.setrlimit(resource.RLIMIT_FSIZE, (40_000, 40_000))
+runpy.run_module("mulin", run_name="__main__", alter_sys=True)
+"""
+BACKUP = "mulin.operations.backup"
+RESTORE = [
+    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "before"),
+    (f"{BACKUP}.restoring", "_insert_restored_personal_texts", "after"),
+    (f"{BACKUP}.restoring", "_restore_files", "after"),
+    (f"{BACKUP}.restoring", "_check_attachment_hashes", "before"),
+    (f"{BACKUP}.restore_marker", "drop_restore_marker", "before"),
+]
+MOVE = [
+    ("mulin.operations.moving.copying", "empty_target_tables", "after"),
+    ("mulin.operations.moving.copying", "compare_copied_tables", "before"),
+    ("mulin.operations.moving.schemas", "move_schema_contents", "before"),
+    ("mulin.operations.moving.schemas", "move_schema_contents", "after"),
+]
+
+
+def cut_off(home: Home, where: tuple[str, str, str], *words: str) -> None:
+    """Run a command in a process that ends itself with -9 at that place."""
+    done = subprocess.run(
+        [sys.executable, "-c", KILLED, *where, *words], env=home.env(), capture_output=True, text=True, check=False
+    )
+    assert done.returncode == -signal.SIGKILL, done.stdout + done.stderr
+
+
+def restored_at_last(places: list[tuple[str, str, str]], tmp_path: Path) -> None:
+    """Cut a restore off at each place in turn, then let one run through."""
+    town = settle()
+    shelf = BackupFolder(tmp_path / "backups")
+    made = creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    connection.close()
+    with new_home(tmp_path / "new") as home:
+        words = ("restore", str(shelf.root), "--to-home", str(home.folder))
+        for where in places:
+            cut_off(home, where, *words)
+            assert not (home.folder / "mulin.sqlite3").exists() or where[1] == "drop_restore_marker", where
+            for command in ("serve", "check", "migrate") if where == places[0] else ("serve",):
+                refused = Home(home.folder, home.url, PRODUCTION).run(command)
+                assert refused.returncode == 2, (where, command)
+                assert "mulin restore" in refused.stdout + refused.stderr, (where, command)
+        done = home.run(*words)
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert "finished" in done.stdout, "what was checked already is only put in its place"
+        texts, people, entries, files, findings = json.loads(home.ask(LOOK))
+        assert {SAID, SECOND} <= set(texts), "the keys of its own night give everything back"
+        assert (people, entries) == (made.manifest.counts["people_person"], made.manifest.counts["records_entry"])
+        assert files == [town.photo.path]
+        assert (home.folder / "files" / town.photo.path).stat().st_size == town.photo.size
+        assert findings == []
+        assert sorted(path.name for path in home.folder.iterdir() if path.name.startswith(".")) == []
+        assert home.run(*words).returncode == 2, "an installation lives here now"
+        if home.url:
+            with psycopg.connect(home.url) as plain:
+                rows = plain.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ 'restoring'").fetchall()
+            assert rows == []
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_restore_cut_off_is_no_installation_and_can_be_done_again(tmp_path: Path) -> None:
+    restored_at_last([RESTORE[2], RESTORE[-1]], tmp_path)
+
+
+@pytest.mark.soak
+@pytest.mark.django_db(transaction=True)
+def test_a_restore_cut_off_at_every_stage(tmp_path: Path) -> None:
+    restored_at_last(RESTORE, tmp_path)
+
+
+def without_room(here: Home, *words: str) -> None:
+    """A `mulin` command where no file may grow beyond a limit, which the system says like a full disk."""
+    done = subprocess.run(
+        [sys.executable, "-c", NO_ROOM, *words], env=here.env(), capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 2, done.stdout + done.stderr
+    assert "磁盘满了" in done.stderr or "磁盘写不进去" in done.stderr, done.stderr
+    assert "Traceback" not in done.stderr
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_disk_that_is_full_is_named_and_nothing_half_stays(tmp_path: Path) -> None:
+    settle()
+    shelf = BackupFolder(tmp_path / "backups")
+    creation.create_backup_set(shelf, BackupRetention(), now=timezone.now())
+    connection.close()
+    with new_home(tmp_path / "new") as home:
+        without_room(home, "restore", str(shelf.root), "--to-home", str(home.folder))
+        assert not list(home.folder.iterdir())
+    with new_home(tmp_path / "old") as home:
+        schema_dump.furnish(home.folder, home.url)
+        without_room(home, "backup", "--to", str(shelf.root))
+    assert not list(shelf.root.rglob(".making-*"))
+    assert len(shelf.list_complete_sets()) == 1
+
+
+def moved_at_last(places: list[tuple[str, str, str]], postgres_url: str, tmp_path: Path) -> None:
+    """Cut a move off at each place in turn, then let one run through."""
+    source = Home(tmp_path / "source")
+    schema_dump.furnish(source.folder)
+    source.ask("from tests.project.homes import settle\nsettle()")
+    with empty_database(postgres_url, f"cut_{tmp_path.name[:20]}") as url:
+        words = ("move", "--to", url, "--schema", "street")
+        for where in places:
+            cut_off(source, where, *words)
+            with psycopg.connect(url) as plain:
+                found = plain.execute("SELECT 1 FROM pg_tables WHERE schemaname = 'street'").fetchall()
+            assert found == [], where
+        done = source.run(*words)
+        assert done.returncode == 0, done.stdout + done.stderr
+        moved = Home(source.folder, f"{url}&schema=street" if "?" in url else f"{url}?schema=street")
+        assert moved.ask(LOOK) == source.ask(LOOK)
+        with psycopg.connect(url) as plain:
+            rows = plain.execute("SELECT nspname FROM pg_namespace WHERE nspname LIKE 'street%'").fetchall()
+        assert rows == [("street",)]
+
+
+@pytest.mark.soak
+@pytest.mark.once
+@pytest.mark.django_db
+def test_a_move_cut_off_at_every_stage(postgres_url: str, tmp_path: Path) -> None:
+    moved_at_last(MOVE, postgres_url, tmp_path)

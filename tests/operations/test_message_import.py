@@ -1,0 +1,186 @@
+"""Messages from a file: once each, broken rows named, nothing lost when it is done again."""
+
+from __future__ import annotations
+
+import csv
+import re
+from pathlib import Path
+
+import openpyxl
+import pytest
+
+from mulin.apps.voice.models import Voice
+from mulin.core import spreadsheet
+from mulin.core.gate import SYSTEM
+from mulin.core.records import checks
+from mulin.operations.import_commands import message_import
+from mulin.project import cli
+from tests.world import NOON, World, build
+
+HEAD = ["留言编号", "留言用户", "留言主题", "留言时间", "留言详情"]
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    return build()
+
+
+@pytest.fixture
+def _small_batches(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(message_import, "BATCH", 20)
+
+
+def written(path: Path, rows: list[list[object]], encoding: str = "utf-8-sig") -> Path:
+    with path.open("w", encoding=encoding, newline="") as file:
+        csv.writer(file).writerows([HEAD, *rows])
+    return path
+
+
+def run(path: Path, world: World, **more: object) -> message_import.MessageImportResult:
+    given = {"place": world.gh, "by": SYSTEM, "now": NOON, "chosen": {}, "dry": False, **more}
+    return message_import.import_messages_file(path, **given)
+
+
+def rows(count: int) -> list[list[object]]:
+    return [
+        [index, f"U{index}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}\n\t 第二行"] for index in range(count)
+    ]
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-8", "gb18030"])
+@pytest.mark.usefixtures("_small_batches")
+def test_a_csv_of_any_common_encoding_comes_in_once(tmp_path: Path, world: World, encoding: str) -> None:
+    path = written(tmp_path / "m.csv", rows(23), encoding)
+    assert run(path, world, dry=True).new == 23
+    assert Voice.objects.count() == 0
+    assert run(path, world).new == 23
+    again = run(path, world)
+    assert (again.new, again.known) == (0, 23)
+    voice = Voice.objects.select_related("words").first()
+    assert voice is not None
+    assert voice.words.text == "第0件\n说的话 0\n第二行"
+    assert voice.heard_at.isoformat() == "2025-03-01T01:10:11+00:00"
+    assert list(checks.run_integrity_checks()) == []
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "gb18030"])
+def test_half_a_character_sends_back_its_row_only(tmp_path: Path, world: World, encoding: str) -> None:
+    """Programs cut long texts off by bytes, in the middle of a character."""
+    given = rows(30)
+    given[7][4] = "楼道灯"
+    path = written(tmp_path / "m.csv", given, encoding)
+    path.write_bytes(path.read_bytes().replace("楼道灯".encode(encoding), "楼道灯".encode(encoding)[:-1] + b"\x00"))
+    outcome = run(path, world)
+    assert outcome.new == 29
+    [(_line, why, _cells)] = outcome.rejected
+    assert "有的字坏了" in why
+
+
+def test_an_xlsx_comes_in(tmp_path: Path, world: World) -> None:
+    book = openpyxl.Workbook()
+    for row in [HEAD, *rows(3)]:
+        book.active.append(row)
+    book.save(tmp_path / "m.xlsx")
+    assert run(tmp_path / "m.xlsx", world).new == 3
+
+
+@pytest.mark.usefixtures("_small_batches")
+def test_three_broken_rows_of_many_are_named_and_the_rest_comes_in(tmp_path: Path, world: World) -> None:
+    given = rows(30)
+    given[5][3] = "不是时间"
+    given[25][3] = "1899/1/1"
+    given[29][2] = given[29][4] = ""
+    outcome = run(written(tmp_path / "m.csv", given), world)
+    assert outcome.new == 27
+    assert [line for line, _why, _cells in outcome.rejected] == [7, 27, 31]
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
+    back = (tmp_path / "back.csv").read_text("utf-8-sig")
+    assert "不是时间" in back
+    assert "没有说的话" in back
+
+
+@pytest.mark.soak
+def test_three_broken_rows_of_ten_thousand(tmp_path: Path, world: World) -> None:
+    given = rows(10_000)
+    given[17][3] = "不是时间"
+    given[5000][2] = given[5000][4] = ""
+    given[9999][4] = "长" * 20_001
+    outcome = run(written(tmp_path / "m.csv", given), world)
+    assert (outcome.read, outcome.new, len(outcome.rejected)) == (10_000, 9_997, 3)
+    assert Voice.objects.count() == 9_997
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_every_fault_of_a_row_is_sent_back_by_column(tmp_path: Path, world: World) -> None:
+    given = rows(3)
+    given[1][2] = given[1][4] = ""
+    given[1][3] = "2100/1/1"
+    outcome = run(written(tmp_path / "m.csv", given), world)
+    [(line, why, _cells)] = outcome.rejected
+    assert line == 3
+    assert re.findall("没有说的话|听到的时间不能在将来", why) == ["没有说的话", "听到的时间不能在将来"]
+    assert why.count("：") == 2
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
+    assert why in (tmp_path / "back.csv").read_text("utf-8-sig")
+
+
+def test_a_map_without_its_column_is_explained(tmp_path: Path, world: World, capsys) -> None:
+    (tmp_path / "m.csv").write_text("谁,什么\nA,路灯坏了\n", encoding="utf-8")
+    assert cli.main(["import", "messages", str(tmp_path / "m.csv"), "--community", world.gh.code, "--map=words"]) == 2
+    assert "--map words=列名" in capsys.readouterr().out
+
+
+def test_columns_can_be_named(tmp_path: Path, world: World) -> None:
+    (tmp_path / "m.csv").write_text("谁,什么\nA,路灯坏了\n", encoding="utf-8")
+    with pytest.raises(spreadsheet.BadTable, match="--map"):
+        run(tmp_path / "m.csv", world)
+    assert run(tmp_path / "m.csv", world, chosen={"words": "什么", "user": "谁"}).new == 1
+    with pytest.raises(spreadsheet.BadTable, match="没有叫"):
+        run(tmp_path / "m.csv", world, chosen={"words": "没有"})
+
+
+@pytest.mark.parametrize(
+    ("name", "data", "why"),
+    [
+        ("m.xls", b"\xd0\xcf\x11\xe0", "另存一份"),
+        ("m.xlsx", b"PK\x03\x04 broken", "打不开"),
+        ("m.csv", b"\xff\xfe\x00\x81\xff", "编码"),
+        ("m.pdf", b"%PDF-1.4" + bytes(range(256)), "编码|PDF"),
+    ],
+)
+def test_what_is_no_table_is_refused_in_words(tmp_path: Path, world: World, name: str, data: bytes, why: str) -> None:
+    (tmp_path / name).write_bytes(data)
+    with pytest.raises(spreadsheet.BadTable, match=why):
+        run(tmp_path / name, world)
+
+
+def test_a_formula_stays_text(tmp_path: Path, world: World) -> None:
+    given = [[1, "=cmd|' /C calc'!A0", "=1+1", "x", "=SUM(A1)"]]
+    outcome = run(written(tmp_path / "m.csv", given), world)
+    message_import.write_rejects_file(tmp_path / "back.csv", outcome)
+    assert "'=SUM(A1)" in (tmp_path / "back.csv").read_text("utf-8-sig")
+
+
+def test_the_words_are_asked_for_where_two_columns_could_hold_them(tmp_path: Path, world: World) -> None:
+    (tmp_path / "m.csv").write_text("内容,详情,答复内容\n灯坏了,三天了,已转物业\n", encoding="utf-8")
+    with pytest.raises(spreadsheet.BadTable, match="内容、详情"):
+        run(tmp_path / "m.csv", world)
+    outcome = run(tmp_path / "m.csv", world, chosen={"words": "内容"})
+    assert (outcome.new, outcome.unread) == (1, ["详情", "答复内容"])
+
+
+def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World) -> None:
+    head = "工单编号,受理日期,受理时间,所属社区,事发地址,家庭住址,诉求标题,诉求内容\n"
+    first = "2025110011,2025.11.3,9:05,银杏里,小广场东边,3-201,路灯,\n"
+    second = "2025110012,2025年11月4日,下午3点,桂花新村,3-201,,,漏水\n"
+    (tmp_path / "m.csv").write_text(head + first + second, encoding="utf-8")
+    assert run(tmp_path / "m.csv", world, place=world.street).new == 2
+    said = Voice.objects.order_by("pk").values_list("place__path", "spot__path", "where", "ticket", "words__text")
+    assert list(said) == [
+        ("BG/YX/", None, "小广场东边", "2025110011", "路灯"),
+        ("BG/GH/3/", "BG/GH/3/201/", "3-201", "2025110012", "漏水"),
+    ]
+    assert [voice.heard_at.isoformat() for voice in Voice.objects.order_by("pk")] == [
+        "2025-11-03T01:05:00+00:00",
+        "2025-11-04T07:00:00+00:00",
+    ]

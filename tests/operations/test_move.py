@@ -1,0 +1,186 @@
+"""Carrying an installation to PostgreSQL and back: every row, every sign, and nothing half."""
+
+from __future__ import annotations
+
+import os
+import signal
+from collections.abc import Iterator
+from pathlib import Path
+
+import psycopg
+import pytest
+
+from mulin.operations.moving import copying, schemas
+from mulin.operations.moving.target import replace_url_schema
+from tests import schema_dump
+from tests.cluster import empty_database
+from tests.project.homes import SAID, Home
+
+pytestmark = [pytest.mark.once, pytest.mark.django_db]
+
+FILL = """
+from datetime import timedelta
+from django.utils import timezone
+from mulin.core.records.models import Attachment, Sealed, Series
+from mulin.core.people.models import Person
+from tests.project.homes import settle
+town = settle()
+Sealed.objects.create(pk=2**31 + 7, text="大数")
+Series.objects.create(place_code="ZZ", year=2026, last=2**31 - 1)
+Person.objects.filter(pk=town.world.wang.pk).update(name="𠮷𪚥𫝀" * 3, name_key="𠮷")
+wording = "“引号'\\\\\\t\\n制表"
+town.world.wang.consents.create(purpose="words", wording=wording, given_at=timezone.now(), recorded_by="x")
+"""
+
+
+@pytest.fixture(scope="module")
+def source(tmp_path_factory: pytest.TempPathFactory, django_db_setup: object) -> Home:
+    home = Home(tmp_path_factory.mktemp("source"))
+    schema_dump.furnish(home.folder)
+    home.ask(FILL)
+    return home
+
+
+@pytest.fixture(scope="module")
+def database(postgres_url: str) -> Iterator[str]:
+    with empty_database(postgres_url, f"move_{os.getpid()}") as url:
+        yield url
+
+
+def listing(url: str) -> set[str]:
+    with psycopg.connect(url) as plain:
+        return {row[0] for row in plain.execute("SELECT nspname FROM pg_namespace WHERE nspname ~ '^street'")}
+
+
+DIGESTS = """
+import json
+from mulin.operations.moving import copying
+print(json.dumps({
+    model._meta.db_table: copying.hash_table_rows(copying.read_table_rows(model, "default"))
+    for model in copying.list_models_to_copy()
+}))
+"""
+
+GOES_ON = f"""
+from mulin.core.records.models import *
+from mulin.core.records import appendonly as a
+from mulin.core.people.models import Person
+print(a.list_missing_triggers(), Sealed.objects.create(text='').pk)
+print(Sealed.objects.filter(text={SAID!r}).count(), Person.objects.filter(name__contains='𪚥').count())
+"""
+# Migrating from nothing takes over a minute, so a target gets its tables ready-made and `migrate` finds nothing to do.
+FURNISHED = """
+import os, sys
+from pathlib import Path
+from mulin.operations.moving import command
+from tests import schema_dump
+def furnish(url, *_):
+    if url.startswith("sqlite"):
+        schema_dump.furnish(Path(command.build_database_env(url)["MULIN_HOME"]))
+    else:
+        schema_dump.furnish(Path(os.environ["MULIN_HOME"]), TARGET, url.rpartition("schema=")[2])
+"""
+MOVE = """
+from mulin.project import cli
+plain = command._run_command_on_target_database
+def run(url, words, failed):
+    if words == command.MIGRATE:
+        furnish(url)
+        if SIGNAL:
+            os.kill(os.getpid(), SIGNAL)
+    plain(url, words, failed)
+command._run_command_on_target_database = run
+sys.exit(cli.main(["move", "--to", TARGET, "--schema", SCHEMA]))
+"""
+HINDERED = """
+import sqlite3
+from unittest.mock import patch
+from mulin.operations.moving import copying
+plain = copying.copy_all_tables
+def change(sign):
+    with sqlite3.connect(FILE) as other:
+        other.execute("UPDATE people_person SET phone = 'a' || char(?) || 'b' WHERE id = 1", [sign])
+def copy(source, target, progress):
+    change(65)
+    return plain(source, target, progress)
+def attempt(*target):
+    try:
+        command.move_database(*target, progress=lambda *_: None)
+    except command.NotMoved as no:
+        print(no)
+command._run_command_on_target_database = furnish
+with patch.object(copying, "copy_all_tables", copy):
+    attempt(f"sqlite:///{Path(FILE).parent}/other/mulin.sqlite3", "")
+change(0)
+attempt(TARGET, "street_w")
+"""
+
+
+def move(target: str, schema: str = "", killed_by: int = 0) -> str:
+    """The script of a move; that signal ends it as soon as the target has its tables."""
+    return f"TARGET, SCHEMA, SIGNAL = {target!r}, {schema!r}, {killed_by:d}\n{FURNISHED}{MOVE}"
+
+
+@pytest.fixture(scope="module")
+def digests(source: Home) -> str:
+    return source.ask(DIGESTS)
+
+
+@pytest.fixture(scope="module")
+def moved(source: Home, database: str) -> Home:
+    """The installation on PostgreSQL, where it came at the second try; the source is as it was."""
+    before = (source.folder / "mulin.sqlite3").read_bytes()
+    killed = source.script(move(database, "street_a", signal.SIGKILL))
+    assert killed.returncode == -signal.SIGKILL, killed.stderr
+    assert listing(database) == {"street_a_moving"}, "a half installation under the name of a whole one"
+    source.ask(move(database, "street_a"))  # verifies the target
+    assert listing(database) == {"street_a"}
+    assert (source.folder / "mulin.sqlite3").read_bytes() == before
+    return Home(source.folder, replace_url_schema(database, "street_a"))
+
+
+@pytest.mark.parametrize("tables", ["ready-made", pytest.param("migrated", marks=pytest.mark.soak)])
+def test_back_into_a_file(moved: Home, digests: str, tmp_path: Path, tables: str) -> None:
+    """It stands before the test that writes to the moved installation."""
+    back = tmp_path / "back" / "mulin.sqlite3"
+    if tables == "migrated":
+        moved.succeeds("move", "--to", f"sqlite:///{back}")
+    else:
+        moved.ask(move(f"sqlite:///{back}"))
+    assert Home(back.parent).ask(DIGESTS) == digests
+    assert [path.name for path in back.parent.iterdir()] == ["mulin.sqlite3"]
+
+
+def test_everything_arrives_also_after_a_killed_try(source: Home, moved: Home, database: str, digests: str) -> None:
+    assert moved.ask(DIGESTS + GOES_ON).splitlines() == [digests, f"[] {2**31 + 8}", "1 1"]
+    again = source.run("move", "--to", database, "--schema", "street_a")
+    assert again.returncode == 2
+    assert "不会覆盖" in again.stderr
+
+
+def test_what_hinders_is_named_and_nothing_stays(source: Home, database: str, tmp_path: Path) -> None:
+    """Somebody writes between the first and the last row; then a text the target cannot hold."""
+    file = tmp_path / "mulin.sqlite3"
+    file.write_bytes((source.folder / "mulin.sqlite3").read_bytes())
+    told = Home(tmp_path).ask(f"FILE, TARGET = {str(file)!r}, {database!r}\n{FURNISHED}{HINDERED}").splitlines()
+    assert "有人在写原来的库" in told[0]
+    assert not list(tmp_path.glob("other/*"))
+    assert "people_person" in told[1]
+    assert "收不下" in told[1]
+    assert not {name for name in listing(database) if name.startswith("street_w")}
+
+
+def test_a_changed_value_is_a_difference() -> None:
+    rows = [(1, "甲", None), (2, "乙", b"\x00")]
+    count, sha = copying.hash_table_rows(rows)
+    assert count == 2
+    for other in ([(1, "甲", None), (2, "乙", b"\x01")], rows[::-1], rows[:1], [(1, "甲 ", None), rows[1]]):
+        assert copying.hash_table_rows(other) != (count, sha)
+
+
+@pytest.mark.parametrize(
+    "name", ["", "A", "a-b", 'a"b', "a b", "pg_a", "information_schema", "街", "a" * 51, "1a", "a;b", "a\n", "a'"]
+)
+def test_a_schema_name_that_would_need_quoting_is_refused(name: str) -> None:
+    with pytest.raises(schemas.BadSchema):
+        schemas.validate_schema_name(name)

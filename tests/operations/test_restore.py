@@ -1,0 +1,175 @@
+"""Bringing a set back: what was erased stays erased, what differs is not put in place, and a drill that looks."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+from dataclasses import replace
+from datetime import timedelta
+from pathlib import Path
+
+import psycopg
+import pytest
+from django.db import connection
+from django.utils import timezone
+
+from mulin.apps.culture import recording_storage
+from mulin.apps.voice.actions import intake
+from mulin.core.people.erasure import erase_person
+from mulin.core.people.models import Person
+from mulin.core.records import attachments
+from mulin.core.records.models import Entry
+from mulin.operations.backup import creation, manifest, restore_drill, status
+from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
+from mulin.operations.backup.command import create_backup_key
+from tests.project.homes import SAID, SECOND, Home, Town, new_home, settle
+
+RULE = BackupRetention()
+LOOK = """
+from mulin.core.records.models import *
+from mulin.core.people.models import Person
+from mulin.apps.voice.models import Voice
+from django.contrib.sessions.models import Session
+from mulin.core.records import checks
+import json
+print(json.dumps({
+    "findings": [str(one) for one in checks.run_integrity_checks()],
+    "texts": sorted(row.text for row in Sealed.objects.all()),
+    "keys": SealKey.objects.count(),
+    "people": sorted(Person.objects.values_list("name", flat=True)),
+    "files": Attachment.objects.count(),
+    "names": sorted(Voice.objects.values_list("thread__number", "state", "speaker__name")),
+    "said": list(Entry.objects.filter(verb="redacted").values_list("thread__number", flat=True)),
+    "sessions": Session.objects.count(),
+    "next": Sealed.objects.create(text="").pk,
+    "entries": Entry.objects.count(),
+}, ensure_ascii=False))
+"""
+
+
+@pytest.fixture
+def town(transactional_db: None) -> Town:
+    return settle()
+
+
+@pytest.fixture
+def shelf(tmp_path: Path) -> BackupFolder:
+    return BackupFolder(tmp_path / "backups")
+
+
+def _files(home: Home) -> dict[Path, bytes]:
+    """Without those that SQLite makes for any reader."""
+    paths = (path for path in home.folder.rglob("*") if path.is_file() and not path.name.endswith(("-shm", "-wal")))
+    return {path: path.read_bytes() for path in paths}
+
+
+def bring(home: Home, *words: str) -> subprocess.CompletedProcess[str]:
+    return home.run("restore", *words, "--to-home", str(home.folder))
+
+
+def test_an_old_set_with_the_newest_keys_gives_back_only_what_was_not_erased(
+    town: Town, shelf: BackupFolder, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    identity = tmp_path / "identity"
+    assert create_backup_key(identity) == 0
+    key = capsys.readouterr().out.split("MULIN_BACKUP_RECIPIENT=")[1].split()[0]
+    now = timezone.now() - timedelta(hours=1)
+    old = creation.create_backup_set(shelf, RULE, now=now, recipient=key)
+    seq = Entry.objects.count()
+    everything = b"".join(path.read_bytes() for path in shelf.root.rglob("*") if path.is_file())
+    assert "王桂芳".encode() not in everything
+    assert b"\xff\xd8\xff" not in (old.folder / "files" / f"{town.photo.path}.age").read_bytes()[:16]
+
+    intake.withdraw_voice(number=town.second, by=town.world.worker, now=timezone.now(), forget=True)
+    attachments.delete_attachment(town.photo, by=town.world.worker, now=timezone.now())
+    erase_person(person=Person.objects.get(name="李志强"), by=town.world.worker, now=timezone.now())
+    new = creation.create_backup_set(shelf, RULE, now=timezone.now(), recipient=key)
+
+    packed = tmp_path / "set.tar"
+    subprocess.run(["tar", "cf", str(packed), "-C", str(shelf.sets), old.folder.name], check=True)
+    with new_home(tmp_path / "new") as home:
+        assert bring(home, str(old.folder)).returncode == 2, "no identity"
+        assert not (home.folder / "mulin.sqlite3").exists()
+        done = bring(home, str(packed), "--identity", str(identity), "--keys", str(new.keys))
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert "erased again" in done.stdout
+        assert home.folder.stat().st_mode & 0o077 == 0
+        found = json.loads(home.ask(LOOK))
+        assert SAID in found["texts"]
+        assert SECOND not in found["texts"]
+        assert found["people"] == ["王桂芳"]
+        assert found["files"] == found["sessions"] == 0
+        assert not [path for path in (home.folder / "files").rglob("*") if path.is_file()]
+        assert [town.second, "withdrawn", None] in found["names"]
+        assert town.second in found["said"]
+        assert found["entries"] > seq
+        assert found["next"] > 2
+        assert found["findings"] == []
+        before = _files(home)
+        again = bring(home, str(old.folder), "--identity", str(identity))
+        assert again.returncode == 2
+        assert "不会覆盖" in again.stderr
+        assert _files(home) == before
+
+
+def test_what_differs_from_the_manifest_is_not_put_in_place(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    (made.folder / "manifest.json").unlink()
+    counts = {**made.manifest.counts, "people_person": 3, "no_such_table": 1}
+    manifest.write_manifest(made.folder, replace(made.manifest, counts=counts))
+    with new_home(tmp_path / "wrong") as home:
+        done = bring(home, str(shelf.root))
+        assert done.returncode == 1
+        assert "people_person" in done.stderr
+        assert "no_such_table" in done.stderr
+        assert not (home.folder / "mulin.sqlite3").exists()
+        assert not (home.folder / "files").exists()
+        assert (home.folder / "faulty").is_dir()
+        if home.url:
+            with psycopg.connect(home.url) as plain:
+                rows = plain.execute("SELECT schemaname FROM pg_tables WHERE tablename = 'records_entry'").fetchall()
+            assert rows == [("public_faulty",)]
+
+
+def test_a_drill_restores_looks_and_writes_down_what_it_saw(
+    town: Town, shelf: BackupFolder, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    recording_storage.get_recordings_folder().mkdir()
+    for name in ("film.mp4", "sound.mp3"):
+        (recording_storage.get_recordings_folder() / name).write_bytes(b"recorded")
+    run, unpacked = restore_drill._run_subprocess, set[str]()
+
+    def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
+        unpacked.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))
+        return run(command, env)
+
+    monkeypatch.setattr(restore_drill, "_run_subprocess", watched)
+    assert status.find_latest_restore_drill(shelf.root) is None
+    made = creation.create_backup_set(shelf, RULE, now=timezone.now())
+    now = timezone.now()
+    done = restore_drill.run_restore_drill(shelf, now=now)
+    assert done.wrong == ()
+    assert {
+        restore_drill.VERIFY,
+        restore_drill.COUNTS,
+        restore_drill.SIGN_IN,
+        "/",
+        "/desk/people/",
+        "/meetings/",
+    } <= set(done.checked)
+    assert done.name == made.folder.name
+    assert (made.folder / "files/lessons/film.mp4").exists()
+    assert unpacked == {"sound.mp3"}
+    kept = status.find_latest_restore_drill(shelf.root)
+    assert kept is not None
+    assert (kept.name, kept.at, kept.good, kept.checked) == (done.name, now, True, done.checked)
+    data = made.folder / made.manifest.get_part("data").name
+    data.write_bytes(data.read_bytes()[:-9])
+    failed = restore_drill.run_restore_drill(shelf, now=now)
+    assert not failed.good
+    assert "后面缺了" in " ".join(failed.wrong)
+    assert status.find_latest_restore_drill(shelf.root) == replace(failed, seconds=int(failed.seconds * 1000) / 1000)
+    if connection.vendor == "postgresql":
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT COUNT(*) FROM pg_database WHERE datname LIKE 'mulin_drill%%'")
+            assert cursor.fetchone()[0] == 0

@@ -1,0 +1,110 @@
+"""Servers and streets on one PostgreSQL: who may start, when the night begins, and what they hear of each other."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from pathlib import Path
+from select import select
+from typing import Any
+
+import psycopg
+import pytest
+from django.core.cache import cache
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connection, connections
+
+from mulin.core.db import shared_cache
+from mulin.core.jobs.models import Job
+from mulin.core.practices import state
+from mulin.core.records.days import ZONE
+from mulin.operations import nightly
+from mulin.operations.serving import peer_checks
+from mulin.operations.storage_settings import build_storage_settings
+
+READ_VERSION = state._read_feature_switch_version  # tests/conftest.py replaces it
+STORE = {
+    "MULIN_S3_ENDPOINT": "https://store.example.cn",
+    "MULIN_S3_BUCKET": "mulin",
+    "MULIN_S3_ACCESS_KEY": "k",
+    "MULIN_S3_SECRET_KEY": "s",
+}
+
+
+@pytest.fixture
+def own_connection(transactional_db: None) -> Iterator[None]:
+    """Locks and subscriptions end with the test."""
+    yield
+    connection.close()
+
+
+@pytest.mark.parametrize(
+    ("change", "named"),
+    [
+        ({"MULIN_S3_BUCKET": ""}, "also needs MULIN_S3_BUCKET"),
+        ({"MULIN_S3_BUKET": "mulin"}, "Unknown setting MULIN_S3_BUKET"),
+        ({"MULIN_S3_ENDPOINT": "store.example.cn"}, "MULIN_S3_ENDPOINT cannot be used"),
+        ({"MULIN_S3_PREFIX": "../other"}, "MULIN_S3_PREFIX cannot be used"),
+        ({"MULIN_S3_SECRET_KEY": "ａｂ"}, "MULIN_S3_SECRET_KEY holds a space"),
+    ],
+)
+def test_a_wrong_setting_of_the_store_is_named(change: dict[str, str], named: str) -> None:
+    with pytest.raises(ImproperlyConfigured, match=named):
+        build_storage_settings(STORE | change)
+
+
+@pytest.mark.django_db
+def test_a_nightly_job_is_asked_for_once_at_the_streets_minute(settings: Any) -> None:
+    settings.MULIN_NIGHT_MINUTE = 21
+    due = datetime(2026, 12, 16, 3, 21, tzinfo=ZONE)
+    counts = []
+    for now in (due - timedelta(seconds=1), due, due, due + timedelta(hours=5)):
+        nightly.queue_due_nightly_jobs(now)
+        counts.append(Job.objects.filter(kind="verify").count())
+    assert counts == [0, 1, 1, 1]
+
+
+@pytest.mark.postgresql
+@pytest.mark.django_db
+def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> None:
+    delays = []
+    with connection.cursor() as cursor:
+        for number in range(60):
+            cursor.execute(f"CREATE SCHEMA s{number}; CREATE TABLE s{number}.records_chain ()")
+        for number in range(60):
+            cursor.execute(f"SET LOCAL search_path = s{number}")
+            delays.append(nightly.compute_nightly_delay())
+    assert sorted(delays) == [timedelta(minutes=minute) for minute in range(60)]
+
+
+@pytest.mark.postgresql
+@pytest.mark.usefixtures("own_connection")
+def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
+    shared, key = settings.MEDIA_ROOT, settings.SECRET_KEY
+    assert peer_checks.WorkerPresence().join_servers() == ""
+    assert peer_checks.WorkerPresence().join_servers() == ""
+    settings.SECRET_KEY = "another"
+    assert "another MULIN_SECRET_KEY" in peer_checks.WorkerPresence().join_servers()
+    settings.SECRET_KEY, settings.MEDIA_ROOT = key, tmp_path / "own"
+    assert f"does not share the files in {tmp_path}/own" in peer_checks.WorkerPresence().join_servers()
+    shutil.rmtree(shared)
+    connection.close()  # the others stop
+    assert peer_checks.WorkerPresence().join_servers() == ""
+
+
+@pytest.mark.postgresql
+@pytest.mark.usefixtures("own_connection")
+@pytest.mark.parametrize("channel", ["mulin_cache", "mulin_practices"])
+def test_a_process_hears_of_dropped_values_and_of_switches_on_one_connection(channel: str) -> None:
+    connection.ensure_connection()
+    shared_cache._start_cache_invalidation_listener(connections["default"])
+    before = READ_VERSION()
+    cache.set("calendar", "old")
+    parameters = connection.get_connection_params()
+    with psycopg.connect(**parameters) as other:
+        other.execute("SELECT pg_notify(%s, 'calendar')", [channel])
+    assert select([connection.connection.fileno()], [], [], 120)[0]
+    shared_cache.apply_pending_cache_invalidations()
+    assert cache.get("calendar") == (None if channel == "mulin_cache" else "old")
+    assert READ_VERSION() > before

@@ -1,0 +1,68 @@
+"""A failed night reaches a person: on the page Today, and by the gateways."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from unittest.mock import Mock
+
+import pytest
+from django.db import OperationalError
+
+from mulin.core import jobs
+from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.jobs import running
+from mulin.core.jobs.models import Job, State
+from mulin.core.records import tasks
+from mulin.core.records.days import ZONE
+from mulin.operations.upkeep import alerts
+from tests.core.imports.test_import_pages import client
+from tests.world import build
+
+NIGHT = datetime(2026, 3, 3, 2, tzinfo=ZONE)
+STEWARD = Viewer(ref="login:1", grants=(Grant("system.run"),))
+
+
+@pytest.fixture(autouse=True)
+def _failed(db: None, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MULIN_BACKUP_RECIPIENT", "age1nonsense")
+    jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+    running.run_next_job(lambda: NIGHT)
+
+
+def test_it_waits_for_the_steward_until_a_night_goes_well() -> None:
+    [task] = tasks.list_open_tasks(STEWARD, now=NIGHT)
+    assert (task.due, task.url.partition("?")[2]) == (NIGHT.date(), "state=failed")
+    assert tasks.list_open_tasks(Viewer(ref="login:2"), now=NIGHT) == []
+    later = jobs.enqueue_job("backup", by=SYSTEM, now=NIGHT)
+    assert tasks.list_open_tasks(STEWARD, now=NIGHT) == [task]
+    Job.objects.filter(pk=later.pk).update(state=State.DONE)
+    assert tasks.list_open_tasks(STEWARD, now=NIGHT) == []
+
+
+def test_the_steward_lands_on_it() -> None:
+    page = client("steward", build().street).get("/desk/", follow=True)
+    (row, href), *_rest = page.context["rows"]
+    assert (row.kind.name, href) == ("upkeep.night", "/desk/upkeep/?state=failed")
+
+
+def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("MULIN_ALERT_TO", "00000000001，zhou@example.invalid")
+    gateways = {"sms": Mock(spec=["send"]), "email": Mock(spec=["send"])}
+    gateways["email"].send.side_effect = [OSError, None, None]
+    monkeypatch.setattr(alerts.backends, "find_channel_backend", gateways.get)
+    monkeypatch.setattr(alerts, "list_operator_alarms", lambda *_: [])  # whatever the disk of this machine
+    sender, counts = alerts.AlertSender(), []
+    for hours in (1, 7, 8, 9, 31):
+        for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
+            sender.send_due_alerts(NIGHT + timedelta(hours=hours))
+        counts.append([one.send.call_count for one in gateways.values()])
+    assert counts == [[0, 0], [1, 1], [1, 2], [1, 2], [2, 3]]
+    sent = gateways["sms"].send.call_args.kwargs
+    assert sent["to"] == "00000000001"
+    assert "没有做成" in sent["text"]
+
+
+def test_a_database_that_is_down_is_itself_the_news(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(alerts, "collect_system_status", Mock(side_effect=OperationalError))
+    monkeypatch.setattr(alerts.connections, "close_all", Mock())
+    assert alerts.list_grave_problems(NIGHT) == ["连不上数据库。"]
