@@ -21,12 +21,12 @@ from django.http import Http404
 from django.test import override_settings
 from django.utils import timezone
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.actions.permission_lines import EVERY_VERB, Action, Line

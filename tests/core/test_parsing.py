@@ -10,6 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.core import parsing
+from mulin.core.dates import ZONE
 from mulin.core.refusals import Refusal
 
 DAYS = st.dates(date(1900, 1, 1), date(2100, 12, 31))
@@ -106,7 +107,7 @@ def _counted(number: int) -> str:
 def test_the_ways_to_write_one_moment(text: str, clock: time) -> None:
     read = parsing.parse_typed_datetime(text)
     assert read == datetime.combine(date(2026, 11, 3), clock, tzinfo=timezone(timedelta(hours=8)))
-    assert read.tzinfo is parsing.ZONE
+    assert read.tzinfo is ZONE
 
 
 def test_the_end_of_a_day_is_the_next_midnight() -> None:

@@ -14,7 +14,7 @@ from django.db import connections
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.demo import build, routine_repairs, stories, year
 from mulin.project.settings import build_database_settings
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from mulin.apps.reports.actions.topics import cluster_recent_voices
 from mulin.apps.reports.models import Brief
 from mulin.apps.voice.models import Matter
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 from mulin.demo import briefs, build, stories, year
 
 MOST_ACTIONS = 60

@@ -5,10 +5,10 @@ from __future__ import annotations
 from mulin.apps.deliberation.models import Appraisal, Duty, Motion, Resolution
 from mulin.apps.deliberation.rules import room
 from mulin.apps.voice.models import Matter, Voice
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules import NO_PROCEDURE, list_meeting_action_violations
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.demo import build, year
 from mulin.demo.context import get_story_reference_number

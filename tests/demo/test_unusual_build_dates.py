@@ -11,7 +11,7 @@ from typing import Any
 import pytest
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 from mulin.demo import build
 from mulin.demo.start_page import KEEPER, ROLES, DemoRole
 from mulin.project.cli import main

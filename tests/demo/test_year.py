@@ -17,14 +17,13 @@ from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.dates import shift_month, start_of_day, to_local_date
 from mulin.core.indicators import compute
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import checks
-from mulin.core.records.days import start_of_day, to_local_date
-from mulin.core.records.indicator_definitions import shift_month
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.demo import build, diaries, hotline, year
 from mulin.operations.tick import run_minute_tick

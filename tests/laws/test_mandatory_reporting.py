@@ -11,11 +11,11 @@ from django.urls import reverse
 from mulin.apps.reporting import actions
 from mulin.apps.reporting.models import Report
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in

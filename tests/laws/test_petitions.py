@@ -23,10 +23,10 @@ from mulin.apps.voice.rules.petition import (
 )
 from mulin.core import gate
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal

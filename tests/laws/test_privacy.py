@@ -14,12 +14,12 @@ from mulin.apps.privacy.models import Sheet
 from mulin.apps.privacy.purposes import PURPOSES
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core.access.actions import log_access
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.actions import data_requests, record_consent
 from mulin.core.people.models import Person
 from mulin.core.records import retention
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.laws.rule import Rule

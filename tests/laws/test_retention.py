@@ -9,13 +9,13 @@ from functools import partial
 import pytest
 
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Listed
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import archive_disposal, retention
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import Sitting
 from tests.browsers import signed_in

@@ -21,8 +21,8 @@ from mulin.apps.timebank.actions import (
 )
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Holder
+from mulin.core.dates import start_of_day
 from mulin.core.people.models import Person
-from mulin.core.records.days import start_of_day
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import seen_by, tasks
 from tests.apps.timebank.test_earning import confirmed, findings, planned

@@ -10,10 +10,10 @@ from django.utils import timezone
 from mulin.core.access.actions import create_staff_login, disable_login, sign_in_by_password, start_second_factor_setup
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.operations.create_admin import create_or_reset_admin

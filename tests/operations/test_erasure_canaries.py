@@ -25,6 +25,7 @@ from mulin.apps.voice.models import CallRequest, Commitment, Voice
 from mulin.core.access import actions as access
 from mulin.core.access import data_request_documents
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office
@@ -37,7 +38,6 @@ from mulin.core.people import personal_data, queries
 from mulin.core.people.actions.data_requests import Correction
 from mulin.core.people.models import Person
 from mulin.core.records import attachments, checks, vacuum
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from mulin.engines.text.tokens import index_terms

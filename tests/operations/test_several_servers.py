@@ -15,10 +15,10 @@ from django.core.cache import cache
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connection, connections
 
+from mulin.core.dates import ZONE
 from mulin.core.db import shared_cache
 from mulin.core.jobs.models import Job
 from mulin.core.practices import state
-from mulin.core.records.days import ZONE
 from mulin.operations import nightly
 from mulin.operations.serving import peer_checks
 from mulin.operations.storage_settings import build_storage_settings

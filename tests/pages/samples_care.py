@@ -16,11 +16,11 @@ from mulin.apps.care.queries.my_care import derive_door_code
 from mulin.core.access import actions as access
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker

@@ -10,10 +10,10 @@ from django.utils import timezone
 from mulin.apps.care.actions import rounds
 from mulin.apps.care.models import Round
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid, Place
-from mulin.core.records.days import to_local_date
 from tests.grids import add_grid
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker

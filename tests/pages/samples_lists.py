@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.dates import to_local_date
 from mulin.core.imports import history, staging
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.registry import IMPORT_TYPES
@@ -17,7 +18,6 @@ from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.undo import undoing
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.pages.samples import not_a_page, page

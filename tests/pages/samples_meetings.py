@@ -9,6 +9,7 @@ from django.test import Client
 from django.utils import timezone
 
 import tests.pages.samples_voice  # noqa: F401  its street is made first
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
@@ -27,7 +28,6 @@ from mulin.core.meetings.actions import (
 from mulin.core.meetings.models import Invitation, Listed
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import page, world
 from tests.world import photo

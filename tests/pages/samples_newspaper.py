@@ -11,9 +11,9 @@ from django.utils import timezone
 from mulin.apps.press.actions import issue_publishing, issues
 from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.models import Issue, Permit, Slot
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 

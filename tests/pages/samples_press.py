@@ -13,10 +13,10 @@ from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.models import Article
 from mulin.apps.press.rules.blocks import Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import NUMBERS, as_office, as_worker
 from tests.world import photo

@@ -7,8 +7,8 @@ from typing import Any
 from django.test import Client
 from django.utils import timezone
 
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world
 

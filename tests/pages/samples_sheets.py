@@ -14,10 +14,10 @@ from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.apps.sheets.form_filling import build_sheet
 from tests.pages.samples import page
 from tests.pages.samples_voice import as_office, as_worker

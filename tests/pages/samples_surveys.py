@@ -11,9 +11,9 @@ from django.utils import timezone
 from mulin.apps.surveys.actions import lifecycle
 from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.core.access.capabilities import ROLES
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.apps.surveys.surveys import LONG, QUESTIONS, asked_of, closed, finished
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world

@@ -22,10 +22,10 @@ from mulin.apps.voice.models import CallRequest, Commitment, Learnt, Route, Shee
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY, build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests import world as street
 from tests.browsers import signed_in
 from tests.pages.samples import not_a_page, page, world

@@ -11,11 +11,11 @@ from mulin.apps.culture.actions import attendance, cardless, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import Activity
 from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from tests.apps.culture.activity_setup import NAMES, Class, neighbours, room
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office

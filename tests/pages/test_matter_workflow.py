@@ -14,9 +14,9 @@ from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.voice.models import Matter
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import photo
 

@@ -15,8 +15,8 @@ from pytest_django.live_server_helper import LiveServer
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests import world as street
 from tests.apps.voice.test_recordings import list_files, run_jobs
 from tests.pages.offline_phone import Phone, cut_off, until

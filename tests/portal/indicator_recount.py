@@ -14,11 +14,11 @@ from mulin.apps.sharing.models import Loan
 from mulin.apps.surveys.models import Survey
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.models import Round, Voice
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.walking_network import load_walking_map
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.engines import reach
 
 DAY = timedelta(days=1)

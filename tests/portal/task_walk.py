@@ -22,8 +22,8 @@ from django.utils import timezone
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.task_assignment import compute_task_hash, find_task_assignees
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.records.tasks import Task, list_open_tasks
 from tests.actions.permission_lines import Action
 from tests.actions.scenarios import Scene

@@ -9,8 +9,9 @@ from django.test import Client
 
 from mulin.apps.culture.actions import lottery
 from mulin.apps.culture.models import Activity
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
-from mulin.core.records.days import record_missing_daily_checksums, to_local_date
+from mulin.core.records.days import record_missing_daily_checksums
 from tests.apps.culture.activity_setup import at, neighbours
 from tests.browsers import signed_in
 from tests.portal.test_everyday_tasks import Walk

@@ -9,9 +9,9 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.actions import call_meeting, cancel_meeting, create_meeting
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from tests.apps.deliberation.conftest import story as story  # noqa: PLC0414 - a fixture
 from tests.apps.deliberation.parking_story import Story

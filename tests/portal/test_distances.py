@@ -23,6 +23,7 @@ from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions import intake
 from mulin.core import jobs
+from mulin.core.dates import shift_month, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.indicators import compute
 from mulin.core.jobs.running import run_next_job
@@ -32,8 +33,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.publications import news
 from mulin.core.records import appendonly, checks, figures, indicator_definitions
-from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
-from mulin.core.records.indicator_definitions import Aggregation, Observation, shift_month
+from mulin.core.records.days import record_daily_checksum
+from mulin.core.records.indicator_definitions import Aggregation, Observation
 from mulin.core.records.models import Measured, Thread
 from mulin.core.refusals import Refusal
 from mulin.operations import nightly, verifying

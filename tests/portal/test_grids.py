@@ -18,12 +18,12 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap, describe_grid_area
 from mulin.core.places.models import Grid, Place
 from mulin.core.places.removal import delete_unused_places
-from mulin.core.records.days import to_local_date
 from mulin.portal.todo.rows import list_task_items
 from tests.core.street_setup import client
 from tests.grids import build_grids

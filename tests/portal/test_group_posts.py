@@ -18,10 +18,10 @@ from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.practices.actions import switch_feature
 from mulin.core.publications.group_posts import shorten_text
-from mulin.core.records.days import to_local_date
 from mulin.core.records.qr_reading import read_qr_codes
 from tests.apps.culture.activity_setup import Class, neighbours
 from tests.apps.deliberation import parking_story as parking

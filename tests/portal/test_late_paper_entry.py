@@ -14,11 +14,11 @@ from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.timebank.actions import claims
 from mulin.apps.voice.actions import evaluations
 from mulin.apps.voice.models import Matter
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.merging import merge_people
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card
 from tests.apps.culture.activity_setup import Class, card, neighbours

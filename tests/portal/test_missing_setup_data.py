@@ -12,6 +12,7 @@ from django.utils import timezone
 from mulin.apps.nearby import news
 from mulin.apps.nearby.queries.coverage import list_facility_changes
 from mulin.core.access.capabilities import PERMISSIONS
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.places.actions import rename_place
 from mulin.core.places.models import Place
@@ -19,7 +20,6 @@ from mulin.core.practices.actions import disable_optional_features, switch_featu
 from mulin.core.practices.registry import list_switchable_features
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import tasks as records_tasks
-from mulin.core.records.days import to_local_date
 from tests import street_map
 from tests.browsers import signed_in
 from tests.world import World, build

@@ -9,10 +9,10 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group, Office
 from mulin.core.people.actions import add_person
-from mulin.core.records.days import to_local_date
 from tests import world
 from tests.browsers import signed_in
 

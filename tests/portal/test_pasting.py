@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from mulin.apps.culture.actions import sign_ups
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Meeting
@@ -21,7 +22,6 @@ from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
-from mulin.core.records.days import ZONE
 from mulin.core.records.models import Attachment, Sealed
 from tests.apps.culture.activity_setup import Class
 from tests.browsers import signed_in

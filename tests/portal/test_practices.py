@@ -13,6 +13,7 @@ from django.utils import timezone
 from mulin.apps.governance.rules import compute_next_meeting_deadline
 from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.capabilities import PERMISSIONS
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
@@ -22,7 +23,6 @@ from mulin.core.practices.actions import disable_optional_features, switch_featu
 from mulin.core.practices.registry import find_owning_feature, list_switchable_features
 from mulin.core.records import checks
 from mulin.core.records import tasks as records_tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.web import menu
 from mulin.operations.create_admin import create_or_reset_admin

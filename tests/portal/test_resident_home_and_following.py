@@ -16,12 +16,12 @@ from mulin.apps.timebank.actions import helping
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions import intake, matter_merging, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import following
 from mulin.core.notifications.models import Follow
 from mulin.core.people import personal_data
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from tests.apps.care.town import by_card, helps, needs, news, paired, person, visited
 from tests.browsers import signed_in

@@ -16,9 +16,9 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Look
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row

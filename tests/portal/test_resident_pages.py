@@ -14,11 +14,11 @@ from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.models import Login, Look
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.core.street_setup import NOW, Street, build, client
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_filled_button, read_rows

@@ -13,12 +13,12 @@ from mulin.apps.culture.models import Presence
 from mulin.apps.culture.personal_data import anonymize_participation
 from mulin.apps.voice.actions import intake, linking, matters
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import to_local_date
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import match_signups_to_residents
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.apps.culture.activity_setup import Class, at
 from tests.browsers import signed_in
 from tests.portal import sign_up_line_samples as samples

@@ -15,11 +15,11 @@ from mulin.apps.nearby.models import Errand
 from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions.routes import add_assignment_route
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Facility, Place
 from mulin.core.practices.actions import switch_feature
-from mulin.core.records.days import to_local_date
 from tests.apps.press.test_articles import begun, out
 from tests.browsers import signed_in
 from tests.world import World, build

@@ -15,9 +15,9 @@ from mulin.core.access.absences import load_absences
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Absence, Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Membership
-from mulin.core.records.days import to_local_date
 from mulin.portal.todo.rows import list_task_items
 from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in

@@ -15,12 +15,12 @@ from mulin.apps.voice.models import Matter
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.access.task_assignment import Assignee
+from mulin.core.dates import start_of_day
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct_recipients
 from mulin.core.places.models import Place
 from mulin.core.records import tasks
-from mulin.core.records.days import start_of_day
 from tests.apps.surveys import surveys
 from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.browsers import signed_in

@@ -18,9 +18,9 @@ from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from tests.cluster import empty_database
 from tests.world import World, build, photo

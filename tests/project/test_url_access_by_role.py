@@ -16,7 +16,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import PageAccess
 from tests.browsers import read_logins_once, signed_in
 from tests.world import World, build

@@ -33,7 +33,7 @@ from django.urls import Resolver404, resolve
 from django.utils import timezone
 
 from mulin.core.access.models import Login
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from tests.pages import samples
 from tests.queries import statements
 from tests.sounds import wav

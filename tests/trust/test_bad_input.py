@@ -20,11 +20,11 @@ from PIL import Image
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.access import actions
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import attachments, checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
 from tests.core.records.test_attachments import huge, with_place

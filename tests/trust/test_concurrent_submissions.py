@@ -20,9 +20,9 @@ from django.utils import timezone
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment, Evaluation
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.trust.crawler import Form, Ground, filled, send

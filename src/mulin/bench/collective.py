@@ -11,11 +11,11 @@ from datetime import date, datetime
 from pathlib import Path
 from typing import Any
 
-from mulin.apps.collective.rules import rent
 from mulin.apps.collective.rules.apportionment import apportion_by_stakes
 from mulin.bench import Figure, Options, time_callables_in_alternation
 from mulin.bench.cluster import provide_database_url
 from mulin.bench.pages import town
+from mulin.core.dates import add_months
 from mulin.operations.installing.schema_dump import migrate_database
 
 TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
@@ -119,7 +119,7 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
         (row, due.day, due.fen, due.day, "", None)
         for row in kept.contracts.all()
         for due in queries.list_contract_instalments(row)
-        if due.day < rent.add_months(today, -2)
+        if due.day < add_months(today, -2)
     ]
     rent_payments.record_rent_payments(books=kept, payments=came, **acting)
     client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])

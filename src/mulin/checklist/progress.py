@@ -14,11 +14,11 @@ from mulin.checklist.models import Setup
 from mulin.checklist.steps import list_setup_steps
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.events import FirstAdminCreated
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 
 SETUP_PERMISSION = "access.manage"

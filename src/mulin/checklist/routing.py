@@ -11,12 +11,12 @@ from django.utils.translation import gettext_noop
 from mulin.apps.voice.actions.routes import add_assignment_route, end_assignment_route
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.rules.routing import choose_assignment_route
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.records.days import to_local_date
 
 SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these routes from those that were added one by one
 FIRM, COMMITTEE, OFFICE = "firm", "committee", "office"

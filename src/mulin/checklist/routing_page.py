@@ -25,9 +25,9 @@ from mulin.checklist.pages import (
 from mulin.checklist.progress import SETUP_PERMISSION, get_managed_street_or_404
 from mulin.checklist.routing import COMMITTEE, FIRM, Routes, RoutingTable
 from mulin.checklist.steps import format_place_names, list_places_missing_unit
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import Route, Voice
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
@@ -21,7 +22,6 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 from mulin.operations.backup import status
 from mulin.operations.backup.refusals import Unusable

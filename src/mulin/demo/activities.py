@@ -14,11 +14,11 @@ from mulin.apps.culture.actions import attendance, dates, lottery, planning, sig
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.rules.money import KINDS
+from mulin.core.dates import ZONE, start_of_day
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records import money
-from mulin.core.records.days import ZONE, start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.demo import stories

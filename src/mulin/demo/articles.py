@@ -15,10 +15,10 @@ from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.models import Article, Photo
 from mulin.apps.press.queries import article_display
 from mulin.apps.press.rules import article_markup
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
-from mulin.core.records.days import start_of_day
 from mulin.demo import stories
 from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.pictures import get_demo_photo

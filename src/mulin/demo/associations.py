@@ -18,10 +18,10 @@ from mulin.apps.press.actions import article_review, praise
 from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import intake
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.demo import stories
 from mulin.demo.context import DemoContext

@@ -18,6 +18,7 @@ from mulin.apps.sharing.personal_data import RETENTION_DAYS
 from mulin.apps.sharing.rules.lending_terms import select_lending_terms
 from mulin.apps.timebank.actions import skills
 from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group
@@ -25,7 +26,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.names import MEN, NameGenerator
 from mulin.demo.schedule import get_demo_date

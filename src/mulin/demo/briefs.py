@@ -8,8 +8,8 @@ from datetime import datetime, timedelta
 from mulin.apps.reports.actions import brief
 from mulin.apps.reports.actions.brief import BriefText
 from mulin.apps.voice.models import Matter
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 from mulin.demo.staff import DEPUTY

@@ -15,9 +15,9 @@ from django.conf import settings
 from django.db import connection, connections
 
 from mulin.core import gc_tuning
+from mulin.core.dates import start_of_day
 from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
-from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Once
 from mulin.demo import (
     articles,

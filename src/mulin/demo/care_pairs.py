@@ -18,12 +18,12 @@ from mulin.apps.care.actions.assessments import AssessmentInput, HelperOffer
 from mulin.apps.care.models import Contact, Helper, Pair, Run
 from mulin.apps.care.queries import contacts as contacts_queries
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import add_group_member, create_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.portraits import render_portrait
 from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, VisitScheduler

@@ -11,11 +11,11 @@ from collections.abc import Iterator
 from datetime import datetime, timedelta
 
 from mulin.apps.deliberation import actions as deliberation
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions import SignInLine
 from mulin.core.meetings.rules import ChannelCount
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.meeting_seeder import (
     NEXT_MORNING,

@@ -13,9 +13,9 @@ from mulin.apps.nearby.actions import errands, error_reports, facilities, home_s
 from mulin.apps.nearby.actions.facilities import FacilityDetails
 from mulin.apps.nearby.rules.room_plans import FIRST, MAY, ROOMS, WANTED, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import SitingQuestion
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.demo.schedule import get_demo_date

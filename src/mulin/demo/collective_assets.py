@@ -16,6 +16,7 @@ from mulin.apps.collective.actions import books as bookkeeping
 from mulin.apps.collective.models import KINDS, OPENING, Asset, Books, Contract, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as deliberation
+from mulin.core.dates import add_months, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.meetings import actions as meetings
@@ -23,7 +24,6 @@ from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext
@@ -83,16 +83,16 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
 def _build_lease(stage: DemoContext, code: str, order: int, line: tuple[Any, ...], short: str) -> Contract:
     _name, _kind, metres, price, tenant = line
     due = stage.today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
-    starts_on, yearly = rent.add_months(due, -24), (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
+    starts_on, yearly = add_months(due, -24), (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
     ends_on = rent.compute_term_end(starts_on, 5)
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
-        starts_on = rent.add_months(stage.today - timedelta(days=29), -240)
+        starts_on = add_months(stage.today - timedelta(days=29), -240)
         ends_on, yearly = rent.compute_term_end(starts_on, 20), 30_000_00
     elif (code, order) == ("HT", 3):
-        starts_on = rent.add_months(due, -96)
+        starts_on = add_months(due, -96)
         ends_on, yearly = rent.compute_term_end(starts_on, 18), yearly // 200_00 * 90_00
     elif (code, order) == ("ZW", 1):
-        starts_on = rent.add_months(stage.today + timedelta(days=60), -36)
+        starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
     return Contract(
         ground=Contract.Ground.BEFORE if price else Contract.Ground.HOUSEHOLDS,

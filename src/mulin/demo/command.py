@@ -89,7 +89,7 @@ def _migrate_old_demo() -> None:
 def _build_demo_and_print_summary(args: argparse.Namespace) -> None:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.demo import build, pictures, year  # noqa: PLC0415
 
     began = time.monotonic()
@@ -121,7 +121,7 @@ def _draw_progress_bar(what: str, hundredths: int) -> None:
 def _describe_existing_demo(built: DemoInfo, args: argparse.Namespace) -> str:
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.demo.build import RESIDENTS, SEED  # noqa: PLC0415
     from mulin.demo.year import compute_demo_end_time  # noqa: PLC0415
 

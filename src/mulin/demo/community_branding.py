@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 
 from mulin.apps.press.actions import branding, street_signs
 from mulin.apps.press.queries.street_signs import SignPosition
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 from mulin.demo.context import DemoContext
 from mulin.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.demo.schedule import get_demo_date

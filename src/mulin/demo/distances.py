@@ -15,13 +15,12 @@ from mulin.apps.surveys.actions import lifecycle, sampling, yearly
 from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer
 from mulin.apps.surveys.rules.questions import list_age_groups
 from mulin.apps.surveys.rules.yearly import OUTCOMES
+from mulin.core.dates import shift_month, start_of_day
 from mulin.core.indicators import compute
 from mulin.core.people.models import Household
 from mulin.core.places import actions as places
 from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import start_of_day
-from mulin.core.records.indicator_definitions import shift_month
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 

@@ -11,10 +11,10 @@ from mulin.apps.election.actions import ballot_boxes, candidates, counting, resu
 from mulin.apps.election.models import Election, Seat
 from mulin.apps.election.queries import voter_register
 from mulin.apps.election.queries.election_file import load_election_with_state
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.demo import names
 from mulin.demo.context import DemoContext

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
 from mulin.apps.voice.actions.photos import Photo
-from mulin.core.records.days import end_of_day, start_of_day
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
 from mulin.demo.staff import CALLBACK

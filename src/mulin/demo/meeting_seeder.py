@@ -12,6 +12,7 @@ from uuid import UUID
 from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.queries import minutes
 from mulin.apps.deliberation.queries.meeting import load_meeting_record
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
@@ -19,7 +20,6 @@ from mulin.core.meetings.actions import NewRollLine, SignInLine
 from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo

@@ -9,7 +9,7 @@ from pathlib import Path
 
 from mulin.apps.press.actions import working_methods
 from mulin.apps.press.rules.working_methods import parse_working_method_card
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 

@@ -11,11 +11,11 @@ from mulin.apps.press.actions import issue_publishing, issues
 from mulin.apps.press.actions.issues import DEFAULT_MOTTO, DEFAULT_NAME, IssueSettings
 from mulin.apps.press.models import Issue
 from mulin.core import jobs
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 QUARTERS, QUARTER = 4, timedelta(days=91)

@@ -11,10 +11,10 @@ from mulin.apps.voice.actions.open311_intake import Open311Request, compute_requ
 from mulin.apps.voice.queries.location import resolve_location
 from mulin.core.access.actions import create_api_key, revoke_api_key
 from mulin.core.access.models import ApiKey
+from mulin.core.dates import start_of_day
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
-from mulin.core.records.days import start_of_day
 from mulin.demo.context import DemoContext
 from mulin.demo.staff import STEWARD
 

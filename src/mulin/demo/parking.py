@@ -16,9 +16,9 @@ from mulin.apps.deliberation.models import Duty, Opinion
 from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Evaluation
+from mulin.core.dates import start_of_day
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
-from mulin.core.records.days import start_of_day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext, get_story_reference_number

@@ -7,11 +7,11 @@ from datetime import datetime, timedelta
 
 from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.queries.option_ballots import OptionBallotSummary
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
 from mulin.core.parsing import amounts
-from mulin.core.records.days import to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.meeting_seeder import (
     NEXT_MORNING,

@@ -16,8 +16,8 @@ from mulin.apps.care.actions.weekly_visits import HOUR, AgreedVisit, VisitSlip
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.weekly_visits import HOURS, SATURDAY
 from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 from mulin.demo.stories import Story, StoryStep, StoryVoice
 
 YEAR = 365  # the day of building, counted from the beginning of the demo's year

@@ -10,10 +10,10 @@ from django.contrib.auth.hashers import make_password
 from mulin.core.access.actions import create_staff_login, create_unit_login, grant_role
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.demo.neighbourhood import DemoPlaces
 from mulin.demo.units import OFFICE
 

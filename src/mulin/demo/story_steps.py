@@ -10,12 +10,12 @@ from mulin.apps.voice.actions import deadlines, evaluations, matters, unit_actio
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import EscalationLevel, Group
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import find_pending_meeting
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
 from mulin.demo.schedule import UNSCHEDULED, StoryEvent

@@ -17,10 +17,10 @@ from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
+from mulin.core.dates import start_of_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import start_of_day
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 

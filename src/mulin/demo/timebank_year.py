@@ -10,10 +10,10 @@ from mulin.apps.timebank.actions import applications, claims, helping, settlemen
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import community_balances
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.demo.context import DemoContext
 from mulin.demo.rounds import FIRST_ROUND, ROUND_INTERVAL_DAYS

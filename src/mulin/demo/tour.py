@@ -19,8 +19,8 @@ from mulin.apps.deliberation.rules import room
 from mulin.apps.deliberation.rules.state import Vote
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.core.access.qr import render_qr_svg
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.rules import describe_missing_quorum
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.records.writing import EntryData, load_thread_entries, parse_entry_rows

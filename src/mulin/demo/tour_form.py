@@ -18,8 +18,8 @@ from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, SlotAssignment
 from mulin.core.access.actions import sign_in_as_demo_user
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.demo.sheets import ALLOWANCE
 from mulin.demo.start_page import get_built_demo_or_404, require_demo_mode

@@ -7,10 +7,10 @@ from datetime import datetime, timedelta
 from django.utils.translation import gettext_noop
 
 from mulin.apps.voice.actions.routes import add_assignment_route
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.records.days import to_local_date
 from mulin.demo.layout import COMMUNITIES
 from mulin.demo.neighbourhood import STREET_NAME, STREET_NAME_EN, DemoPlaces
 

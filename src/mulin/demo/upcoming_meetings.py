@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 
+from mulin.core.dates import start_of_day
 from mulin.core.meetings import actions as meetings
-from mulin.core.records.days import start_of_day
 from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
 

@@ -19,11 +19,12 @@ from mulin.apps.voice.rules.deadlines import STEPS
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import RECIPIENT_NOT_DEPARTED, Channel, Notification, Pace
 from mulin.core.people.models import Person
-from mulin.core.records.days import record_daily_checksum, start_of_day, to_local_date
+from mulin.core.records.days import record_daily_checksum
 from mulin.demo import (
     activities,
     articles,

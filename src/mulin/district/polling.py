@@ -17,10 +17,10 @@ from mulin import canon
 from mulin.apps.press.rules import working_method_file
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.core import jobs
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.people import encryption
-from mulin.core.records.days import ZONE
 from mulin.core.refusals import catch_refusal
 from mulin.district import history_verification
 from mulin.district.entry_text import lock_district

@@ -68,8 +68,8 @@ def create_or_reset_admin(*, name: str, username: str, street_name: str, code: s
     from mulin.core import events  # noqa: PLC0415
     from mulin.core.access import actions  # noqa: PLC0415
     from mulin.core.access.models import Login  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.core.refusals import Refusal  # noqa: PLC0415
 
     with transaction.atomic():

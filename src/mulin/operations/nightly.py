@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.actions import topics
 from mulin.apps.voice.actions import classifier_training
 from mulin.core import jobs
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.db import servers
 from mulin.core.gate import SYSTEM
 from mulin.core.indicators import compute
@@ -18,7 +19,6 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.queueing import MAX_LEAD_TIME
 from mulin.core.jobs.work import JobRun
 from mulin.core.records import checks, retention_job
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.registry import Registry
 
 VERIFY = "verify"

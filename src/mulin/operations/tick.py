@@ -18,6 +18,7 @@ from mulin.apps.timebank.actions import departures as help_departures
 from mulin.apps.voice.actions import alarms, deadlines, evaluations
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
+from mulin.core.dates import to_local_date
 from mulin.core.db import servers
 from mulin.core.imports import staging
 from mulin.core.jobs import queueing
@@ -25,7 +26,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import arrangement_checks, delivery
 from mulin.core.people import departures
 from mulin.core.people.identity_numbers import reencrypt_identity_numbers
-from mulin.core.records.days import record_missing_daily_checksums, to_local_date
+from mulin.core.records.days import record_missing_daily_checksums
 from mulin.core.registry import Registry
 from mulin.core.storage import StorageUnavailable
 from mulin.operations import nightly

@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext
 
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records import archive_disposal, retention, retention_laws
-from mulin.core.records.days import to_local_date
 from mulin.core.records.desk import build_retention_columns
 from mulin.core.records.models import Appraisal
 from mulin.core.web.pages import Request, declare_page_access

@@ -28,6 +28,11 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
+from mulin.core.dates import (
+    shift_month,
+    start_of_day,
+    to_local_date,
+)
 from mulin.core.exports.calendar_feed import PAST_EVENTS_PERIOD, FeedEvent
 from mulin.core.exports.calendar_feed import serve_calendar_feed as serve_feed
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -35,7 +40,6 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import CalendarDay
 from mulin.core.web.pages import Request, declare_page_access
@@ -192,7 +196,7 @@ def show_month_calendar(request: Request) -> HttpResponse:
     """Show one month of the public calendar, day by day."""
     today, places = to_local_date(timezone.now()), list(list_communities())
     first, place = _parse_month_or_current(request.GET.get("month", ""), today), _find_requested_place(request, places)
-    after = (first + timedelta(days=32)).replace(day=1)
+    after = shift_month(first, 1)
     within = place.path if place else ""
     business = _list_non_activity_events(request.viewer, first, after, within)
 

@@ -36,6 +36,7 @@ from mulin.apps.voice.queries.matters import (
 )
 from mulin.apps.voice.queries.pagination import slice_by_primary_keys
 from mulin.apps.voice.rules.matter import Outcome
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.language import choose_localized_name, is_english_active
@@ -44,7 +45,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import CommunitySummary, find_subdistrict, get_community_or_404, get_community_phone
 from mulin.core.places.walking_network import has_walking_network
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import Thread
 from mulin.core.records.queries import find_latest_day_with_checksum

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from datetime import date, datetime
 from typing import Any
-from zoneinfo import ZoneInfo
 
 from django import forms
 from django.contrib import messages
@@ -15,6 +14,9 @@ from django.templatetags.static import static
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import (
+    ZONE,
+)
 from mulin.core.forms.fields import DayField
 from mulin.core.web.charts import render_sparkline
 from mulin.core.web.pages import Request, declare_page_access
@@ -23,7 +25,7 @@ from mulin.core.workbench import Link, TimelineItem, build_due_cell
 from mulin.core.workbench.record_pages import ActionMenu
 from mulin.portal import charts
 
-NOW = datetime(2026, 11, 24, 14, 5, tzinfo=ZoneInfo("Asia/Shanghai"))
+NOW = datetime(2026, 11, 24, 14, 5, tzinfo=ZONE)
 DRAFT = "gallery"
 
 

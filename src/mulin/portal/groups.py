@@ -24,6 +24,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
 from mulin.core import gate
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import PhoneField
 from mulin.core.gate import Viewer
@@ -34,7 +35,6 @@ from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.records.search import build_column_search_filter
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

@@ -11,8 +11,8 @@ from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3

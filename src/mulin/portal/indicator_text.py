@@ -12,10 +12,10 @@ from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
 from mulin.core.records import indicator_definitions
-from mulin.core.records.days import to_local_date
 from mulin.core.records.indicator_definitions import DISTANCES, OUTCOMES, Aggregation, IndicatorDefinition, Text
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 

@@ -26,6 +26,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.apps.voice.table import iter_commitment_export_rows, iter_matter_export_rows
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem, Attendance, Capacity, Meeting
@@ -33,7 +34,6 @@ from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.meetings.views import listing as listing_of_meetings
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Cell, Column, Export, Link, Listing, SearchFilter, serve_list

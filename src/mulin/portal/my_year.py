@@ -25,13 +25,13 @@ from mulin.apps.timebank.paper import build_letterhead, format_local_date, forma
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Membership, Office
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 

@@ -17,12 +17,12 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
 from mulin.core.notifications.arrangements_desk import add_dependency_check
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -17,10 +17,10 @@ from mulin.apps.care.queries import weekly_visits as weekly_visits_queries
 from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
 from mulin.apps.timebank.models import Help
 from mulin.core import event_bus
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.jobs.running import run_next_job
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import helps, needs, paired, person
 from tests.browsers import signed_in

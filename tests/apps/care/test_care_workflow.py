@@ -19,11 +19,11 @@ from mulin.apps.care.queries.due import (
 )
 from mulin.apps.care.queries.proposals import build_pairing_run_context as told_of
 from mulin.core import event_bus, gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.people.actions import withdraw_consent
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import helps, needs, paired, person, seen_by
 from tests.world import NOON, World, build, later

@@ -12,12 +12,12 @@ from mulin.apps.care.actions import rounds
 from mulin.apps.care.models import Helper, Pair, Round, Stop
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions as people
 from mulin.core.people.erasure import erase_person
 from mulin.core.people.models import Person
 from mulin.core.places.models import Grid
-from mulin.core.records.days import to_local_date
 from mulin.portal.todo.rows import list_task_items
 from tests.core.street_setup import client
 from tests.grids import build_grids

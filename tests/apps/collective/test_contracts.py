@@ -14,6 +14,7 @@ from mulin.apps.collective.actions import books, contracts, rent_payments, resol
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
+from mulin.core.dates import add_months
 from mulin.core.groups.actions import dissolve_group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem
@@ -52,7 +53,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
     here, desk = f"/contracts/{row.thread.number}/", f"/desk/collective/{village.books.thread.number}/"
     signed = {"do": "sign", "key": "s", "signed_on": day(110), "starts_on": day(100), "paper": file(PAPER, "a.pdf")}
     assert keeper.post(here, signed).status_code == 302
-    paid = {"do": "rent", "key": "r", "due": rent.add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
+    paid = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
     assert keeper.post(here, paid).status_code == 302
     assert "已经交清了" in keeper.post(here, paid | {"key": "again"}).text
     period = rent.get_accounting_period(day(), 3)[0]
@@ -88,7 +89,7 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
 @verified
 def test_late_rent_is_the_keepers_first_and_everybodys_a_month_later(village, keeper):
     limit = rent.get_public_arrears_cutoff(day())
-    first = [rent.add_months(limit, -12), rent.add_months(day(5), -12)]
+    first = [add_months(limit, -12), add_months(day(5), -12)]
     old, fresh = (
         village.earlier(f"Z0{2 + n}", starts_on=on, months=12, counts_from=day(60)) for n, on in enumerate(first)
     )
@@ -114,7 +115,7 @@ def test_twenty_years_are_the_most_and_an_overlap_names_both(village):
     with pytest.raises(Refusal, match=f"荷香商店.*{first.thread.number} 老租户"):
         village.write("Z02")
     with pytest.raises(Refusal, match="第 705 条"):
-        village.write("Z03", ends_on=rent.add_months(day(100), 240))
+        village.write("Z03", ends_on=add_months(day(100), 240))
     village.write("Z03", years=20)
     village.write("Z06", years=30, ground="households")
     with pytest.raises(Refusal, match="土地和水面"):

@@ -9,6 +9,7 @@ import pytest
 
 from mulin.apps.collective.rules import rent
 from mulin.apps.collective.rules.rent import Instalment, RentBalance, RentTerms
+from mulin.core.dates import add_months
 
 iso = date.fromisoformat
 
@@ -40,7 +41,7 @@ def schedule(lease, since=None):
     ],
 )
 def test_adding_months_keeps_the_day_or_takes_the_last_of_the_month(day, months, expected):
-    assert rent.add_months(iso(day), months) == iso(expected)
+    assert add_months(iso(day), months) == iso(expected)
 
 
 @pytest.mark.parametrize(

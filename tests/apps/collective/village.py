@@ -13,6 +13,7 @@ from mulin.apps.collective.actions import books, contracts, members, resolutions
 from mulin.apps.collective.models import Contract, Stake
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.imports import history
 from mulin.core.imports.lists import import_list
@@ -24,7 +25,6 @@ from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import group

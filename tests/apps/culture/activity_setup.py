@@ -9,12 +9,13 @@ from django.utils import timezone
 from mulin.apps.culture.actions import attendance, lottery, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
 from mulin.apps.culture.models import Activity
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import record_missing_daily_checksums, start_of_day, to_local_date
+from mulin.core.records.days import record_missing_daily_checksums
 
 NAMES = [family + given for given in ("春兰", "秋生", "冬梅", "夏荷", "长青") for family in "赵钱孙周吴郑冯陈"]
 

@@ -12,9 +12,9 @@ from mulin.apps.culture.actions import dates, lessons, lottery
 from mulin.apps.culture.actions.planning import OccasionPlan
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.core.access.actions import issue_neighbour_card
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Proof
-from mulin.core.records.days import to_local_date
 from tests.apps.culture.activity_setup import Class, at, neighbours, room
 from tests.browsers import signed_in
 from tests.world import build

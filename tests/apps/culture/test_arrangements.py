@@ -16,6 +16,7 @@ from mulin.apps.culture.actions import dates, lottery, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
 from mulin.apps.culture.models import SignUp
 from mulin.apps.nearby.actions import facilities
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, create_group, end_office_term
 from mulin.core.notifications import arrangement_checks
@@ -23,7 +24,6 @@ from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import GuestDetails
 from mulin.core.records import tasks as records_tasks
-from mulin.core.records.days import to_local_date
 from mulin.operations.tick import run_minute_tick
 from tests.apps.culture.activity_setup import Class, at, room
 from tests.browsers import signed_in

@@ -11,6 +11,7 @@ from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.queries import calendar
 from mulin.apps.timebank.actions import claims
 from mulin.apps.timebank.models import Help
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Office
 from mulin.core.meetings import actions as meetings
@@ -19,7 +20,6 @@ from mulin.core.people import certificates
 from mulin.core.places import bookings
 from mulin.core.publications import news
 from mulin.core.records import checks, figures
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class, at, card, neighbours, room
 from tests.open_tasks import list_tasks_starting_with

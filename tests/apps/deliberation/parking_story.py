@@ -8,6 +8,7 @@ from uuid import UUID
 
 from mulin.apps.deliberation import actions
 from mulin.apps.voice.actions import matters
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
@@ -16,7 +17,6 @@ from mulin.core.meetings.actions.invitations import NewRollLine
 from mulin.core.meetings.rules import ChannelCount
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 
 FOR = "消防车进不来，出了事谁也担不起。"
 AGAINST = "先要有地方停，再来划线，不然只是把车赶到马路上去。"

@@ -14,8 +14,8 @@ from mulin.apps.deliberation.actions import notifying
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.voice.actions import evaluations, unit_actions
 from mulin.apps.voice.models import Commitment
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.deliberation.meeting_outcomes import findings, told
 from tests.apps.deliberation.parking_story import Story

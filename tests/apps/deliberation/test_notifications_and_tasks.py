@@ -17,6 +17,7 @@ from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import AgendaItem, Meeting
@@ -25,7 +26,6 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.records import tasks as records_tasks
 from mulin.core.records.day_corrections import correct_record_dates
-from mulin.core.records.days import end_of_day, to_local_date
 from tests import world
 from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
 from tests.apps.deliberation.parking_story import Story, hang

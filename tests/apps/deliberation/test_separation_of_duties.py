@@ -15,11 +15,11 @@ from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests import world
 from tests.apps.deliberation.parking_story import Story

@@ -7,7 +7,7 @@ from datetime import datetime
 import pytest
 
 from mulin.apps.deliberation.rules.sign_in_sheet import parse_sign_in_sheet, resolve_clock_time_near_meeting
-from mulin.core.parsing import ZONE
+from mulin.core.dates import ZONE
 
 BEGINS = datetime(2026, 11, 3, 19, tzinfo=ZONE)
 

@@ -11,7 +11,7 @@ from django.utils import timezone
 from mulin.apps.diary.actions import entries
 from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.queries import entries as queries
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 

@@ -11,8 +11,8 @@ from mulin.apps.press.actions import article_review, articles, issue_publishing,
 from mulin.apps.press.models import Article
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.issue_composition import PieceEdit
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.press import test_issues as paper
 from tests.apps.press.test_articles import SAID, begun, out, wrong

@@ -15,9 +15,9 @@ from mulin.apps.press.models import Article, Photo, State
 from mulin.apps.press.queries.article_display import build_markup_vocabulary
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Paragraph, Picture
+from mulin.core.dates import to_local_date
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, search
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Changed, Refusal
 from tests.world import NOON, World, photo

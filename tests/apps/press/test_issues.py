@@ -22,10 +22,10 @@ from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.models import Issue, Photo, Slot
 from mulin.apps.press.rules.blocks import Heading, Paragraph, Picture
 from mulin.apps.press.rules.issue_composition import PieceEdit
+from mulin.core.dates import to_local_date
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines.typeset.newspaper import Photo as Shown

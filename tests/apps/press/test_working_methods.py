@@ -16,9 +16,9 @@ from mulin.apps.press.actions import working_methods
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries import working_methods as queries
 from mulin.apps.press.rules.working_methods import MethodCard
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 from mulin.core.refusals import Changed, Refusal
 from tests.browsers import signed_in

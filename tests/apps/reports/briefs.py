@@ -11,9 +11,9 @@ from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Commitment
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 

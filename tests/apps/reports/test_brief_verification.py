@@ -11,8 +11,8 @@ from mulin.apps.reports.actions import brief
 from mulin.apps.reports.models import Brief
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Matter
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.reports.briefs import ASKING, a_matter, deputy, published
 from tests.prebuilt import prebuilt

@@ -28,7 +28,7 @@ from mulin.apps.voice.models import Round
 from mulin.apps.voice.queries.rates import PARTS
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.access.models import Login
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import typeset

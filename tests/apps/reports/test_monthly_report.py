@@ -29,7 +29,7 @@ from mulin.apps.voice.actions import intake, linking, location
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import Month, parse_month
-from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import a_matter, sign_in_secretary, two_matters
 from tests.browsers import signed_in

@@ -14,11 +14,11 @@ from mulin.apps.sharing.models import Copy, Loan, Turn
 from mulin.apps.sharing.queries import stations, yearly_totals
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.apps.timebank.models import Help
+from mulin.core.dates import to_local_date
 from mulin.core.notifications.models import Notification
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.sharing import station_setup
 from tests.apps.sharing.station_setup import DAY, Town, own, sound

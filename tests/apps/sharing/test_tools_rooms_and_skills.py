@@ -13,11 +13,11 @@ from mulin.apps.sharing.actions import lending, request_expiry, reservations, wa
 from mulin.apps.sharing.actions.reservations import RequestedPeriod
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.timebank.models import Help, Skill
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.sharing.station_setup import DAY, Town, card, facility, own, sound, with_card
 from tests.browsers import signed_in

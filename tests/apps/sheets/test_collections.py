@@ -8,8 +8,8 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.sheets.models import Answer, Collection, Fill
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Handover, Mark
-from mulin.core.records.days import to_local_date
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
 from tests.apps.sheets.test_count_tables import BY_COMMUNITY, GH, HB, JUNE, QS
 from tests.browsers import signed_in

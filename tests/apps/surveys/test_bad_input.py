@@ -14,8 +14,8 @@ from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in

@@ -14,8 +14,8 @@ from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.queries import surveys as survey_queries
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in

@@ -18,9 +18,9 @@ from mulin.apps.surveys.models import Invitation, Survey, SurveyAnswer, SurveyWo
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick

@@ -12,7 +12,7 @@ from datetime import date, datetime, timedelta
 
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.matters import build_state_condition
-from mulin.core.records.days import ZONE
+from mulin.core.dates import ZONE
 from mulin.core.records.models import Entry
 
 AHEAD = {"danger": 7, "utility": 15, "ordinary": 60, "complex": 180}

@@ -16,10 +16,10 @@ from mulin.apps.voice.actions.intake import Receipt, Speaker
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.rates import RateScope, compute_performance_rates, compute_rates_by_group
 from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core.dates import end_of_day
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import backends, delivery
 from mulin.core.notifications.models import Notification, Wish
-from mulin.core.records.days import end_of_day
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened

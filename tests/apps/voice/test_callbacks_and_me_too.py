@@ -13,10 +13,10 @@ from mulin.apps.voice.actions import intake, linking, unit_actions
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.similarity_index import build_full_similarity_index, keeper
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Channel, Notification
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.apps.care.town import by_card
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.browsers import signed_in

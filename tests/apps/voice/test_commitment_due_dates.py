@@ -15,8 +15,8 @@ from mulin.apps.voice.desk.matter_columns import build_matter_list_columns
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.queries.unit import count_unit_matters, list_unit_matters
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
+from mulin.core.dates import to_deadline_day
 from mulin.core.events import ResolutionInForce, publish_event
 from mulin.core.records import checks
 from mulin.core.records.writing import EntryData

@@ -31,12 +31,12 @@ from mulin.apps.voice.queries.speaker_input import load_locations_and_supplement
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.queries.unit import list_unit_matters
 from mulin.apps.voice.queries.voices import build_speaker_page
+from mulin.core.dates import end_of_day
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import checks, tasks
-from mulin.core.records.days import end_of_day
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.refusals import Changed, Refusal
 from tests.world import NOON, World, later, photo

@@ -9,6 +9,7 @@ import pytest
 from mulin.apps.voice.rules import deadlines, rounds
 from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.month import Month, parse_month
+from mulin.core.dates import to_deadline_day
 from mulin.core.records.workdays import WorkingCalendar
 from tests.apps.voice.matter_states import march
 
@@ -32,7 +33,7 @@ def test_when_a_clock_runs_out(start, allowance, end):
 
 
 def test_a_midnight_belongs_to_the_day_it_ends():
-    assert [deadlines.to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
+    assert [to_deadline_day(march(end)).day for end in ("10T00:00", "10T00:00:00.000001")] == [9, 10]
 
 
 def test_a_pause_takes_its_first_and_last_day_and_one_broken_off_not_the_day_it_ends():

@@ -19,8 +19,8 @@ from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules import deadlines as deadlines_rules
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.deadlines import TimeAllowance
+from mulin.core.dates import ZONE, end_of_day, to_deadline_day, to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import ZONE, end_of_day, to_local_date
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import load_thread_entries
@@ -41,7 +41,7 @@ def is_midnight(moment: datetime) -> bool:
 def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start: datetime, days: int) -> None:
     end = deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
     assert is_midnight(end)
-    assert deadlines_rules.to_deadline_day(end) == to_local_date(start) + timedelta(days=days)
+    assert to_deadline_day(end) == to_local_date(start) + timedelta(days=days)
     assert end > start
 
 
@@ -49,10 +49,8 @@ def test_a_due_day_ends_at_local_midnight_whatever_the_zone_did_that_year(start:
 def test_working_days_end_at_the_midnight_of_a_worked_day(start: datetime, days: int) -> None:
     end = deadlines_rules.add_time_allowance(start, TimeAllowance(working_days=days), KNOWN)
     assert is_midnight(end)
-    assert KNOWN.is_working_day(deadlines_rules.to_deadline_day(end))
-    assert (
-        KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), deadlines_rules.to_deadline_day(end)) == days
-    )
+    assert KNOWN.is_working_day(to_deadline_day(end))
+    assert KNOWN.count_working_days(to_local_date(start) + timedelta(days=1), to_deadline_day(end)) == days
     assert end >= deadlines_rules.add_time_allowance(start, TimeAllowance(days=days))
 
 
@@ -75,9 +73,7 @@ def test_a_pause_moves_days_by_days_and_breaking_it_off_never_gives_more(
         assert is_midnight(moved) or allowance.hours
         assert is_midnight(back) or allowance.hours
         if not allowance.hours and working is None:
-            assert (
-                deadlines_rules.to_deadline_day(moved) - deadlines_rules.to_deadline_day(end)
-            ).days == deadlines_rules.count_pause_days(at, until)
+            assert (to_deadline_day(moved) - to_deadline_day(end)).days == deadlines_rules.count_pause_days(at, until)
 
 
 def opened(world: World, klass: str = "ordinary", now: datetime = NOON) -> str:
@@ -111,12 +107,8 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
     )
     same_day = opened(world)
     after = opened(world, now=later(days=1))
-    assert (
-        deadlines_rules.to_deadline_day(get(before).due_at)
-        == deadlines_rules.to_deadline_day(get(same_day).due_at)
-        == date(2026, 3, 9)
-    )
-    assert deadlines_rules.to_deadline_day(get(after).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
+    assert to_deadline_day(get(before).due_at) == to_deadline_day(get(same_day).due_at) == date(2026, 3, 9)
+    assert to_deadline_day(get(after).due_at) == date(2026, 3, 10)  # Tuesday, and five working days
     assert (
         response_classes.describe_response_class(get(before)).source
         == ResponseClass.objects.get(code="ordinary", ends_on__isnull=False).source
@@ -135,9 +127,7 @@ def test_a_new_version_holds_from_its_day_and_old_matters_keep_theirs(world: Wor
         now=later(days=2),
     )
     assert get(before).round == 2
-    assert deadlines_rules.to_deadline_day(get(before).due_at) == date(
-        2026, 3, 11
-    )  # seven days as when it was opened, not five
+    assert to_deadline_day(get(before).due_at) == date(2026, 3, 11)  # seven days as when it was opened, not five
     assert not list(checks.run_integrity_checks())
 
 
@@ -194,7 +184,7 @@ def test_an_older_voice_moves_the_end_by_whole_days(world: World) -> None:
     linking.link_voice_to_matter(voice=old.voice.thread.number, matter=number, by=world.worker, now=later(days=3))
     end = get(number).due_at
     assert is_midnight(end)
-    assert deadlines_rules.to_deadline_day(end) == date(2026, 3, 9)
+    assert to_deadline_day(end) == date(2026, 3, 9)
     assert not list(checks.run_integrity_checks())
 
 
@@ -236,7 +226,7 @@ def test_a_promise_during_a_pause_keeps_its_day(world: World) -> None:
     )
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 25), by=world.unit, now=later(days=1))
     deadlines.resume_matter_clock(number=number, by=world.worker, now=later(days=2))
-    assert deadlines_rules.to_deadline_day(get(number).due_at) == date(2026, 3, 25)
+    assert to_deadline_day(get(number).due_at) == date(2026, 3, 25)
     assert not list(checks.run_integrity_checks())
 
 

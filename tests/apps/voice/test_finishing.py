@@ -15,7 +15,7 @@ from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.queries.matter_filters import match_matters_completed_between
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice import matter_states

@@ -15,9 +15,9 @@ from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.rules.matter import Phase
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened

@@ -13,8 +13,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.groups.models import Group
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Entry
 from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo

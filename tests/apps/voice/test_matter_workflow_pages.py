@@ -12,9 +12,9 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.access.models import Look
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
 from tests.world import World, photo

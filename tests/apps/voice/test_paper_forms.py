@@ -18,8 +18,8 @@ from mulin.apps.voice.actions import intake, matters, paper_forms, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Sheet, Voice
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks, qr_reading
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in

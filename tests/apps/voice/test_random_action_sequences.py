@@ -33,13 +33,13 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Commitment, Evaluation, Matter, Voice, VoiceLink
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Meeting
 from mulin.core.people.actions import merging, moves
 from mulin.core.people.models import Person
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.deadline_auditor import Days

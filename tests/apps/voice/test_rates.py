@@ -17,8 +17,8 @@ from mulin.apps.voice.models import Commitment, Matter, RateRule, Round
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope
 from mulin.apps.voice.rules.rates import Rate, RateKind, list_months_backwards_from
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.world import NOON, World, later, photo
 
 MARCH = RateScope((202603,))

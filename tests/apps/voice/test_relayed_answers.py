@@ -12,7 +12,7 @@ from mulin.apps.voice.actions import matters, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.core.access.models import Login
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import clean, heard

@@ -10,8 +10,8 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 

@@ -11,8 +11,8 @@ from django.http import Http404
 
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Matter
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.world import NOON, World, photo
 

@@ -20,10 +20,10 @@ from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.queries import routes
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.routing import choose_assignment_route
+from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.places.models import Place
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in

@@ -15,8 +15,8 @@ from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.core.dates import to_local_date
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from mulin.apps.voice.actions import matters, unit_actions
-from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.dates import to_deadline_day
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened

@@ -14,7 +14,7 @@ from mulin.apps.voice import paper
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.core.records.days import ZONE
+from mulin.core.dates import ZONE
 from tests.apps.voice.test_tickets import WORDING
 from tests.browsers import signed_in
 from tests.world import World, photo

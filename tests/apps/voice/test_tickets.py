@@ -26,11 +26,11 @@ from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.actions.tickets import HotlineTicket
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.personal_data import erase_voice
+from mulin.core.dates import ZONE
 from mulin.core.exports.row_sources import RowQuery
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
-from mulin.core.records.days import ZONE
 from mulin.core.records.models import Sealed
 from mulin.core.refusals import Refusal
 from tests.world import NOON, World, build, later, photo

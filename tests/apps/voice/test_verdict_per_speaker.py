@@ -19,11 +19,11 @@ from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member
 from mulin.core.people.actions.merging import find_undoable_merge, merge_people, unmerge_people
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import clean, delivered, heard, opened

@@ -12,12 +12,12 @@ from django.utils import timezone
 from mulin.core.access import actions
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import to_local_date
 from tests.prebuilt import prebuilt
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai

@@ -11,9 +11,10 @@ from django.db import DatabaseError, transaction
 from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.models import Look, LookSeal
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import appendonly, checks
-from mulin.core.records.days import record_daily_checksum, to_local_date
+from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Day
 
 pytestmark = pytest.mark.django_db

@@ -11,9 +11,9 @@ from django.http import Http404
 from mulin.core.access import actions, refusals
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 
 pytestmark = pytest.mark.django_db

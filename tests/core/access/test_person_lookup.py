@@ -19,9 +19,9 @@ from mulin.core.access.person_lookup import (
     find_people_by_typed_text,
     get_person_by_typed_text,
 )
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build

@@ -12,9 +12,9 @@ from mulin.core.access.actions import appoint_stand_in, end_stand_in, grant_role
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.browsers import signed_in
 from tests.world import NOON, World, build
 

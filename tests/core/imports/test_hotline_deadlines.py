@@ -6,10 +6,10 @@ import pytest
 
 from mulin.apps.voice.imports.columns import VOICES
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.registry import IMPORT_TYPES
-from mulin.core.records.days import ZONE
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.imports import import_runner

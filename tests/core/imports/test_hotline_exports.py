@@ -6,8 +6,8 @@ import pytest
 
 from mulin.apps.voice.imports.columns import VOICES
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import ZONE
 from mulin.core.imports.registry import IMPORT_TYPES
-from mulin.core.records.days import ZONE
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.imports.test_deduplication import bring, counts

@@ -5,11 +5,11 @@ from __future__ import annotations
 import pytest
 
 from mulin.apps.voice.models import Voice
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
-from mulin.core.records.days import ZONE
 from tests import world
 from tests.core.imports.test_deduplication import bring
 from tests.core.imports.test_lists import run

@@ -7,13 +7,13 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import add_group_member
 from mulin.core.meetings import queries
 from mulin.core.meetings.models import Listed, Meeting
 from mulin.core.people.actions import add_person
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from tests.core.street_setup import NOW, build, client
 from tests.queries import no_query_per_row
 from tests.world import photo

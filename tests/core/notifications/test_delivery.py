@@ -14,13 +14,13 @@ from django.http import Http404
 from mulin.apps.voice.actions import intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.access.models import Look
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job
 from mulin.core.notifications import actions, delivery, queries, rules
 from mulin.core.notifications.models import Channel, Notification, Pace, Wish
 from mulin.core.people.actions.moves import record_departure, undo_departure
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.world import NOON, World, build

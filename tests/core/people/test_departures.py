@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Card, Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, Membership, Office
@@ -19,7 +20,6 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people import actions, departures, queries
 from mulin.core.people.models import Delegation, Merge, Person, Vacancy
 from mulin.core.records import checks, tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.portal.community import list_public_phone_contacts
 from tests.browsers import signed_in

@@ -10,9 +10,9 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.core.access.models import Look, SavedView
+from mulin.core.dates import to_local_date
 from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from tests.core.street_setup import client
 from tests.grids import build_grids
 from tests.prebuilt import prebuilt

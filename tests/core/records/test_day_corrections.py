@@ -26,12 +26,12 @@ from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions import petitions
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules import petition
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.people import actions as people
 from mulin.core.records import checks
 from mulin.core.records.day_corrections import correct_record_dates, list_date_corrections
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.care import town

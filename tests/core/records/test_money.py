@@ -10,9 +10,9 @@ import pytest
 from django.template.loader import render_to_string
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.records import attachments, checks, entry_text, money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money, Thread
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.records.writing import load_thread_entries, write_to_register

@@ -9,6 +9,7 @@ from django.db import connection, transaction
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.records import appendonly, checks, days
 from mulin.core.records.models import Entry, Thread
@@ -101,7 +102,7 @@ def test_a_clock_that_jumps_a_day_either_way_breaks_nothing(db: None, jumps: lis
             now += timedelta(seconds=jump)
             with write_to_register(by=SYSTEM, now=now) as writer:
                 writer.add_entry(thread, "said", {"n": number})
-            days.record_missing_daily_checksums(days.to_local_date(now), now=now)
+            days.record_missing_daily_checksums(to_local_date(now), now=now)
         order = list(Entry.objects.order_by("seq").values_list("seq", "payload"))
         assert order == [(place + 1, f'{{"n":{place - 1}}}') for place in range(len(jumps) + 1)]
         assert named() == set()

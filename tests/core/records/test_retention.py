@@ -17,6 +17,7 @@ from mulin.core import jobs
 from mulin.core.access import actions as access
 from mulin.core.access.actions.access_log import hash_access_log_rows
 from mulin.core.access.models import Attempt, Look, LookSeal, LookTombstone, OneTimeLink
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.kinds import list_job_counters
 from mulin.core.jobs.models import Job
@@ -24,7 +25,7 @@ from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
 from mulin.core.records import checks, retention
-from mulin.core.records.days import record_daily_checksum, to_local_date
+from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
 from mulin.core.records.retention import RetentionCategory
 from mulin.core.refusals import Refusal

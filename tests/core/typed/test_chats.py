@@ -4,8 +4,8 @@ from datetime import datetime
 
 import pytest
 
+from mulin.core.dates import ZONE
 from mulin.core.parsing.chats import parse_chat_messages
-from mulin.core.records.days import ZONE
 
 NOW = datetime(2026, 12, 20, 10, tzinfo=ZONE)  # a Sunday
 LAMP = ("王阿姨", "2026-12-18 09:12", "灯坏了")

@@ -7,8 +7,8 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.jobs.models import Job
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.models import Day
 from mulin.operations import nightly
 from mulin.operations.serving import worker

@@ -9,11 +9,11 @@ import pytest
 from django.db import OperationalError
 
 from mulin.core import jobs
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.jobs import running
 from mulin.core.jobs.models import Job, State
 from mulin.core.records import tasks
-from mulin.core.records.days import ZONE
 from mulin.operations.upkeep import alerts
 from tests.core.imports.test_import_pages import client
 from tests.world import build

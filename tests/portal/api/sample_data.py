@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from tests.world import World
 
 WORDS, NAME, PHONE = "只有社区能看的原话甲乙丙", "王桂芳", "00000001001"

@@ -11,6 +11,7 @@ from typing import Any
 
 from mulin.apps.sharing.actions import cataloguing, stations
 from mulin.apps.sharing.models import Copy
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs import running
 from mulin.core.notifications import actions as notifications
@@ -18,7 +19,6 @@ from mulin.core.notifications import delivery, queries
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.records import calendar
-from mulin.core.records.days import ZONE
 from mulin.operations.tick import run_minute_tick
 from tests.apps.care.town import seen_by
 from tests.apps.sharing.station_setup import facility

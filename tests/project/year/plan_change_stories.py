@@ -14,12 +14,12 @@ from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.sharing.actions import lending, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications import following
 from mulin.core.people.actions import merging, moves
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from tests.project.year.street import Story, StuckError
 
 if TYPE_CHECKING:

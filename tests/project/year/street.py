@@ -13,6 +13,7 @@ from django.http import Http404
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group
@@ -20,7 +21,6 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick
 from tests import world

@@ -21,10 +21,10 @@ from mulin.apps.care.queries.walking_times import (
 )
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due
+from mulin.core.dates import to_local_date
 from mulin.core.people import participation
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.records import indicator_definitions
-from mulin.core.records.days import to_local_date
 from mulin.core.records.indicator_definitions import (
     DOORS,
     Aggregation,

@@ -8,8 +8,8 @@ from django.db.models import Count
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Visit
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.records import figures
-from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 
 MIN_HOUSEHOLDS = 10

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from mulin.apps.care.models import Assessment, Pair, Visit
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_duty_phone
 from mulin.core.publications import news
 from mulin.core.publications.news import HELP, NewsPeriod, Story, format_chinese_date
-from mulin.core.records.days import to_local_date
 
 MIN_PUBLIC_PAIRS = 10  # pairs; of fewer one would know who they are
 

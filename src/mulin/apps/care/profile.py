@@ -13,12 +13,12 @@ from django.utils.translation import gettext_noop
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.rules import codes
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people import profile
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, Link, build_due_cell
 
 CARE_PERMISSION = "care.work"

@@ -8,9 +8,9 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Ask, Assessment, Emergency, Pair, Run
+from mulin.core.dates import to_local_date
 from mulin.core.places.queries import build_village_filter
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 

@@ -15,12 +15,12 @@ from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
 from mulin.apps.care.queries.rounds import SETTLED, select_stops_where_resident_met, select_unfinished_round_stops
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import history, merging, personal_data, profile
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
 from mulin.core.records import retention, tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench.action_pages import Text
 
 TWO_YEARS = 731

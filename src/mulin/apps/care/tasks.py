@@ -20,9 +20,9 @@ from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM, TRUST
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.tasks import TaskType
 
 HELPER_NAME_COLUMN, ADVANCE_NOTICE = "helper__person__name", timedelta(days=14)

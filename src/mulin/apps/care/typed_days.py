@@ -14,6 +14,7 @@ from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlappi
 from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.records.day_corrections import (
     CorrectableDateSource,
@@ -21,7 +22,6 @@ from mulin.core.records.day_corrections import (
     record_date_correction,
     register,
 )
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 

@@ -12,8 +12,8 @@ from django.db.models import Case, Exists, OuterRef, Q, Sum, Value, When
 from mulin.apps.collective import queries
 from mulin.apps.collective.models import KINDS, OPENING, TERMS, Asset, Books, Contract, Payout, build_rent_terms
 from mulin.apps.collective.rules import law, rent
+from mulin.core.dates import to_local_date
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 
 BoardData = dict[str, Any]
 MIN_COMPARABLE_LEASES = 2  # with fewer neighbours in its own community a lease is compared across the sub-district

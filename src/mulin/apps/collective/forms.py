@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.collective import board_text
 from mulin.apps.collective.models import Asset, Books, Payout
 from mulin.apps.collective.rules import rent
+from mulin.core.dates import add_months
 from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
@@ -191,7 +192,7 @@ class PeriodForm(forms.Form):
         today = timezone.localdate()
         self.periods = {}
         for back in range(PERIODS_OFFERED):
-            first, last = rent.get_accounting_period(rent.add_months(today, -back * books.months), books.months)
+            first, last = rent.get_accounting_period(add_months(today, -back * books.months), books.months)
             self.periods[first.isoformat()] = first, min(last, today)
         owed = rent.get_accounting_period(min(books.next_on, today), books.months)
         # The oldest unposted period is always offered, however far back it lies.

@@ -13,13 +13,13 @@ from mulin.apps.collective import board_text
 from mulin.apps.collective.models import Portion, Stake
 from mulin.apps.collective.rules import law
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import history, merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import retention
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
 
 RETENTION_REASON = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")

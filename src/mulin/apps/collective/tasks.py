@@ -15,9 +15,9 @@ from mulin.apps.collective import queries
 from mulin.apps.collective.models import OPENING, Asset, Books, Contract, LocalRule, Payout, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import law
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
 
 WEEK = timedelta(days=7)

@@ -17,6 +17,7 @@ from mulin.apps.collective.board_text import format_full_date
 from mulin.apps.collective.models import Contract, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records.day_corrections import (
     CorrectableDate,
@@ -24,7 +25,6 @@ from mulin.core.records.day_corrections import (
     list_column_dates,
     register,
 )
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 

@@ -18,6 +18,7 @@ from mulin.apps.culture.festival_days import FestivalDays
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ACTIVE, ActivityDetails
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
@@ -27,7 +28,6 @@ from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
-from mulin.core.records.days import to_local_date
 
 WATCH, State = "culture.setback", SignUp.State
 SUCCESSOR_LEAD_TIME = timedelta(days=14)  # so long before an office ends, a successor is asked for

@@ -19,6 +19,7 @@ from mulin.apps.culture.models import Association, YearAccount
 from mulin.apps.culture.queries.associations import AnnualFigures, build_annual_account_due_filter
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
@@ -26,7 +27,6 @@ from mulin.core.people import personal_data, phone
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import checks, entry_text, tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal

@@ -12,9 +12,9 @@ from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE, ActivityDetails
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.publications.group_posts import GroupPost
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 
 Party = Sequence[SignUp]

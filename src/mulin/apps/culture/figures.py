@@ -9,8 +9,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.rules import kinds
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.records import figures
-from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Thread
 

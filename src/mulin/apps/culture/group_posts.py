@@ -14,10 +14,10 @@ from mulin.apps.culture.models import Activity
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.workbench import Link
 

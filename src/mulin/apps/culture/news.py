@@ -14,10 +14,10 @@ from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting, kinds
+from mulin.core.dates import to_local_date
 from mulin.core.parsing import amounts
 from mulin.core.publications import news
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 
 AHEAD = timedelta(days=45)
 

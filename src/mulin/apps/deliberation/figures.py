@@ -8,10 +8,10 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.models import Resolution
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records import figures
-from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Thread
 

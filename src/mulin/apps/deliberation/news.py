@@ -14,6 +14,7 @@ from mulin.apps.deliberation.queries.meeting import (
     load_meeting_record,
 )
 from mulin.core import gate
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
@@ -28,7 +29,6 @@ from mulin.core.publications.news import (
     format_chinese_date,
     format_chinese_datetime,
 )
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment
 
 MAX_MEETING_STORIES, MAX_UPCOMING_MEETINGS = 24, 8

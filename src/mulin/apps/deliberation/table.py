@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from django.db.models import QuerySet
 
 from mulin.apps.deliberation.models import Resolution
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 
 
 def list_resolution_export_rows(rows: QuerySet[Resolution]) -> Iterator[tuple[object, ...]]:

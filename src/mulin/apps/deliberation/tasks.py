@@ -26,11 +26,11 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution, ResolutionObjection
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Invitation, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.tasks import TaskType
 
 MANAGE_PERMISSION, RECORD_PERMISSION = "meeting.call", "voice.record"

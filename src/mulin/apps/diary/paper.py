@@ -11,13 +11,13 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
 from mulin.apps.diary.personal_data import REDACTED_NAME
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 

@@ -10,9 +10,9 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 
 def _select_due_tracked_diary_issues(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:

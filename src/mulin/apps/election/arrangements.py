@@ -15,13 +15,13 @@ from mulin.apps.election.actions.date_notices import (
 )
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import RUN_PERMISSION
+from mulin.core.dates import to_local_date
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
-from mulin.core.records.days import to_local_date
 
 CHECKED_DURATION = timedelta(minutes=1)  # nobody records when the voting will end
 

@@ -11,9 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.election.models import Candidate, Election
 from mulin.apps.election.policies import RUN_PERMISSION, list_candidacies_forcing_recusal, list_elections_viewer_may_run
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 TASK_LEAD_TIME = timedelta(days=14)
 MANAGE = "access.manage"

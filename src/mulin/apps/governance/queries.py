@@ -10,6 +10,7 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.governance import rules
 from mulin.apps.governance.models import Demand
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings.models import Capacity, Listed, Meeting
@@ -25,7 +26,6 @@ from mulin.core.meetings.rules import Procedure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 
 
 def list_representatives(place: Place, day: date) -> list[ServingMember]:

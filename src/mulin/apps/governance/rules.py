@@ -8,6 +8,10 @@ from datetime import date, timedelta
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
+from mulin.core.dates import (
+    last_day_of_month,
+    shift_month,
+)
 from mulin.core.laws import Provision
 from mulin.core.meetings.rules.statutory import HALF
 
@@ -65,8 +69,8 @@ class DemandSupport:
 
 def compute_period_end(day: date, months: int) -> date:
     """Return the last day of a day's calendar quarter, half-year or year; `months` must divide twelve."""
-    year, month = divmod(((day.year * 12 + day.month - 1) // months + 1) * months, 12)
-    return date(year, month + 1, 1) - timedelta(days=1)
+    months_left = -day.month % months
+    return last_day_of_month(shift_month(day, months_left))
 
 
 def compute_next_meeting_deadline(last: date | None, months: int, today: date, *, since: date = date.min) -> date:

@@ -15,13 +15,13 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.governance import queries, rules
 from mulin.apps.governance.models import Demand
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import LocalFigures, ProcedureVersion
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 PERMISSION = "meeting.call"
 NEVER = datetime(2000, 1, 1, tzinfo=UTC)

@@ -16,6 +16,7 @@ from mulin.apps.mediation.models import Case, Note
 from mulin.apps.mediation.notices import build_party_addressees
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience, queries
@@ -31,7 +32,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.sealed_texts import store_sealed_text

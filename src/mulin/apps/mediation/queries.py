@@ -15,8 +15,8 @@ from mulin.apps.mediation.entry_text import ENTRY_TITLES
 from mulin.apps.mediation.models import Case, Note, Party
 from mulin.core import gate
 from mulin.core.access.actions import log_access
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import EntryData, load_thread_entries
 
 

@@ -14,10 +14,10 @@ from mulin.apps.mediation import actions, forms, paper, queries, rules
 from mulin.apps.mediation.desk.listing import serve_staff_case_list
 from mulin.apps.mediation.desk.record import serve_staff_case_page
 from mulin.apps.mediation.policies import WORKER_PERMISSION
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.views.page_context import PAGE_SIZE, submit_form_action
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 

@@ -9,6 +9,7 @@ from django.urls import reverse
 
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.coverage import LISTED_AS_CLOSED
+from mulin.core.dates import to_local_date
 from mulin.core.places import opening_hours
 from mulin.core.places.models import Facility, StepFree
 from mulin.core.places.opening_hours_parser import parse_opening_hours
@@ -21,7 +22,6 @@ from mulin.core.publications.news import (
     format_chinese_count,
     format_chinese_date,
 )
-from mulin.core.records.days import to_local_date
 
 MAX_LINES = 10
 

@@ -15,9 +15,9 @@ from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.models import Article, Issue, Kind, Permit, Review, Slot, State
 from mulin.apps.press.rules.permits import RENEWAL_LEAD_TIME, SAMPLE_COPY_DEADLINE
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 REVIEW_PERIOD = timedelta(days=3)  # to review or rework an article; a local custom
 RENEWAL_NOTICE_PERIOD = timedelta(days=30)  # how long before its last day a renewal is listed

@@ -20,9 +20,9 @@ from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 

@@ -21,8 +21,8 @@ from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.apps.privacy.tasks import build_returned_compliance_filter, get_due_audit_year
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -17,6 +17,7 @@ from mulin.apps.privacy.purposes import PURPOSES
 from mulin.core.access.actor_names import get_actor_names_for_data_subject, get_public_actor_names
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.people import personal_data
 from mulin.core.people.actions.data_requests import ANSWER_DAYS
@@ -26,7 +27,6 @@ from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 
 LabelledValues = list[tuple[str, str]]
 

@@ -13,11 +13,11 @@ from mulin.apps.privacy.models import Sheet, SheetKind
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.apps.privacy.queries import list_minors
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 DECEMBER = 12
 HANDLING_PERIOD = timedelta(days=15)  # a local custom

@@ -32,9 +32,9 @@ from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import NoFont
 
 BODY, HEADS, LATIN = "仿宋", "黑体", "Times New Roman"  # WPS and Word both come with these

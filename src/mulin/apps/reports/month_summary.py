@@ -11,9 +11,9 @@ from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 
 
 class ChartBar(NamedTuple):

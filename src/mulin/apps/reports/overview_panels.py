@@ -19,9 +19,9 @@ from mulin.apps.reports.queries.overview import TOTAL, LateUnit, Overview, Perio
 from mulin.apps.voice.models.voices import STAFF_CHANNELS
 from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.core.web.charts import render_meter, render_sparkline, render_trend_chart
 
 Text = str | Promise

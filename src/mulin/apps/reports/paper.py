@@ -16,11 +16,11 @@ from mulin.apps.reports.queries.brief import Attempt, BriefEvidence, TimelineEve
 from mulin.apps.reports.queries.brief_sentences import build_brief_sentences
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 MAX_QUOTE_LENGTH, QUOTES = 300, 8  # signs in a quotation; how many

@@ -26,8 +26,8 @@ from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name, parse_month_parameter
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.places.queries import clean_public_place_path, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 

@@ -22,6 +22,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     get_item_unavailable_period,
     get_requested_loan_period,
 )
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
@@ -31,7 +32,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, OpenDays, is_permanently_closed
 from mulin.core.publications.news import format_chinese_date
-from mulin.core.records.days import end_of_day, to_local_date
 
 State = Loan.State
 DAY = timedelta(days=1)

@@ -19,6 +19,7 @@ from mulin.apps.sharing.actions.waiting_list import assign_free_copies, lock_ite
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
+from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import delivery_records
@@ -33,7 +34,6 @@ from mulin.core.people.life_events import (
 )
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 
 State = Loan.State
 

@@ -8,7 +8,7 @@ from django.db import models
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.dates import end_of_day, to_local_date
 
 
 class ItemKind(models.TextChoices):

@@ -14,6 +14,7 @@ from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, Loan, Station, Sto
 from mulin.apps.sharing.queries import catalogue, loans, stations, stocktaking
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
@@ -22,7 +23,6 @@ from mulin.core.people.models import Person
 from mulin.core.places import opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 from mulin.engines import typeset
 from mulin.engines.typeset import Column

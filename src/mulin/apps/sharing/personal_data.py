@@ -17,13 +17,13 @@ from mulin.apps.sharing.life_events import (
     requeue_after_unmerge,
 )
 from mulin.apps.sharing.models import LENT_STATES, OPEN_STATES, WAITING_STATES, Loan, Turn
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import arrangement_checks, private_notices
 from mulin.core.people import merging, personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 RETENTION_DAYS = 30

@@ -14,9 +14,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.sharing.models import Box, ItemKind, Loan
 from mulin.apps.sharing.queries.loans import build_overdue_filter
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 ASKED = Q(state=Loan.State.ASKED) & ~Q(item__kind=ItemKind.BOOK)
 

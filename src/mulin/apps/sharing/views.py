@@ -23,6 +23,7 @@ from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
 from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.i18n.language import format_short_date
@@ -31,7 +32,6 @@ from mulin.core.places import bookings, opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

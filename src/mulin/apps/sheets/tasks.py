@@ -13,9 +13,9 @@ from mulin.apps.sheets.models import Answer, Collection
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 
 def list_unsubmitted_community_forms(viewer: Viewer, now: datetime) -> QuerySet[Answer]:  # noqa: ARG001

@@ -15,7 +15,7 @@ from typing import Any
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 
 
 class CountingUnit(models.TextChoices):

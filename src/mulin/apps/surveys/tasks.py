@@ -10,9 +10,9 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries.surveys import build_enough_answers_filter
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 
 def _list_surveys_to_publish(viewer: Viewer, now: datetime) -> QuerySet[Survey]:

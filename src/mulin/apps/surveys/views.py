@@ -24,10 +24,10 @@ from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
 from mulin.core.access import rate_limits
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
 from mulin.core.places.queries import list_communities
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

@@ -15,12 +15,12 @@ from mulin.apps.timebank.paper import build_letterhead, format_local_date, forma
 from mulin.apps.timebank.queries import community_balances, totals
 from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
 from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 WRITE_MM, LINES = 12, 16  # a row one can write in, and how many fit on the page

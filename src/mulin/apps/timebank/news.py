@@ -11,6 +11,7 @@ from django.db.models import Count, Sum
 
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.publications import news
@@ -22,7 +23,6 @@ from mulin.core.publications.news import (
     format_chinese_count,
     format_chinese_date,
 )
-from mulin.core.records.days import to_local_date
 
 MAX_SERVICES_LISTED, MAX_HELPERS_NAMED = 4, 12
 

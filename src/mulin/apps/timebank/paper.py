@@ -14,11 +14,11 @@ from django.utils.translation import gettext_noop
 from mulin.apps.timebank.models import Help, Holder, Proof
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.apps.timebank.rules.refusal_text import format_minutes
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 STATEMENT_LINES = 12  # lines on her sheet; the whole copy has all

@@ -8,9 +8,9 @@ from django.db.models import QuerySet
 
 from mulin.apps.timebank.models import Account, Application, Help, Holder
 from mulin.apps.timebank.queries import totals
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 
 STATUS = {"open": "在用", "frozen": "暂停了", "closed": "注销了"}
 

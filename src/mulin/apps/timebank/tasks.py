@@ -19,11 +19,11 @@ from mulin.apps.timebank.queries.person_lookup import select_cards_to_close
 from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_ref_prefix
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.records import calendar, tasks
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.tasks import TaskType
 
 State = Help.State

@@ -16,9 +16,9 @@ from mulin.apps.voice.models import Assistance, Commitment, Matter, Voice
 from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.queries.assistance import list_open_assistance
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import ZONE, to_local_date
 
 OPEN, STEER = "matter.open", "matter.steer"
 

@@ -13,8 +13,8 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.records import figures
-from mulin.core.records.days import end_of_day, start_of_day
 from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Entry, Thread
 

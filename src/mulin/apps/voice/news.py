@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
@@ -14,9 +14,12 @@ from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.dates import (
+    to_deadline_day,
+    to_local_date,
+)
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import EntryData, parse_entry_rows
 
@@ -184,11 +187,6 @@ def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Ite
     )
 
 
-def _to_deadline_day(end: datetime | None) -> date | None:
-    """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
-    return to_local_date(end - timedelta(seconds=1)) if end else None
-
-
 def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield one newspaper article that lists overdue matters and one that lists newly opened ones."""
     today = to_local_date(span.until)
@@ -197,7 +195,11 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     if count := late.count():
         lines = [
             news_text.describe_overdue_matter(
-                row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at), today
+                row.thread.number,
+                row.title,
+                row.holder.name,
+                (to_deadline_day(row.due_at) if row.due_at else None),
+                today,
             )
             for row in late[:LISTED]
         ]
@@ -215,7 +217,9 @@ def _build_overdue_and_new_matter_articles(span: NewsPeriod) -> Iterator[Story]:
     fresh = fresh.filter(opened_at__lte=span.until).exclude(due_at__lte=span.until).order_by("-opened_at", "-pk")
     if count := fresh.count():
         lines = [
-            news_text.describe_new_matter(row.thread.number, row.title, row.holder.name, _to_deadline_day(row.due_at))
+            news_text.describe_new_matter(
+                row.thread.number, row.title, row.holder.name, (to_deadline_day(row.due_at) if row.due_at else None)
+            )
             for row in fresh[:LISTED]
         ]
         yield Story(

@@ -20,7 +20,7 @@ from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.matters import MatterPage
 from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subject_lines
 from mulin.apps.voice.queries.speaker_input import SpeakerInput
-from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import format_short_date, is_english_active
@@ -32,7 +32,6 @@ from mulin.core.places.queries import (
     get_duty_phone,
     list_communities,
 )
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 BLANK_FORM_CODES = {

@@ -10,8 +10,8 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.queries.status_labels import get_staff_status
+from mulin.core.dates import to_local_date
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 
 
 def iter_matter_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ...]]:

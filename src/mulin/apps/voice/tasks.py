@@ -15,10 +15,10 @@ from mulin.apps.voice.actions.reminders import STEER
 from mulin.apps.voice.models import Commitment, Matter, VoiceLink
 from mulin.apps.voice.queries import reminders, task_bars, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 MATTER_PLACE_LOOKUP = "matter__place_path"

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
-
 from django.db.models.functions import Coalesce, Upper
 from django.urls import reverse
 from django.utils import translation
@@ -13,12 +11,17 @@ from mulin.apps.voice import hotline_headings
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.tickets import normalise_ticket_number
+from mulin.core.dates import (
+    end_of_day,
+    start_of_day,
+    to_deadline_day,
+    to_local_date,
+    to_optional_local_date,
+)
 from mulin.core.exports import row_sources
 from mulin.core.exports.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 
 def _build_ticket_export_column(
@@ -58,17 +61,13 @@ COLUMNS = (
 )
 
 
-def _to_local_date_or_none(moment: datetime | None) -> date | None:
-    return to_local_date(moment) if moment else None
-
-
 def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     voice, matter = reply.voice, reply.matter
     category = matter.category if matter else voice.category
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
         "heard": to_local_date(voice.heard_at),
-        "handed": _to_local_date_or_none(voice.handed_at),
+        "handed": to_optional_local_date(voice.handed_at),
         "due": to_deadline_day(voice.ticket_due_at) if voice.ticket_due_at else None,
         "words": voice.mask_confidential_caller(voice.words.text) or None,
         "caller": voice.speaker_label,

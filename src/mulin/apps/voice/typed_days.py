@@ -14,6 +14,7 @@ from mulin.apps.voice.models import Petition, Voice
 from mulin.apps.voice.queries.petitions import HANDLE_PERMISSION
 from mulin.apps.voice.rules import petition
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,
@@ -22,7 +23,6 @@ from mulin.core.records.day_corrections import (
     register,
     write_date_correction_entry,
 )
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 
 HEARD: dict[str, tuple[str, Text]] = {"heard": ("heard_at", _("反映日期"))}

@@ -73,8 +73,8 @@ def _bench_monthly_indicators() -> Figure:
     """Time computing all of last month's figures for the sub-district's performance indicators."""
     from django.utils import timezone  # noqa: PLC0415
 
+    from mulin.core.dates import shift_month  # noqa: PLC0415
     from mulin.core.indicators import compute  # noqa: PLC0415
-    from mulin.core.records.indicator_definitions import shift_month  # noqa: PLC0415
 
     began = time.process_time()
     rows = compute.compute_monthly_indicators(shift_month(timezone.localdate(), -1), "BG/")

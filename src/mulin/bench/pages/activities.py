@@ -17,12 +17,16 @@ from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPla
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.bench import Figure
+from mulin.core.dates import (
+    shift_month,
+    start_of_day,
+    to_local_date,
+)
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import start_of_day, to_local_date
 
 FESTIVAL, OCCASIONS, ROLL = "三十个摊位", 3000, 40
 TWO_HOURS = timedelta(hours=2)
@@ -63,7 +67,7 @@ def create_year_of_sample_activities() -> Activity:
 
 def format_next_month() -> str:
     """Return next month as YYYY-MM, which lies wholly within the generated year of sessions."""
-    return f"{to_local_date(timezone.now()).replace(day=1) + timedelta(days=32):%Y-%m}"
+    return f"{shift_month(to_local_date(timezone.now()), 1):%Y-%m}"
 
 
 def show_baseline_activity_page(row: Activity, _request: HttpRequest) -> HttpResponse:

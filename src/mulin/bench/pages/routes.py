@@ -18,9 +18,9 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.bench.pages import activities, baseline_views, elections
 from mulin.bench.pages.simulated_browsers import Browser, build_browser_with_receipt_access, build_signed_in_browser
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 
 WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
 ORDINARY_PAGE_RATIO, COMBINED_PAGE_RATIO = 4, 10  # Today, search and the overview combine what many apps hold

@@ -23,10 +23,10 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions.projection import backfill_matter_rounds
 from mulin.apps.voice.models import CallRequest, Commitment, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import Phase
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import search as search_index
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry, Sealed, SealKey, Series, Thread
 from mulin.core.records.numbering import format_register_number
 from mulin.core.records.sealed_texts import compute_text_mac

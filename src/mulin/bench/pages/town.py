@@ -116,7 +116,7 @@ def build_benchmark_town(size: TownSize) -> None:
     from django.db import connection  # noqa: PLC0415
     from django.utils import timezone  # noqa: PLC0415
 
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.demo import build, year  # noqa: PLC0415
 
     if is_benchmark_town_built(size):

@@ -55,8 +55,8 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
 
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.bench.voice.bulk_voices import VoiceGenerator  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.core.records import checks  # noqa: PLC0415
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
     from mulin.demo import build, year  # noqa: PLC0415
 
     migrate_database()

@@ -21,13 +21,13 @@ from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.bench.voice.report_texts import generate_report_texts
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.records import search as search_index
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Sealed, SealKey, Series, Thread
 from mulin.core.records.numbering import format_register_number
 from mulin.core.records.sealed_texts import compute_text_mac

@@ -18,10 +18,10 @@ from mulin.bench.pages.simulated_browsers import Browser, build_signed_in_browse
 from mulin.bench.voice.report_texts import generate_report_texts
 from mulin.bench.voice.search_queries import ROUNDS, compute_p95, time_fastest_run
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import to_local_date
 from mulin.engines.text import Message, topics
 
 WORKER = "gh-worker"

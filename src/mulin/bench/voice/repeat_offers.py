@@ -14,10 +14,10 @@ from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.similarity_index import build_full_similarity_index, keeper
 from mulin.bench import Figure
 from mulin.bench.repeat_data import Complaint, RepeatSet
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import to_local_date
 
 VERBS = ("voice.record", "voice.read", "matter.open")
 WORKER = Viewer(ref="login:bench", name="窗口", grants=tuple(Grant(verb, "CL/") for verb in VERBS))

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
 from mulin.core.access.models import Look
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
@@ -18,7 +19,6 @@ from mulin.core.people.data_handovers import describe_handover, list_data_handov
 from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import FIELDS
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 

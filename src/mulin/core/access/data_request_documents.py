@@ -11,13 +11,13 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
 from mulin.core.access.paper import get_letterhead
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, mark_as_download
 from mulin.core.exports.pdf_response import needs_large_print
 from mulin.core.i18n.language import is_english_active
 from mulin.core.people.actions.data_requests import FIELDS, Correction
 from mulin.core.people.models import DataRequest, Person
 from mulin.core.people.personal_data import DataCopySection, PersonalDataRow
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 ErasureSummary = tuple[Any, int, Sequence[tuple[int, str]]]  # a part, how much of it went, how much stayed and why

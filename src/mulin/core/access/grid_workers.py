@@ -14,10 +14,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Grid
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 
 MANAGE, WORK = "places.edit", "people.edit"
 PREFIX = "login:"

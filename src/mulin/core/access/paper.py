@@ -8,11 +8,11 @@ from django.utils.translation import pgettext
 
 from mulin.core.access import tokens
 from mulin.core.access.models import Card
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, needs_large_print, render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
 

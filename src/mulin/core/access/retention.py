@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.actions.access_log import delete_expired_access_log, list_expired_access_log_seals
 from mulin.core.access.models import Absence, Attempt, Card, LookSeal, OneTimeLink, TakenTask
+from mulin.core.dates import to_local_date
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Once
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 

@@ -9,8 +9,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import DataRequest
-from mulin.core.records.days import to_local_date
 
 
 def get_role_name(code: str) -> str:

@@ -18,9 +18,9 @@ from django.utils.functional import SimpleLazyObject
 from mulin.core.access import sessions
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
 

@@ -11,9 +11,9 @@ from django.http import HttpRequest, HttpResponse
 from django.utils import timezone, translation
 from django.utils.functional import Promise
 
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv, build_xlsx
-from mulin.core.records.days import to_local_date
 
 FILE_FORMATS: dict[str, tuple[str, Callable[[Iterable[Sequence[object]]], bytes]]] = {
     "xlsx": ("application/vnd.openxmlformats-officedocument.spreadsheetml.sheet", build_xlsx),

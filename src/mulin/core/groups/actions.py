@@ -11,6 +11,7 @@ from datetime import date, datetime
 from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
@@ -24,7 +25,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_NAME, LONGEST_ENGLISH, LONGEST_KEY, LONGEST_TITLE = 80, 120, 60, 40

@@ -9,6 +9,7 @@ from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.people import life_events
@@ -20,7 +21,6 @@ from mulin.core.people.life_events import (
     build_ending_link,
 )
 from mulin.core.people.models import Departure, Person
-from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 
 A_DAY = timedelta(days=1)

@@ -8,12 +8,12 @@ from datetime import timedelta
 from django.db.models import F, Q
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Membership, Office
 from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 
 
 def _resolve_duplicate_memberships(work: MergeContext) -> None:

@@ -13,6 +13,9 @@ from django.db.models import QuerySet
 from django.utils import dateformat, timezone
 from django.utils.translation import get_language
 
+from mulin.core.dates import (
+    to_local_time,
+)
 from mulin.core.db import shared_cache
 
 NAME_CACHE_SECONDS = 60
@@ -22,11 +25,6 @@ LAST_SECOND = time(23, 59, 59)
 def is_english_active() -> bool:
     """Return whether the active language is English rather than Chinese."""
     return (get_language() or "").startswith("en")
-
-
-def to_local_time(moment: datetime) -> datetime:
-    """Convert a datetime to Shanghai time; Mulin activates no other zone, and looking up the active one is slow."""
-    return moment.astimezone(timezone.get_default_timezone())
 
 
 def format_short_date(day: date, seen_from: date | None = None) -> str:

@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core import jobs
 from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports import history, rejected_rows, remembered_choices, staging
 from mulin.core.imports.lists import import_list, prepare_import_draft, with_coordinate_system
@@ -28,7 +29,6 @@ from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
 

@@ -19,6 +19,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin import canon
 from mulin.core import jobs
+from mulin.core.dates import last_day_of_month, shift_month, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.people import participation
@@ -27,15 +28,7 @@ from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.places.queries import find_subdistrict, get_community_path
 from mulin.core.records import checks, entry_text, indicator_definitions
 from mulin.core.records.checks import Finding
-from mulin.core.records.days import to_local_date
-from mulin.core.records.indicator_definitions import (
-    Aggregation,
-    IndicatorDefinition,
-    MonthRange,
-    Observation,
-    last_day_of_month,
-    shift_month,
-)
+from mulin.core.records.indicator_definitions import Aggregation, IndicatorDefinition, MonthRange, Observation
 from mulin.core.records.models import Entry, Measured
 from mulin.engines import sample
 

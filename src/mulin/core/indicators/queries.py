@@ -11,11 +11,12 @@ from typing import NamedTuple
 
 from django.db.models import Q
 
+from mulin.core.dates import shift_month
 from mulin.core.indicators.compute import RESIDENTS, VILLAGE
 from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records import indicator_definitions
-from mulin.core.records.indicator_definitions import Aggregation, IndicatorDefinition, shift_month
+from mulin.core.records.indicator_definitions import Aggregation, IndicatorDefinition
 from mulin.core.records.models import Measured
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 from mulin.engines.sample import cover_list

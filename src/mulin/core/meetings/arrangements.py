@@ -9,6 +9,7 @@ from functools import partial
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import arrangement_checks
@@ -19,7 +20,6 @@ from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 
 

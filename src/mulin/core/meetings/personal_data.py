@@ -15,12 +15,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance, Invitation, Listed, Objection
 from mulin.core.people import personal_data
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
 ERASED_NAME = "（已删除）"

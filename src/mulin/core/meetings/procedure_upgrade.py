@@ -9,12 +9,12 @@ from typing import Any
 from django.db import transaction
 from django.utils import timezone
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import ProcedureVersion
 from mulin.core.meetings.queries.procedures import build_procedure_columns, parse_procedure_row
 from mulin.core.meetings.rules.legal_limits import is_laxer_than_law
 from mulin.core.meetings.rules.procedure import FACTS, Procedure
 from mulin.core.meetings.rules.shipped_procedures import DEFAULT_PROCEDURES
-from mulin.core.records.days import to_local_date
 
 
 def install_shipped_procedures(*, using: str, **_more: Any) -> None:

@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 from typing import Any
 
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import AgendaItem, Attendance, Listed, Meeting
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.writing import RegisterWriter
 
 

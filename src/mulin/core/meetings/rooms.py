@@ -7,10 +7,10 @@ from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 BOOKING_STATES = (Meeting.State.NOTICED, Meeting.State.OPEN)

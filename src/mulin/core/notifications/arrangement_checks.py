@@ -17,6 +17,7 @@ from django.urls import reverse
 from django.utils.functional import Promise
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions, delivery_records, direct_recipients, kinds, private_notices
 from mulin.core.notifications.actions import Addressee, MessageDetails
@@ -25,7 +26,6 @@ from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.people.models import Person
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 
 Cause = Setback.Cause

@@ -10,10 +10,10 @@ from functools import partial
 from itertools import pairwise
 from typing import NamedTuple
 
+from mulin.core.dates import ZONE
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
 from mulin.core.publications.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
-from mulin.core.records.days import ZONE
 
 NOON, EVENING = 12, 18
 LISTED_AT_MOST = 3  # a longer series is named by its first date, where that leaves no doubt

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import datetime, timedelta
 
+from mulin.core.dates import (
+    end_of_day,
+    start_of_day,
+    to_local_date,
+)
 from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 HOUR = timedelta(hours=1)
 OFFICE_CLOSES = 17 * HOUR
@@ -54,11 +58,6 @@ def compute_response_deadline(
         # The deadline that a worker reads out from the call list must still hold when the call is ticked off.
         end = start_of_day(day) + (max(hour, OFFICE_CLOSES) if rung else hour)
     return min(end, latest) if latest else end
-
-
-def get_last_day_of_deadline(deadline: datetime) -> date:
-    """Return the last day of a deadline; a midnight belongs to the day it ends."""
-    return to_local_date(deadline - timedelta(microseconds=1))
 
 
 def is_delivered_by_worker(message: Notification) -> bool:

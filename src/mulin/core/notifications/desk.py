@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext, pgettext
 
 from mulin.core.access.actions import log_access
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
@@ -30,7 +31,6 @@ from mulin.core.notifications.table import build_recipient_export_rows
 from mulin.core.notifications.views import build_preference_form_context
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -8,11 +8,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
+from mulin.core.dates import ZONE
 from mulin.core.notifications import links
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import find_community_of_path, find_subdistrict, get_duty_phone
-from mulin.core.records.days import ZONE
 
 CONTENT = ("title", "news", "note", "event", "when", "was", "place")
 VARIABLES = ("community", "phone", "count", "number", "time", *CONTENT)

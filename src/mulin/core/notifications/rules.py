@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from datetime import datetime, time, timedelta
 
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.notifications.models import Pace
-from mulin.core.records.days import ZONE, to_local_date
 
 MORNING, NIGHT = time(8, 0), time(21, 0)  # quiet from nine in the evening to eight in the morning
 DIGEST = time(18, 0)

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from enum import StrEnum
 
-from mulin.core.records.days import ZONE
+from mulin.core.dates import ZONE
 
 
 class TemplateKind(StrEnum):

@@ -7,14 +7,7 @@ write it. Telephone numbers are parsed in `phones`, addresses and opening hours 
 
 from __future__ import annotations
 
-from mulin.core.parsing.days import (
-    YEARS,
-    ZONE,
-    parse_birth_year,
-    parse_date_range,
-    parse_typed_date,
-    parse_typed_datetime,
-)
+from mulin.core.parsing.days import YEARS, parse_birth_year, parse_date_range, parse_typed_date, parse_typed_datetime
 from mulin.core.parsing.numerals import convert_chinese_numerals, parse_int
 from mulin.core.parsing.quantities import (
     AREA_UNITS,
@@ -43,7 +36,6 @@ __all__ = [
     "LONGEST",
     "MONEY_UNITS",
     "YEARS",
-    "ZONE",
     "ParsedTime",
     "Quantity",
     "build_invalid_input_refusal",

@@ -6,17 +6,18 @@ import re
 from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from functools import lru_cache
-from zoneinfo import ZoneInfo
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.dates import (
+    ZONE,
+)
 from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
 from mulin.core.refusals import Refusal
 
-ZONE = ZoneInfo("Asia/Shanghai")
 YEARS = range(1850, 2150)  # any other year is a slip of the finger
 
 _WEEKDAY = re.compile(r"[( ]*(?:星期|礼拜|周)([一二三四五六日天])[) ]*")

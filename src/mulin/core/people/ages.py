@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
-import calendar
 from datetime import date
 from typing import Protocol
 
 from django.db.models import Case, Expression, F, IntegerField, Q, Value, When
+
+from mulin.core.dates import (
+    add_months,
+)
 
 
 class HasBirthDate(Protocol):
@@ -39,8 +42,7 @@ def has_reached_age(person: HasBirthDate, age: int, day: date) -> bool | None:
 
 def compute_latest_birth_date(age: int, day: date) -> date:
     """Return the latest birth date that gives this age on a day; a 29 February birthday counts on 1 March."""
-    year = day.year - age
-    return date(year, day.month, min(day.day, calendar.monthrange(year, day.month)[1]))
+    return add_months(day, -12 * age)
 
 
 def build_min_age_filter(age: int, day: date) -> Q:

@@ -8,6 +8,7 @@ from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import mark_kinds
 from mulin.core.people.ages import compute_age
@@ -16,7 +17,6 @@ from mulin.core.people.facts import Condition
 from mulin.core.people.facts.selection import PURPOSE
 from mulin.core.people.marks import read_resident_marks
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 
 VERY_OLD = 80
 TONES = {mark_kinds.ALONE: "warm", mark_kinds.DIBAO: "lake", mark_kinds.DISABLED: "plum"}

@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import profile, queries
 from mulin.core.people.access_log import log_person_access
@@ -29,7 +30,6 @@ from mulin.core.places.grids import GridMap, get_grid_title
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import format_full_address
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 

@@ -7,13 +7,13 @@ from datetime import date, datetime
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.places.table import HomeAddressFormatter
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, Link
 
 

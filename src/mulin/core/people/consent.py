@@ -10,8 +10,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
+from mulin.core.dates import to_local_date
 from mulin.core.people.ages import compute_latest_birth_date
-from mulin.core.records.days import to_local_date
 
 CONSENT_AGE = 14  # years; under it the guardian agrees (Personal Information Protection Law, article 31)
 

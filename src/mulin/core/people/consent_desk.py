@@ -10,11 +10,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.people import actions, disambiguation, queries
 from mulin.core.people.forms import ConsentForm, ConsentWithdrawalForm, DelegationForm
 from mulin.core.people.models import Delegation, Person
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 

@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people import actions, disambiguation
@@ -30,7 +31,6 @@ from mulin.core.places.queries import (
     list_permitted_communities,
 )
 from mulin.core.places.table import HomeAddressFormatter
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.forms.fields import PhoneField
 from mulin.core.people import actions, guests
@@ -20,7 +21,6 @@ from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Person
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, SearchFilter, serve_action, serve_list
 

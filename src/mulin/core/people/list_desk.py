@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people import profile
@@ -22,7 +23,6 @@ from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.people.table import build_resident_export_rows
 from mulin.core.places.queries import get_community_path, list_communities, list_permitted_communities
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     BulkAction,

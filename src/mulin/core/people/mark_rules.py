@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import calendar
 import re
-from datetime import date
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -59,13 +57,3 @@ def require_mark_not_duplicating_field(name: str) -> None:
     for why, words in _STORED_ELSEWHERE:
         if re.search(words, key):
             raise Refusal(_("“%(name)s”不设为标签：%(why)s") % {"name": name, "why": why})
-
-
-def compute_next_review_date(checked_on: date, months: int) -> date:
-    """Return the date some months after a review, clamped to the last day of that month.
-
-    >>> compute_next_review_date(date(2026, 8, 31), 6).isoformat()
-    '2027-02-28'
-    """
-    year, month = divmod(checked_on.year * 12 + checked_on.month - 1 + months, 12)
-    return date(year, month + 1, min(checked_on.day, calendar.monthrange(year, month + 1)[1]))

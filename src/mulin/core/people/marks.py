@@ -8,10 +8,10 @@ from datetime import date, datetime, timedelta
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE, Mark, Person
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
-from mulin.core.records.days import to_local_date
 
 REVIEW_LEAD_TIME = timedelta(days=14)  # how long before its day a check becomes a task
 

@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.call_button import build_call_cell
@@ -30,7 +31,6 @@ from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
 from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

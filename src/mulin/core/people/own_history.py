@@ -8,12 +8,12 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people import history, queries
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Consent, Person
-from mulin.core.records.days import start_of_day
 
 
 def _list_person_history_events(person: Person, viewer: Viewer) -> Iterator[HistoryItem]:

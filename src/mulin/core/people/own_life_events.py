@@ -9,6 +9,7 @@ from django.db.models import F, Max, Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.people import life_events
 from mulin.core.people.life_events import (
     DepartureContext,
@@ -21,7 +22,6 @@ from mulin.core.people.life_events import (
     build_unchanged_link,
 )
 from mulin.core.people.models import Consent, Delegation, Person, Proof
-from mulin.core.records.days import to_local_date
 
 
 def build_delegate_vacancy_key(principal: Person) -> str:

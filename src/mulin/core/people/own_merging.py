@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person, Proof
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 

@@ -6,10 +6,10 @@ from datetime import date, datetime
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.parsing import identity_numbers
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, Sex
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require, require_max_length
 
 PARTICULARS = ("birth_date", "sex", "relation", "ethnicity", "hukou_kind", "hukou_address")  # columns of `Person`

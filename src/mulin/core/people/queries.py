@@ -13,6 +13,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import normalize_input
 from mulin.core.people import consent, phone
@@ -30,7 +31,6 @@ from mulin.core.places.queries import (
     list_ancestor_name_keys,
 )
 from mulin.core.records import search as search_index
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.engines.text.initials import matches_pinyin_initials
 

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import consent, disambiguation, entry_text, history, profile, queries
 from mulin.core.people.access_log import deduplicate_access_log, log_person_access
@@ -31,7 +32,6 @@ from mulin.core.people.models import Consent, Delegation, Merge, Person
 from mulin.core.people.phone import mask_phone
 from mulin.core.people.record_personal_details import build_personal_details_context, list_personal_details_links
 from mulin.core.places.queries import format_full_address
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import ActionSubject, Cell, Link, Record, render_record

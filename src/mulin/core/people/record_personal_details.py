@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import encryption, entry_text
 from mulin.core.people.badges import TONES
@@ -18,7 +19,6 @@ from mulin.core.people.data_handovers import describe_handover, list_data_handov
 from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data, read_ethnicities
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Link
 
 PURPOSE = gettext_noop("查看居民档案")

@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from datetime import date, datetime, timedelta
 from functools import cached_property, lru_cache
 
+from mulin.core.dates import ZONE
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.places.opening_hours import OpeningHours, minute_of_week
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.records import calendar
-from mulin.core.records.days import ZONE
 from mulin.core.records.workdays import WorkingCalendar
 
 MAX_SEARCH_DAYS = 60  # days; no run of holidays is that long

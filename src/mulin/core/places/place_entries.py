@@ -7,9 +7,9 @@ from contextlib import contextmanager
 from datetime import datetime
 from typing import Any
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter, write_to_register
 

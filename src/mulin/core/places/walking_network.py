@@ -19,10 +19,10 @@ from typing import Any, TypeVar
 import numpy as np
 from django.db.models import Q
 
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import EditKind, Facility, Kind, MapVersion, Need, Place, Survey, WayEdit
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 from mulin.engines import reach
 
 NAMES, HOURS = "names", "hours"

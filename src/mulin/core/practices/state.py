@@ -19,9 +19,9 @@ from django.db import connection, transaction
 from django.http import HttpRequest
 from django.urls import Resolver404, resolve
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.practices.registry import find_owning_feature
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 ON, OFF = "practices.on", "practices.off"

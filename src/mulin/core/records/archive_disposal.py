@@ -16,9 +16,9 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import retention
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Appraisal, ArchivesDue
 from mulin.core.records.retention import BATCH, RetentionCategory
 from mulin.core.refusals import Refusal

@@ -17,12 +17,12 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import WholeNumberField, refusal_as_validation_error
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records import calendar, holiday_file
 from mulin.core.records.calendar import EnteredDay
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import CalendarDay
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access

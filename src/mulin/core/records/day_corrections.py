@@ -21,10 +21,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin import canon
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records import entry_text
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import DayCorrection, Thread
 from mulin.core.records.writing import DAY_CORRECTED, EntryData, RegisterWriter, write_to_register

@@ -1,33 +1,16 @@
-"""Local days, and the daily checksum (当日校验码) of all hash chains, printed on the wall and in the newspaper."""
+"""The daily checksum (当日校验码) of all hash chains, printed on the wall and in the newspaper."""
 
 from __future__ import annotations
 
 import json
-from datetime import date, datetime, time, timedelta
-from zoneinfo import ZoneInfo
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 
 from mulin import canon
+from mulin.core import dates
 from mulin.core.records.models import Chain, Day, Entry
 from mulin.core.records.writing import REGISTER
-
-ZONE = ZoneInfo("Asia/Shanghai")
-
-
-def to_local_date(at: datetime) -> date:
-    """Return the date of a datetime in Shanghai."""
-    return at.astimezone(ZONE).date()
-
-
-def start_of_day(day: date) -> datetime:
-    """Return the local midnight at which a day begins."""
-    return datetime.combine(day, time(), tzinfo=ZONE)
-
-
-def end_of_day(day: date) -> datetime:
-    """Return the local midnight at which a day ends."""
-    return start_of_day(day + timedelta(days=1))
 
 
 def build_daily_checksum_input(day: date, heads: str, before: str) -> str:
@@ -48,7 +31,9 @@ def record_daily_checksum(day: date, *, now: datetime) -> Day:
         if before and before.date == day:
             return before
         if REGISTER in heads:
-            last = Entry.objects.filter(at__lt=end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
+            last = (
+                Entry.objects.filter(at__lt=dates.end_of_day(day)).order_by("-seq").values_list("seq", "hash").first()
+            )
             seq, head = last or (0, canon.GENESIS)
             heads[REGISTER] = {"seq": seq, "head": head}
         text = canon.to_canonical_json(heads)
@@ -62,7 +47,7 @@ def record_missing_daily_checksums(today: date, *, now: datetime) -> list[Day]:
     if sealed_last:
         day = sealed_last + timedelta(days=1)
     elif written_first := Entry.objects.order_by("seq").values_list("at", flat=True).first():
-        day = to_local_date(written_first)
+        day = dates.to_local_date(written_first)
     else:
         return []
     sealed = []

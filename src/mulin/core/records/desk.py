@@ -11,10 +11,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.records import retention, retention_laws
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import RetentionRule
 from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import (

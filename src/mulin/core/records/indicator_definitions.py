@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from enum import Enum, auto
 from typing import Any, NamedTuple, TypeVar
 
@@ -18,7 +18,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.core.records.days import end_of_day, start_of_day
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.registry import Registry
 
 Text = str | Promise
@@ -33,20 +33,6 @@ OUTCOMES = {
 }
 THINGS, DOORS = _("%(n)s 件里有 %(good)s 件。"), _("%(n)s 户里有 %(good)s 户。")
 PEOPLE = _("%(n)s 位里有 %(good)s 位。")
-
-
-def shift_month(day: date, months: int) -> date:
-    """Return the first day of the month that lies `months` after the month of a day.
-
-    >>> shift_month(date(2026, 12, 16), 1), shift_month(date(2026, 1, 31), -1)
-    (datetime.date(2027, 1, 1), datetime.date(2025, 12, 1))
-    """
-    year, month = divmod(day.year * 12 + day.month - 1 + months, 12)
-    return date(year, month + 1, 1)
-
-
-def last_day_of_month(month: date) -> date:
-    return shift_month(month, 1) - timedelta(days=1)
 
 
 @dataclass(frozen=True)

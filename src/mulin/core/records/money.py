@@ -17,10 +17,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import amounts
 from mulin.core.records import attachments, checks, entry_text, idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import SHOWN_PAYLOAD, Attachment, Entry, Money, Thread
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register

@@ -23,8 +23,8 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import RetentionRule
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry

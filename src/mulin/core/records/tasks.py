@@ -19,10 +19,10 @@ from django.db.models.functions import Cast
 from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import FeatureSwitches, get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.core.registry import DeprecatedList, Registry
 
 Column = str | Expression

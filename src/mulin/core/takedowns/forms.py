@@ -11,10 +11,10 @@ from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import parse_entry_rows

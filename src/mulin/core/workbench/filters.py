@@ -14,8 +14,8 @@ from django.db.models import Q, QuerySet
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField
-from mulin.core.records.days import to_local_date
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.columns import Rows, resolve_attribute_path

@@ -18,9 +18,9 @@ from mulin.apps.reports.overview_panels import TREND, format_rate
 from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.apps.voice.queries.rates import get_minimum_sample_size
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
-from mulin.core.records.days import to_local_date
 from mulin.core.records.indicator_definitions import DISTANCES
 from mulin.core.records.rates import Rate
 from mulin.core.web.charts import render_sparkline, render_trend_chart

@@ -14,7 +14,7 @@ from mulin.apps.reports.queries.overview import TREND_MONTHS, Period
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.rules import month as months
 from mulin.core.access.models import ApiKey
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.records.models import Day, Entry
 from mulin.core.refusals import Refusal
 from mulin.district import api_schemas

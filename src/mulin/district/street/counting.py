@@ -19,11 +19,11 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import shift_month, to_local_date
 from mulin.core.indicators import compute
 from mulin.core.indicators.queries import IndicatorCell, IndicatorHistory
 from mulin.core.records import indicator_definitions
-from mulin.core.records.days import to_local_date
-from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, MonthRange, shift_month
+from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, MonthRange
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 
 ALL = Q()

@@ -10,14 +10,15 @@ import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from datetime import UTC, date, datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
-from zoneinfo import ZoneInfo
 
+from mulin.core.dates import (
+    to_local_date,
+)
 from mulin.operations.backup import order
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 
-ZONE = ZoneInfo("Asia/Shanghai")
 NAME = re.compile(r"\d{8}T\d{6}Z")
 NAME_FORMAT = "%Y%m%dT%H%M%SZ"
 MANIFEST = "manifest.json"
@@ -63,10 +64,6 @@ def parse_backup_set_name(name: str) -> datetime:
     return datetime.strptime(name, NAME_FORMAT).replace(tzinfo=UTC)
 
 
-def _to_local_date(moment: datetime) -> date:
-    return moment.astimezone(ZONE).date()
-
-
 def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:
     """Select the backup sets to keep: all of today, the last of each retained day and week, and the newest.
 
@@ -78,14 +75,14 @@ def select_backup_sets_to_keep(moments: Iterable[datetime], rule: BackupRetentio
     >>> sorted(moment.day for moment in kept)
     [22, 29, 30]
     """
-    today = _to_local_date(now)
+    today = to_local_date(now)
     ordered = sorted(moments)
-    last_of_day = {_to_local_date(moment): moment for moment in ordered}
+    last_of_day = {to_local_date(moment): moment for moment in ordered}
     monday = today - timedelta(days=today.weekday())
     last_of_week = {day - timedelta(days=day.weekday()): moment for day, moment in sorted(last_of_day.items())}
     kept = {moment for day, moment in last_of_day.items() if today - day < timedelta(days=rule.daily)}
     kept |= {moment for week, moment in last_of_week.items() if monday - week < timedelta(weeks=rule.weekly)}
-    return kept | {moment for moment in ordered if _to_local_date(moment) >= today} | set(ordered[-1:])
+    return kept | {moment for moment in ordered if to_local_date(moment) >= today} | set(ordered[-1:])
 
 
 def select_keys_files_to_keep(moments: Iterable[datetime], rule: BackupRetention, now: datetime) -> set[datetime]:

@@ -142,10 +142,10 @@ def _import_buildings(found: list[Any], now: datetime) -> int:
 def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.apps.nearby.actions.facilities import import_facilities  # noqa: PLC0415
     from mulin.apps.nearby.rules import osm_tags  # noqa: PLC0415
+    from mulin.core.dates import to_local_date  # noqa: PLC0415
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
-    from mulin.core.records.days import to_local_date  # noqa: PLC0415
 
     homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)

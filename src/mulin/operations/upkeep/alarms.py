@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.registry import Registry
 from mulin.operations.upkeep.system_status import SystemStatus
 

@@ -18,10 +18,10 @@ from django.db import Error, connections
 from django.utils.translation import gettext as _
 
 from mulin.core import storage
+from mulin.core.dates import to_local_date
 from mulin.core.db import servers
 from mulin.core.notifications import backends, rules
 from mulin.core.notifications.models import Channel
-from mulin.core.records.days import to_local_date
 from mulin.operations import address_parsing, server_reports
 from mulin.operations.upkeep.alarms import list_operator_alarms
 from mulin.operations.upkeep.system_status import collect_system_status

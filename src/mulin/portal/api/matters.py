@@ -26,10 +26,10 @@ from mulin.apps.voice.queries.public_data import (
 )
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import stream_csv
 from mulin.core.gate import ANONYMOUS
-from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import get_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.api import schemas

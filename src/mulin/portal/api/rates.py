@@ -16,7 +16,7 @@ from mulin.apps.voice.queries.rates import (
     get_minimum_sample_size,
 )
 from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.portal.api import schemas
 from mulin.portal.api.endpoints import ApiResult, Parameter, api_endpoint
 from mulin.portal.api.parameters import PLACE

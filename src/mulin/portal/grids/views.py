@@ -17,6 +17,7 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.core import gate
 from mulin.core.access.actions import grids as actions
 from mulin.core.access.grid_workers import MANAGE, get_grid_worker_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.people.cells import get_home_url
@@ -25,7 +26,6 @@ from mulin.core.places.grids import NO_GRID, get_grid_title, list_grids, select_
 from mulin.core.places.models import Grid, Kind
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.queries import get_community_title, get_duty_phone, list_permitted_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -11,10 +11,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.queries.categories import get_all_categories
 from mulin.apps.voice.queries.routes import list_assignment_routes_in_force
 from mulin.apps.voice.rules.routing import choose_assignment_route
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.engines.text.tokens import normal
 from mulin.portal.search import directory
 from mulin.portal.search.directory import Listing, PlaceNames, Section

@@ -17,6 +17,7 @@ from mulin.apps.care.queries.contacts import list_grid_workers_as_contacts
 from mulin.apps.nearby.models import Errand, HomeService
 from mulin.apps.nearby.queries.canteens_and_errands import list_current_facilities
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Facility, Grid, Kind, Need, Place
@@ -24,7 +25,6 @@ from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 from mulin.engines.text.tokens import normal
 from mulin.portal.search.everyday_words import COMMITTEE, OFFICE, PROPERTY
 from mulin.portal.search.question import Reading, parse_listed_name

@@ -10,12 +10,12 @@ from typing import Any
 from django.db.models import Case, Expression, Q, QuerySet, When
 from django.utils.functional import Promise
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.places.queries import get_community_title
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import to_local_date
 from mulin.portal.templatetags.mulin import day
 
 CELLS = ("key", "path", "day", "phone", "label", "label_en", "head", "head_en", "text_en", "text", "own")

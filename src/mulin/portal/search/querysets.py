@@ -20,6 +20,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.search import MATTER
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.parsing import normalize_input
@@ -27,7 +28,6 @@ from mulin.core.people import phone as phones
 from mulin.core.places.models import Facility, Need
 from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records import search as index
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.engines.text.query_parsing import broaden_search_question
 from mulin.portal.public_pages import PAGES

@@ -29,11 +29,11 @@ from mulin.apps.sharing.queries import catalogue
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
 from mulin.core.access.models import Login
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Office
 from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.meetings.models import Meeting
 from mulin.core.records import search as index
-from mulin.core.records.days import to_local_date
 from mulin.portal.public_pages import PAGES
 from mulin.portal.search.query import Cells, SearchSource
 from mulin.portal.search.querysets import (

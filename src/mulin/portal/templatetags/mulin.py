@@ -18,6 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from mulin.core.dates import to_local_time
 from mulin.core.forms.fields import PlannedDateMixin
 from mulin.core.forms.readback import only_awaits_confirmation
 from mulin.core.groups.queries import NAMES
@@ -41,12 +42,12 @@ TIMES = re.compile(r"\d\d:\d\d–\d\d:\d\d[，；、,;]?")
 PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
 
 
-def _to_local_time(value: date | datetime) -> date | datetime:
-    return language.to_local_time(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
+def _get_displayed_time(value: date | datetime) -> date | datetime:
+    return to_local_time(value) if isinstance(value, datetime) and timezone.is_aware(value) else value
 
 
-def _to_local_date(value: date | datetime) -> date:
-    local = _to_local_time(value)
+def _get_displayed_date(value: date | datetime) -> date:
+    local = _get_displayed_time(value)
     return local.date() if isinstance(local, datetime) else local
 
 
@@ -120,10 +121,10 @@ def day(value: date | datetime | None, when: str = "") -> str:
     """Format a date as 11月24日, with the year if it differs or on "year"; "weekday" adds 星期二."""
     if not value:
         return ""
-    that = _to_local_date(value)
+    that = _get_displayed_date(value)
     if when == "weekday":
         return f"{weekday(that)} {day(that)}" if is_english_active() else f"{day(that)} {weekday(that)}"
-    year = when == "year" or that.year != _to_local_date(timezone.now()).year
+    year = when == "year" or that.year != _get_displayed_date(timezone.now()).year
     if is_english_active():
         return dateformat.format(that, "j M Y" if year else "j M")
     return f"{that.year}年{that.month}月{that.day}日" if year else f"{that.month}月{that.day}日"
@@ -134,14 +135,14 @@ def weekday(value: date | datetime | None) -> str:
     """Return the name of a date's weekday in the active language, such as 星期二."""
     if not value:
         return ""
-    that = _to_local_date(value)
+    that = _get_displayed_date(value)
     return dateformat.format(that, "l") if is_english_active() else "星期" + "一二三四五六日"[that.weekday()]
 
 
 @register.filter
 def moment(value: datetime | None, when: str = "") -> str:
     """Format a date and time in the active language, such as 11月24日 14:05."""
-    return f"{day(value, when)} {_to_local_time(value):%H:%M}" if value else ""
+    return f"{day(value, when)} {_get_displayed_time(value):%H:%M}" if value else ""
 
 
 register.filter("deadline", language.format_deadline)
@@ -154,7 +155,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     """Describe the time left or overdue (还有 3 天, 晚了 2 天); on the due day, in hours and minutes if timed."""
     if not value:
         return ""
-    days = (_to_local_date(value) - _to_local_date(now)).days
+    days = (_get_displayed_date(value) - _get_displayed_date(now)).days
     if days > 0:
         return ngettext("还有 %(days)d 天", "还有 %(days)d 天", days) % {"days": days}
     if days < 0:
@@ -166,7 +167,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
 
 
 def _is_last_minute_of_day(value: datetime) -> bool:
-    local = language.to_local_time(value)
+    local = to_local_time(value)
     return (local.hour, local.minute) == (23, 59)
 
 

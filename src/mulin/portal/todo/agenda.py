@@ -15,9 +15,9 @@ from mulin.apps.care.models import Visit
 from mulin.apps.care.queries.pairs import select_managed_pairs
 from mulin.apps.voice.models import VoiceLink
 from mulin.apps.voice.queries.cached_counts import get_cached_count
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.portal.calendar import list_events_on_day
 from mulin.portal.todo.rows import TaskItem
 

@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy
 from mulin.core.access.absences import list_coming_absences, load_absences
 from mulin.core.access.actions.tasks import assign_tasks
 from mulin.core.access.task_assignment import list_possible_assignees, may_assign_task
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.portal.todo.rows import TaskItem

@@ -16,9 +16,9 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.portal.todo.rows import TaskItem, filter_tasks_by_named_preset
 
 

@@ -11,11 +11,10 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import voices
+from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import to_local_time
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import build_grid_choices
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.navigation import list_menu_shortcuts
 from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities

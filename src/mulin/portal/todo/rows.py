@@ -15,14 +15,14 @@ from django.utils.translation import gettext_noop, ngettext
 from mulin.core import gate
 from mulin.core.access import task_assignment
 from mulin.core.access.actions.access_log import write_access_log_rows
+from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.naming import name_places
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import tasks as records_tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
 

@@ -17,9 +17,9 @@ from mulin.apps.voice.actions.categories import create_or_reword_category
 from mulin.apps.voice.actions.unit_actions import Photo
 from mulin.apps.voice.models import Category, Commitment, Posted, Voice
 from mulin.core.access.models import ApiKey
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import checks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from tests.apps.voice.open311.conftest import INSIDE, OUTSIDE, token
 from tests.apps.voice.open311.spec import Client

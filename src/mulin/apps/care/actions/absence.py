@@ -13,9 +13,9 @@ from mulin.apps.care.actions.pairing import close_pair, lock_pair
 from mulin.apps.care.models import OPEN, Helper, Pair, Visit
 from mulin.apps.care.queries.stand_ins import list_stand_in_candidates
 from mulin.core import gate
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.refusals import require
 
 MAX_ABSENCE = timedelta(days=183)

@@ -14,11 +14,11 @@ from mulin.apps.care.actions.portraits import set_portrait
 from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.apps.care.rules.participants import is_actor_among_people
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions import record_consents_in_bulk
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 CARE_PERMISSION = "care.work"

@@ -11,11 +11,11 @@ from mulin.apps.care.actions import portraits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Ask, Contact
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 

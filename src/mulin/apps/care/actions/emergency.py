@@ -15,6 +15,7 @@ from mulin.apps.care.actions.care_thread import KIND, care_transaction
 from mulin.apps.care.models import Emergency
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.contacts import Contact
@@ -27,7 +28,6 @@ from mulin.core.places.queries import (
     get_community_path,
     list_path_prefixes,
 )
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.refusals import require
 

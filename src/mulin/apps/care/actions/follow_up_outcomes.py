@@ -10,11 +10,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.actions.moves import record_departure
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 Kind, Result = FollowUp.Kind, FollowUp.Result

@@ -12,13 +12,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import override
 
 from mulin.apps.care.models import Pair, Visit
+from mulin.core.dates import ZONE, end_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import appointments, direct_recipients, private_notices, retracting
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.private_notices import PersonalNote
-from mulin.core.records.days import ZONE, end_of_day, to_local_date
 
 AWAY = "care.away"
 TO_HOME = DateWordingStyle(

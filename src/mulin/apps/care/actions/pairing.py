@@ -23,9 +23,9 @@ from mulin.apps.care.rules.due import compute_first_visit_due
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.apps.care.rules.proposal import PairingProposal, parse_pairing_proposal
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 

@@ -16,12 +16,12 @@ from mulin.apps.care.models import Assessment, Run
 from mulin.apps.care.queries.matching import compute_pairing_proposal
 from mulin.core import jobs
 from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 
 KIND = "care.pair"
 MAX_INLINE_HOUSEHOLDS = 200  # households for which one waits at the page

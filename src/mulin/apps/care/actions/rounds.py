@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Round, Stop
 from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
@@ -19,7 +20,6 @@ from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
 
 LONGEST_TITLE = 40

@@ -17,10 +17,10 @@ from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Refusal, require
 

@@ -20,11 +20,11 @@ from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import compute_next_visit_due
 from mulin.apps.care.rules.participants import get_actor_uuid
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import require
 

@@ -15,12 +15,12 @@ from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_pe
 from mulin.apps.care.typed_days import update_visit_times
 from mulin.core import gate
 from mulin.core.access.actions.wrong_person import record_wrong_person_correction
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 State = Visit.State

@@ -28,7 +28,7 @@ from mulin.apps.care.forms.visits import (
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 

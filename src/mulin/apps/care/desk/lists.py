@@ -18,13 +18,13 @@ from mulin.apps.care.queries import pairs
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.table import export_helper_rows, export_visit_rows
 from mulin.core import gate
+from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.i18n.language import format_short_date
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.queries import list_cached_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (

@@ -19,10 +19,10 @@ from mulin.apps.care.queries import contacts, pairs, weekly_visits
 from mulin.apps.care.queries.due import list_soon_overdue_reasons
 from mulin.apps.care.rules.codes import RISKS
 from mulin.apps.care.table import export_household_rows
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,

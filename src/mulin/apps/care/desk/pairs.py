@@ -30,8 +30,8 @@ from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.apps.care.views.pair_buttons import dispatch_pair_button, flash_visit_planned
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.records import undo_window
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_record

@@ -26,10 +26,10 @@ from mulin.apps.care.queries.contacts import list_nearest_contacts
 from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, TIPS, list_code_labels
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 

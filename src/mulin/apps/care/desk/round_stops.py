@@ -29,6 +29,7 @@ from mulin.apps.care.queries.rounds import DONE, SETTLED, select_visiting_round_
 from mulin.core import gate, parsing
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -36,7 +37,6 @@ from mulin.core.people.call_button import build_call_cell
 from mulin.core.people.facts import load_fact_values
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (

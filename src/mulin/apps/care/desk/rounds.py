@@ -27,6 +27,7 @@ from mulin.apps.care.queries.rounds import DONE, select_unfinished_round_stops, 
 from mulin.core import gate, parsing
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -34,7 +35,6 @@ from mulin.core.people.list_query import ResidentQuery
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path, get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

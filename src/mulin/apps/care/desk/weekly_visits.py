@@ -26,8 +26,8 @@ from mulin.apps.care.queries import weekly_visits as weekly_visits_queries
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES
 from mulin.core import parsing
 from mulin.core.access.actions.access_log import log_access
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message

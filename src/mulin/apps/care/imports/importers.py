@@ -23,6 +23,7 @@ from mulin.apps.care.imports.columns import HELPERS, HOMES
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
 from mulin.apps.care.rules.codes import DIALECTS, NEEDS, RISKS, SLOTS, TIPS, VISIT_INTERVALS, join_codes
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
@@ -35,7 +36,6 @@ from mulin.core.people.matching import MatchDoubt
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import to_local_date
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.spreadsheet.import_field import ImportField

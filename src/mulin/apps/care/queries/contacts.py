@@ -17,12 +17,12 @@ from mulin.apps.care.actions.care_thread import MIN_PUBLIC_COUNT
 from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.core import gate
 from mulin.core.access.grid_workers import get_grid_worker_names
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap, describe_grid_area, get_grid_title, sort_grids
 from mulin.core.places.models import Grid, GridPlace, Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
-from mulin.core.records.days import to_local_date
 
 ANSWER_DEADLINE, MEASURED_PERIOD = timedelta(days=1), timedelta(days=90)
 DOORS_CACHE_KEY, DOORS_CACHE_SECONDS = "mulin.doors-by-community", 600

@@ -13,8 +13,8 @@ from mulin.apps.care.rules.codes import split_codes
 from mulin.apps.care.rules.greedy_baseline import count_paired_households_by_risk, pair_households_with_nearest_helper
 from mulin.apps.care.rules.proposal import DISPLACES_OTHERS, PairingProposal, ProposedPair, UnpairedHousehold
 from mulin.apps.care.rules.replacement_chains import group_helper_changes_into_chains
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.records.days import to_local_date
 from mulin.engines import pairing
 
 STABILITY_SECONDS = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking

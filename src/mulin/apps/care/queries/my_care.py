@@ -15,9 +15,9 @@ from mulin.apps.care.queries.pairs import load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, Text, list_code_labels
 from mulin.core import gate
 from mulin.core.access import tokens
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.days import start_of_day, to_local_date
 
 CODE_BYTES, RECENT_VISITS_SHOWN = 10, 5
 RECENT_PERIOD = timedelta(days=30)

@@ -16,8 +16,8 @@ from mulin.apps.care.queries.walking_times import (
     get_building_path,
     list_unmapped_buildings,
 )
+from mulin.core.dates import to_local_date
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 
 
 class StandInCandidate(NamedTuple):

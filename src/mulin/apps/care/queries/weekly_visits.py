@@ -18,9 +18,9 @@ from mulin.apps.care.queries.pairs import (
     select_visits_to_confirm,
 )
 from mulin.apps.care.rules.codes import NEEDS, SLOTS, split_codes
+from mulin.core.dates import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
-from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.engines.pairing import Slot, Wish, rota
 
 WEEK, SATURDAY, MINUTES = 7, 5, 60

@@ -13,7 +13,7 @@ from mulin.apps.care.actions import absence
 from mulin.apps.care.forms.visits import AbsenceForm
 from mulin.apps.care.models import Helper
 from mulin.core import gate
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

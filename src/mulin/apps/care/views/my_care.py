@@ -20,8 +20,8 @@ from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.apps.care.views.pair_buttons import describe_danger_advice, dispatch_pair_button, flash_visit_planned
 from mulin.core import gate, storage
 from mulin.core.access.actions.access_log import log_access
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 

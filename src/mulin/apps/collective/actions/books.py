@@ -12,6 +12,7 @@ from mulin.apps.collective.actions.transaction import BooksTransaction, books_tr
 from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, OPENING, Books, LocalRule
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import create_group
 from mulin.core.groups.models import Group, GroupKind
@@ -20,7 +21,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency, money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
 

@@ -15,13 +15,13 @@ from mulin.apps.collective.actions.transaction import BooksTransaction, books_tr
 from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
+from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import attachments
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal, require
 
@@ -107,7 +107,7 @@ def compute_rent_tracking_start(row: Contract, paid_through: date | None, today:
     """Return the day from which an old contract's rent is tracked: the day paid up to, or today if unknown."""
     if paid_through is None:
         return today
-    since = rent.add_months(paid_through, -row.months - 1) if row.months else None
+    since = add_months(paid_through, -row.months - 1) if row.months else None
     for due in takewhile(lambda one: one.day < paid_through, rent.list_instalments(row.terms, since)):
         if paid_through < due.until:
             said = _("“已交至”要写一期的最后一天，比如%(one)s或%(other)s；交了一部分的，登记以后再记一笔。")

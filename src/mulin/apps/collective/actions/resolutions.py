@@ -13,6 +13,7 @@ from mulin.apps.collective.actions.transaction import BooksTransaction, books_tr
 from mulin.apps.collective.models import Amendment, Contract, Payout, Stake
 from mulin.apps.collective.motions import Draft
 from mulin.apps.collective.rules import law
+from mulin.core.dates import to_local_date
 from mulin.core.events import ResolutionRevoked, ResolutionTookEffect
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.office_holders import ServingMember
@@ -22,7 +23,6 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.statutory import ADULT, MEMBER_ASSEMBLY
 from mulin.core.people.ages import compute_latest_birth_date
 from mulin.core.places.queries import find_community_of_path
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
 
 MATERIAL_READING_PERIOD = timedelta(days=MEMBER_ASSEMBLY.material_days)

@@ -12,9 +12,9 @@ from mulin.apps.collective import board, queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
 from mulin.apps.collective.models import Books, LocalRule, Statement
 from mulin.apps.collective.rules import rent
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 

@@ -10,9 +10,9 @@ from typing import Any
 
 from mulin.apps.collective.models import Books, Entered
 from mulin.apps.collective.policies import KEEPER_PERMISSION
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import ActionTransaction, action_transaction
 from mulin.core.records.writing import RegisterWriter

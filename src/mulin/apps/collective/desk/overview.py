@@ -17,9 +17,9 @@ from mulin.apps.collective.desk import components
 from mulin.apps.collective.models import CONTRACT_AND_PAYOUT_KINDS, KINDS, Books, Contract, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules import rent
+from mulin.core.dates import to_local_date
 from mulin.core.parsing import amounts
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record

@@ -13,12 +13,12 @@ from mulin.apps.collective.imports.columns import STAKES
 from mulin.apps.collective.models import Books
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from calendar import monthrange
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date, timedelta
 from itertools import count, takewhile
 from statistics import median_high, median_low
+
+from mulin.core.dates import (
+    add_months,
+)
 
 DAY = timedelta(days=1)
 ONCE = 0  # as `months`: all of it on the first day
@@ -60,16 +63,6 @@ class RentBalance:
     paid: int
     owed: int
     ahead: int
-
-
-def add_months(day: date, months: int) -> date:
-    """Return the same day some months later, or that month's last day if it is shorter.
-
-    >>> add_months(date(2024, 1, 31), 1).isoformat()
-    '2024-02-29'
-    """
-    year, month = divmod(day.year * 12 + day.month - 1 + months, 12)
-    return date(year, month + 1, min(day.day, monthrange(year, month + 1)[1]) if day.day > 28 else day.day)
 
 
 def get_accounting_period(day: date, months: int) -> tuple[date, date]:

@@ -13,6 +13,7 @@ from mulin.apps.culture.actions.participants import get_or_create_participant
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
+from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import certificates
@@ -20,7 +21,6 @@ from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person, Proof
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, require
 
 SERVICE = "activity"  # the time bank's key for helping at one

@@ -11,6 +11,7 @@ from django.urls import reverse
 from mulin.apps.culture.actions.locking import ActivityTransaction, format_leader_vacancy_key
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ACTIVE
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Membership, Office
 from mulin.core.groups.queries import filter_offices_held_on
 from mulin.core.notifications import appointments, arrangement_checks, delivery_records, private_notices
@@ -19,7 +20,6 @@ from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.models import Person, Vacancy
 from mulin.core.places.models import Facility
-from mulin.core.records.days import to_local_date
 
 MAY_COME_BACK = timedelta(days=366)
 STYLE = DateWordingStyle(

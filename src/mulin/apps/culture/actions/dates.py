@@ -25,6 +25,7 @@ from mulin.apps.culture.actions.locking import (
 )
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import build_occasions_filter
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.actions.scheduling import clean_required_line
@@ -33,7 +34,6 @@ from mulin.core.people import availability
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import Refusal, require
 

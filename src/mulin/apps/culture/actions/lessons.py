@@ -19,6 +19,7 @@ from mulin.apps.culture import recording_storage, upload_parts
 from mulin.apps.culture.models import Activity, Lesson, Upload
 from mulin.apps.culture.rules import captions
 from mulin.core import gate, jobs, storage
+from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent
@@ -29,7 +30,6 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, require

@@ -12,11 +12,11 @@ from django.http import Http404
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity, Occasion
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
 from mulin.core.publications import news
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.transaction import ActionTransaction, action_transaction
 from mulin.core.records.writing import RegisterWriter

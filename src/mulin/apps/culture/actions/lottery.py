@@ -13,10 +13,10 @@ from mulin.apps.culture.actions.locking import CANCELLED, ActivityTransaction, a
 from mulin.apps.culture.actions.place_notices import notify_admitted_people
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.apps.culture.queries import sign_up_lists
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.notifications.template_fields import ShortMessage
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.models import Day
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require

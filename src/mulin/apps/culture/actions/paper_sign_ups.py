@@ -11,8 +11,8 @@ from mulin.apps.culture.actions.locking import ActivityTransaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import sign_up_lists
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import require
 from mulin.engines import sample
 

@@ -26,6 +26,7 @@ from mulin.apps.culture.actions.participants import get_or_create_participant
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.apps.culture.rules import kinds, sign_up_period
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.groups.models import Group
@@ -36,7 +37,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency, money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import format_chain_timestamp, write_to_register
 from mulin.core.refusals import require
 

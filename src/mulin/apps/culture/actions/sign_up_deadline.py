@@ -12,10 +12,10 @@ from mulin.apps.culture.actions.locking import ActivityTransaction, activity_tra
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.rules import sign_up_period
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import require
 

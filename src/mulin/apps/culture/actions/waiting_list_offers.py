@@ -14,13 +14,13 @@ from django.urls import reverse
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import sign_up_lists
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import deadlines, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 State = SignUp.State
 KIND = "culture.offer"

@@ -24,12 +24,12 @@ from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.rules import kinds
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core import gate
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import list_communities
 from mulin.core.records import money
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

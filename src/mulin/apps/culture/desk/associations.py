@@ -25,12 +25,12 @@ from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access

@@ -16,10 +16,10 @@ from mulin.apps.culture.queries import attendance, sign_up_lists
 from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.views.printing import build_print_context
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.people.models import Person, Proof
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Piece
 from mulin.engines.typeset.rendering import DocumentKind

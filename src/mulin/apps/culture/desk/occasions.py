@@ -19,8 +19,8 @@ from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, choose_base_template, serve_record
 

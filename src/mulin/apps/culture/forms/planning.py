@@ -20,6 +20,7 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting, kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -29,7 +30,6 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.records import money_forms
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import require
 
 MOST_PLACES = 20_000

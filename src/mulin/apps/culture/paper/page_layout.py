@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.queries.activities import ActivityDetails, ProgrammeSlot
 from mulin.apps.culture.rules import formatting
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.engines.typeset import Block, Column, Facts, Poster, Table
 

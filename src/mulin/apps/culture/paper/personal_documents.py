@@ -11,9 +11,9 @@ from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.queries.sign_up_lists import SignUpParty
 from mulin.apps.culture.rules import formatting
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Proof
-from mulin.core.records.days import to_local_date
 from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
 
 State = SignUp.State

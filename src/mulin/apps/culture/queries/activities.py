@@ -15,13 +15,13 @@ from django.db.models.functions import Coalesce
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import formatting, kinds
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.availability import BusyPeriod
 from mulin.core.places import bookings
 from mulin.core.places.bookings import Booking
 from mulin.core.places.models import Facility
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Money
 from mulin.core.records.queries import annotate_latest_register_hash
 

@@ -13,10 +13,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.models import Activity, Association, FilingRule, Occasion, Presence, YearAccount
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
 from mulin.core.parsing import amounts
-from mulin.core.records.days import start_of_day
 from mulin.core.records.models import Money
 from mulin.core.records.search import build_column_search_filter
 

@@ -11,9 +11,9 @@ from django.db.models import Q, QuerySet
 from mulin import canon
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import kinds
+from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person, Proof
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import to_local_date
 
 THERE, AWAY, EXCUSED = "1", "0", "2"  # the keys that are typed
 

@@ -15,9 +15,9 @@ from django.urls import reverse
 
 from mulin.apps.culture.models import Occasion
 from mulin.apps.culture.rules import kinds
+from mulin.core.dates import to_local_date
 from mulin.core.exports.calendar_feed import FeedEvent
 from mulin.core.i18n.language import choose_localized_name
-from mulin.core.records.days import to_local_date
 
 
 class CalendarOccasion(NamedTuple):

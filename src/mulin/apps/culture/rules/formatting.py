@@ -7,8 +7,8 @@ from datetime import date, datetime
 from django.utils import dateformat
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.i18n.language import format_short_date, is_english_active
-from mulin.core.records.days import ZONE, to_local_date
 
 
 def format_time_range(starts: datetime, ends: datetime) -> str:

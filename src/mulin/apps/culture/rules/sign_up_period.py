@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 
 from django.utils.translation import gettext as _
 
-from mulin.core.records.days import start_of_day, to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.refusals import require
 
 DEFAULT_DRAW_PHRASE = "远亲不如近邻"

@@ -32,13 +32,13 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.apps.culture.views import cardless
 from mulin.apps.culture.views.page_forms import ActivityPageForms, FormSpec
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.people.models import Person
 from mulin.core.places.queries import choose_duty_phone, list_communities
 from mulin.core.records import money
-from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.queries import pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access

@@ -10,11 +10,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions.room_transaction import room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.core.access.queries import list_employing_units, list_login_actor_references
+from mulin.core.dates import to_local_date
 from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.queries.name_matching import list_logins_named_like_attendee
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 

@@ -26,6 +26,7 @@ from mulin.apps.deliberation.models import (
     Speech,
 )
 from mulin.apps.deliberation.rules.resolution import EXPLAINED
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
@@ -35,7 +36,6 @@ from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetai
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.publications.news import format_chinese_date
-from mulin.core.records.days import end_of_day, to_local_date
 
 APP = "deliberation"
 POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake

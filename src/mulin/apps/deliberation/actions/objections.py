@@ -14,6 +14,7 @@ from mulin.apps.deliberation.actions.resolutions import revoke_resolution
 from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.postponing import carry_agenda_items_to_new_meeting
 from mulin.core.meetings.actions.scheduling import clean_long_text
@@ -22,7 +23,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.phone import clean_phone_number
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.calendar import load_working_calendar
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal
 

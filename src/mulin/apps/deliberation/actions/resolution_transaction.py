@@ -9,10 +9,10 @@ from datetime import datetime
 
 from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.rules import resolution as rules
+from mulin.core.dates import end_of_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import end_of_day
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction

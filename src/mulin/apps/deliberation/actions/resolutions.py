@@ -20,6 +20,7 @@ from mulin.apps.deliberation.rules import resolution as rules
 from mulin.apps.deliberation.rules import room as room_rules
 from mulin.apps.deliberation.rules import vote_counts
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -31,7 +32,6 @@ from mulin.core.meetings.models import AgendaItem
 from mulin.core.meetings.rules.validity import list_meeting_action_violations, require_no_blocking_violations
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.attachments import create_attachment
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import EntryData, load_thread_entries

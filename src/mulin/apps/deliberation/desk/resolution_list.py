@@ -14,11 +14,11 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.apps.deliberation.table import list_resolution_export_rows
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.models import Group
 from mulin.core.meetings.views import listing as meetings
 from mulin.core.places.list_filters import build_exact_place_filters
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,

@@ -8,10 +8,10 @@ from datetime import date, datetime
 from django.utils import dateformat
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import ZONE
 from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
-from mulin.core.records.days import ZONE
 
 
 @dataclass(frozen=True)

@@ -10,9 +10,9 @@ from mulin.apps.deliberation.models import Resolution
 from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, format_meeting_time, truncate_for_poster
 from mulin.apps.deliberation.queries.duties import DutyProgress
 from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, MeetingPage
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
-from mulin.core.records.days import to_local_date
 from mulin.engines import typeset
 
 # The results of consultations hang as long as decisions (Residents' Committees Law, article 34).

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.models import Appraisal, Duty, Resolution, ResolvedMatter
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 
 
 @dataclass(frozen=True)

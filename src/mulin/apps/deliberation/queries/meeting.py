@@ -22,13 +22,13 @@ from mulin.apps.deliberation.queries.related_meetings import list_linked_meeting
 from mulin.apps.deliberation.rules import room, state, vote_counts
 from mulin.apps.deliberation.rules.state import Room
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n import language
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Attendance, Capacity, Meeting
 from mulin.core.meetings.queries import get_visible_threads_by_number, list_visible_meeting_roll
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.records.writing import EntryData, load_thread_entries
 

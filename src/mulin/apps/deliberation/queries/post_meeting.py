@@ -12,9 +12,9 @@ from mulin.apps.deliberation.queries.meeting import MeetingRecord, load_meeting_
 from mulin.apps.deliberation.queries.minutes import draft_minutes
 from mulin.apps.deliberation.queries.room import MotionRow
 from mulin.apps.deliberation.rules import vote_counts
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Attendance, Meeting, Minutes
-from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)

@@ -9,6 +9,7 @@ from uuid import UUID
 from django.utils.translation import gettext as _
 
 from mulin.core.access.person_lookup import find_scanned_or_typed_card, name_matches_typed_text
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Office
 from mulin.core.groups.queries import list_local_offices
@@ -18,7 +19,6 @@ from mulin.core.meetings.queries.name_matching import find_resident_by_typed_nam
 from mulin.core.people.disambiguation import MOST
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import to_local_date
 
 
 @dataclass(frozen=True)

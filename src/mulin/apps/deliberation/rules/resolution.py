@@ -9,9 +9,9 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.rules.state import MeetingEntry
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 EXPLAINED = "explained"  # of a matter: closed because it cannot be done, so its open duties are neither done nor owed

@@ -25,12 +25,12 @@ from mulin.apps.deliberation.rules.state import OPEN
 from mulin.apps.deliberation.views.meetings import get_meeting_or_404
 from mulin.core import gate
 from mulin.core.access import qr
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids, render_printout
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import list_visible_meeting_roll
 from mulin.core.meetings.rules import count_entitled_voters, list_attendees_who_may_vote
-from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset

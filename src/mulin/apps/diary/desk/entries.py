@@ -25,9 +25,9 @@ from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
 from mulin.core.workbench import (

@@ -33,14 +33,14 @@ from mulin.apps.voice.actions import location
 from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core import gate
-from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.address import extract_leading_address
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import audio
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_cell, serve_action, serve_record
 

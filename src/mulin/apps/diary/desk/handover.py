@@ -19,7 +19,7 @@ from mulin.apps.diary.models import DiaryHandOver
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.core.access.actor_names import get_public_actor_names
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

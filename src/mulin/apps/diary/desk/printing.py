@@ -20,7 +20,7 @@ from mulin.apps.diary.queries import volumes as queries
 from mulin.apps.diary.queries.entries import ROWS, get_diary_handover_time
 from mulin.core.access.actions.access_log import log_access
 from mulin.core.access.actor_names import get_public_actor_names
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 YEARS = range(1900, 3000)

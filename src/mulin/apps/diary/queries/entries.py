@@ -14,11 +14,11 @@ from mulin.apps.diary.models import DiaryEntry, DiaryHandOver, DiaryThing, Diary
 from mulin.apps.diary.rules import is_name_mentioned
 from mulin.apps.diary.search import DIARY, get_author_search_tags
 from mulin.core import gate
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.records import search
-from mulin.core.records.days import start_of_day
 
 ROWS = 20
 

@@ -15,9 +15,9 @@ from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing
 from mulin.apps.diary.personal_data import select_entries_mentioning_person
 from mulin.apps.diary.queries.entries import filter_entries_by_year, prefetch_diary_entry_relations
 from mulin.core import gate
+from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.records.days import ZONE
 
 _ADDED = DiaryAddition.objects.order_by("pk")
 ENTRIES_PER_VOLUME = (

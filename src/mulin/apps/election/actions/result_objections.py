@@ -13,13 +13,13 @@ from mulin.apps.election.actions.election_transaction import ElectionTransaction
 from mulin.apps.election.models import Election
 from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.rules.result_objections import COMMITTEE, HIGHER
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.models import Group, Office
 from mulin.core.groups.office_holders import require_supervisor_independence
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require

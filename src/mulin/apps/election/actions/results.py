@@ -26,6 +26,7 @@ from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_off
 from mulin.apps.election.queries.write_ins import find_write_in_person, suggest_write_in_spelling_merges
 from mulin.apps.election.rules import ballots, rules_text, voting
 from mulin.apps.election.rules.state import TableGroupTotals, Vote
+from mulin.core.dates import to_local_date
 from mulin.core.events import PledgeMade, PledgeTaken, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office_term
@@ -36,7 +37,6 @@ from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.attachments import create_attachment
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 

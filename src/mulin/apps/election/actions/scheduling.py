@@ -21,6 +21,7 @@ from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.policies import ENDED_PHASES, RUN_PERMISSION, list_candidacies_forcing_recusal
 from mulin.apps.election.rules import preparation
 from mulin.apps.election.rules.defaults import ElectionRules
+from mulin.core.dates import to_local_date
 from mulin.core.events import MeetingCalled
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -37,7 +38,6 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.records import idempotency
 from mulin.core.records.attachments import BadFile, create_attachment
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register

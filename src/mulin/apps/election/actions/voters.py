@@ -23,12 +23,12 @@ from mulin.apps.election.actions.election_transaction import (
 from mulin.apps.election.models import Election, Voter
 from mulin.apps.election.rules import preparation, rules_text
 from mulin.apps.election.rules.defaults import ADULT
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Refusal, require
 

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.election.rules import ballots, rules_text
 from mulin.apps.election.rules.defaults import parse_election_rules
 from mulin.apps.election.rules.state import CandidateState, ElectionState, Fact, Notice, Objection
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 MAX_CANDIDATES, MAX_BOXES = 30, 40

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules.state import ElectionState, Fact, Objection, SetAside, Vote
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.refusals import Refusal, require
 
 COMMITTEE, HIGHER = "committee", "higher"  # who decided

@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import Any
 
 from mulin.apps.election.rules.defaults import ElectionRules
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.engines import tally
 
 Fact = Mapping[str, Any]

@@ -18,7 +18,7 @@ from mulin.apps.election.rules.state import (
     TableGroupTotals,
     Vote,
 )
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 

@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance.actions.numbered_records import open_governance_thread, save_governance_record
 from mulin.apps.governance.models import Rating, Review
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import end_group_membership, end_office_term
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
@@ -19,7 +20,6 @@ from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_t
 from mulin.core.meetings.models import Capacity, Listed
 from mulin.core.notifications import direct_recipients
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 Votes = tuple[int, int, int]  # fit, fair, unfit

@@ -15,6 +15,7 @@ from mulin.apps.governance.actions.numbered_records import (
     save_governance_record,
 )
 from mulin.apps.governance.models import Demand, Signature
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings import actions as meetings
@@ -28,7 +29,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require
 

@@ -12,6 +12,7 @@ from mulin.apps.governance import rules
 from mulin.apps.governance.actions import numbered_records
 from mulin.apps.governance.models import Mandate
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.events import ResolutionRevoked
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
@@ -23,7 +24,6 @@ from mulin.core.meetings.rules.powers import list_topics_assembly_may_delegate
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import load_thread_entries, write_to_register

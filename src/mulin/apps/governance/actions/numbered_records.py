@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TypeVar
 
 from mulin.apps.governance.models import Registered
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter

@@ -17,13 +17,13 @@ from mulin.apps.governance.actions import appraisals
 from mulin.apps.governance.forms import CommitteeVotesForm
 from mulin.apps.governance.models import Rating, Review
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.office_holders import ServingMember
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_subject
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 

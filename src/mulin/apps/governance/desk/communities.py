@@ -19,12 +19,12 @@ from mulin.apps.governance import queries
 from mulin.apps.governance.desk.page_variants import STAFF_PERMISSIONS, build_public_page_link
 from mulin.apps.governance.models import Demand, Registered
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.laws import Provision
 from mulin.core.meetings.views.history import Heading, build_thread_timeline
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request
 from mulin.core.workbench import (
     ActionSubject,

@@ -13,9 +13,9 @@ from mulin.apps.governance.desk.communities import build_governance_record_page
 from mulin.apps.governance.desk.page_variants import build_public_page_link, wants_staff_page
 from mulin.apps.governance.models import Review
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, serve_record
 

@@ -13,10 +13,10 @@ from mulin.apps.governance.desk.communities import serve_community_staff_page, s
 from mulin.apps.governance.desk.page_variants import wants_staff_page
 from mulin.apps.governance.models import Demand, Mandate, Review
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 

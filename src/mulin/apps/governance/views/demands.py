@@ -26,11 +26,11 @@ from mulin.apps.governance.models import Demand
 from mulin.apps.governance.views.communities import get_community_or_404
 from mulin.core import gate
 from mulin.core.access import person_lookup
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, serve_action

@@ -15,9 +15,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.mediation import queries, rules
 from mulin.apps.mediation.models import Case, Party
 from mulin.apps.mediation.policies import WORKER_PERMISSION
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_exact_place_filters
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request
 from mulin.core.workbench import (
     Cell,

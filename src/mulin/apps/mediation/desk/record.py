@@ -21,13 +21,13 @@ from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.apps.mediation.queries import CaseFile
 from mulin.core.access import person_lookup
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.queries.name_matching import parse_unregistered_name
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.people.guests import GuestDetails, split_name_and_phone
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

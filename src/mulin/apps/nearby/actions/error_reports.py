@@ -8,12 +8,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import Report, ReportedProblem
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 MAX_OPEN_REPORTS = 5  # reports of one facility that wait at the same time say enough

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.rules.facility_payload import build_facility_payload
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.actions import clean_place_name, validate_coordinates
 from mulin.core.places.models import Facility, FormerHours, Need
@@ -17,7 +18,6 @@ from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"

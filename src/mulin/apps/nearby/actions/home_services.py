@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
 from mulin.apps.nearby.models import HomeService
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import phone as phones
 from mulin.core.places.actions import clean_place_name
@@ -16,7 +17,6 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"

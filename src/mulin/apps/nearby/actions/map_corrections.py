@@ -9,13 +9,13 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import EditKind, WayEdit
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"

@@ -17,6 +17,7 @@ from mulin.apps.nearby.queries import population, room_plans, siting, siting_pro
 from mulin.apps.nearby.rules import room_plans as room_plans_rules
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import jobs
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
@@ -25,7 +26,6 @@ from mulin.core.places.models import Need, Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require

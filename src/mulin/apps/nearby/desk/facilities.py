@@ -22,6 +22,7 @@ from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.apps.nearby.table import build_facility_export_rows
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Facility, Need, Place, StepFree
@@ -29,7 +30,6 @@ from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title, list_permitted_communities
 from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, has_walking_network, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error

@@ -30,12 +30,12 @@ from mulin.apps.nearby.rules.paces import OLD, PACES
 from mulin.apps.nearby.table import build_service_gap_export_rows
 from mulin.apps.nearby.views.within_reach import parse_walk_options
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
 from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

@@ -18,11 +18,11 @@ from mulin.apps.nearby.forms.desk import HomeServiceForm
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.table import build_home_service_export_rows
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title, list_permitted_places
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

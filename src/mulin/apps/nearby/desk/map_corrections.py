@@ -20,6 +20,7 @@ from mulin.apps.nearby.desk.map_picker import build_map_picker, compute_map_cent
 from mulin.apps.nearby.forms.desk import MapCorrectionForm
 from mulin.apps.nearby.queries.correction_preview import preview_map_correction
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import EditKind, Place, WayEdit
@@ -27,7 +28,6 @@ from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title, list_permitted_communities
 from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import (

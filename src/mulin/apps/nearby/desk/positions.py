@@ -19,11 +19,11 @@ from mulin.apps.nearby.actions.positions import set_building_position, set_facil
 from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.rules.points import Point, parse_map_points
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS

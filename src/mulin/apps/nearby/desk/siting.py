@@ -31,6 +31,7 @@ from mulin.apps.nearby.queries.study import attach_siting_study_titles, build_si
 from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
@@ -40,7 +41,6 @@ from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address, list_permitted_places
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message

@@ -20,11 +20,11 @@ from mulin.apps.nearby.rules.room_plans import (
     RoomPlanQuestion,
 )
 from mulin.apps.nearby.rules.siting import MAX_NEW_SITES, OBJECTIVES, STEPS, TARGET_GROUPS, SitingQuestion
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
-from mulin.core.records.days import to_local_date
 
 
 class StudyForm(TokenForm):

@@ -17,6 +17,7 @@ from mulin.apps.nearby.actions.facilities import (
     update_facility,
 )
 from mulin.apps.nearby.imports.columns import FACILITIES
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.coordinates import parse_coordinates
 from mulin.core.imports.journal import ImportJournal
@@ -32,7 +33,6 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.opening_hours import OpeningHours, describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, get_community_path
-from mulin.core.records.days import to_local_date
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 

@@ -11,13 +11,13 @@ from django.utils import timezone
 from mulin.apps.nearby.models import Errand
 from mulin.apps.nearby.queries.walking_times import is_facility_open, is_public_holiday
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.models import Facility
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 
 CANTEEN = "canteen"
 

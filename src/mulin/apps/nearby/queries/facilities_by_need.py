@@ -7,10 +7,10 @@ from datetime import datetime
 from typing import NamedTuple
 
 from mulin.apps.nearby.queries.canteens_and_errands import FacilityHours, list_current_facilities, list_facility_hours
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Facility, Need
 from mulin.core.places.queries import get_community_path
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 
 
 class NeedFacilities(NamedTuple):

@@ -10,11 +10,11 @@ from django.db.models import Count, F
 from numpy.typing import NDArray
 
 from mulin.apps.nearby.rules.ages import UNKNOWN_AGE_GROUP, get_age_group
+from mulin.core.dates import to_local_date
 from mulin.core.people.ages import build_age_column
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
 from mulin.core.places.walking_network import WalkingMap
-from mulin.core.records.days import to_local_date
 
 CACHE_KEY, CACHE_SECONDS = "mulin.people-by-building", 600
 

@@ -15,12 +15,12 @@ from mulin.apps.nearby.forms.residents import ReportForm
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.queries.walking_times import is_facility_open, is_public_holiday
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Facility, Need
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

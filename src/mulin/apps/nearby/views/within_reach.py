@@ -23,12 +23,12 @@ from mulin.apps.nearby.queries.study import attach_siting_study_titles
 from mulin.apps.nearby.queries.walking_times import NearestFacility, WalkingTimes
 from mulin.apps.nearby.rules.directions import describe_route_steps
 from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import format_full_address, list_communities, list_path_prefixes, resolve_address
 from mulin.core.places.walking_network import WalkingMap, has_walking_network, load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
 

@@ -29,10 +29,10 @@ from mulin.apps.press.rules.blocks import (
 )
 from mulin.apps.press.rules.masking import mask_names
 from mulin.core import gate
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal

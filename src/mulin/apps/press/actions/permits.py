@@ -17,9 +17,9 @@ from mulin.apps.press.actions.issues import PUBLISH, request_new_newspaper_layou
 from mulin.apps.press.models import Issue, Permit
 from mulin.apps.press.rules import permits as rules
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 

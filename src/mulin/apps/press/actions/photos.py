@@ -18,6 +18,7 @@ from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.consents import record_consent
@@ -26,7 +27,6 @@ from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.publications import news
 from mulin.core.records import attachments
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require

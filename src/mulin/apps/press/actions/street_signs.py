@@ -14,12 +14,12 @@ from mulin.apps.press.models import Sign, SignState
 from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows, compute_sign_arrows
 from mulin.apps.press.rules.street_signs import HEADINGS, MAX_ARROWS, dump_sign_arrows
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"

@@ -17,11 +17,11 @@ from mulin.apps.press.rules import working_methods as rules
 from mulin.apps.press.rules.working_method_file import ExportedMethod
 from mulin.apps.press.rules.working_methods import DRAFT, SHOWN, MethodCard
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, require

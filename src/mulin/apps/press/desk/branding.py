@@ -28,11 +28,11 @@ from mulin.apps.press.queries.branding import (
     get_notice_board_heading,
     list_door_plates,
 )
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, list_permitted_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error

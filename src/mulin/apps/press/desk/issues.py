@@ -26,12 +26,12 @@ from mulin.apps.press.models.issues import Issue, Slot
 from mulin.apps.press.queries import issues as queries
 from mulin.core import gate
 from mulin.core.access import actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.jobs.models import Job, State
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import undo_window
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import update_form_version

@@ -17,9 +17,9 @@ from mulin.apps.press.forms.permits import PermitForm
 from mulin.apps.press.models import Permit
 from mulin.apps.press.rules.permits import PROVISIONS
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

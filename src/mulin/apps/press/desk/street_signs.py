@@ -23,6 +23,7 @@ from mulin.apps.press.queries.street_signs import DEFAULT_DESTINATIONS, SignPosi
 from mulin.apps.press.table import build_sign_export_rows
 from mulin.core import gate
 from mulin.core.access import actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
 from mulin.core.gate import Viewer
@@ -30,7 +31,6 @@ from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Need
 from mulin.core.places.queries import get_community_title, list_permitted_communities
 from mulin.core.places.walking_network import build_in_force_filter, has_walking_network
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access

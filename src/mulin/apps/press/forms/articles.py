@@ -13,11 +13,11 @@ from mulin.apps.press.actions.articles import MAX_ARTICLE_LENGTH, ArticleContent
 from mulin.apps.press.models import Article, Kind, Photo
 from mulin.apps.press.rules.article_markup import MarkupVocabulary, format_article_markup, parse_article_markup
 from mulin.apps.press.rules.blocks import Block, Picture
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, MomentField, TokenField, refusal_as_validation_error
 from mulin.core.people.models import Person
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 
 SELECTABLE_KINDS = [(code, label) for code, label in Kind.choices if code != Kind.PRAISE]  # praise begins at a voice
 

@@ -11,8 +11,8 @@ from mulin.apps.press.paper.branding import load_logo_fonts
 from mulin.apps.press.queries.branding import get_community_logo
 from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows
 from mulin.apps.press.queries.surroundings import STEP_FREE_VALUES, build_sign_surroundings
+from mulin.core.dates import to_local_date
 from mulin.core.places.walking_network import load_walking_map
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.engines import identity
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import datetime
 
 from mulin.apps.press.models import Identity
+from mulin.core.dates import to_local_date
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import COMMUNITIES, choose_duty_phone, find_subdistrict
 from mulin.core.places.walking_network import build_in_force_filter
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.engines import identity
 

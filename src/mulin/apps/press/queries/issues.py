@@ -15,6 +15,7 @@ from mulin.apps.press.models.issues import Correction, Issue, Slot
 from mulin.apps.press.rules import issue_composition
 from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece, PiecePhoto
 from mulin.core import gate, storage
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
@@ -30,7 +31,6 @@ from mulin.core.publications.news import (
     format_chinese_date,
     format_chinese_datetime,
 )
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Newspaper
 

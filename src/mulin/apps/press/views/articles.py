@@ -20,11 +20,11 @@ from mulin.apps.press.queries import article_display
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Picture, list_article_text_lines
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, get_community_title, get_duty_phone, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset

@@ -19,8 +19,8 @@ from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.rules import editions
 from mulin.apps.press.views.articles import list_rare_characters
 from mulin.core import gate
+from mulin.core.dates import ZONE
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
-from mulin.core.records.days import ZONE
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 

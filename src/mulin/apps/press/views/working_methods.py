@@ -12,9 +12,9 @@ from mulin.apps.press.forms.working_methods import TargetPlaceForm
 from mulin.apps.press.models import Method
 from mulin.apps.press.queries import working_methods as queries
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 

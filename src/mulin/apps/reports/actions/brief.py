@@ -21,10 +21,10 @@ from mulin.apps.reports.rules import brief as rules
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Chain
 from mulin.core.records.writing import REGISTER, write_to_register

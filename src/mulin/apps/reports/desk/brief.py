@@ -19,9 +19,9 @@ from mulin.apps.reports.queries import brief as brief_queries
 from mulin.apps.reports.table import list_brief_export_rows
 from mulin.apps.reports.views import build_brief_context
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import (

@@ -18,13 +18,13 @@ from mulin.apps.reports.queries.figures import FigureQuery, build_overview_figur
 from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE
 from mulin.apps.voice.models import Commitment, Round
 from mulin.apps.voice.queries import categories
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import clean_public_place_path, list_permitted_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import ChoiceFilter, DateFilter, Export, Link, Listing, ListTab, serve_list
 from mulin.core.workbench.filters import Filter

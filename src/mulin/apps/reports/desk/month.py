@@ -38,11 +38,11 @@ from mulin.apps.voice.rules.month import Month, parse_month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.views.rates import format_month_name
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access

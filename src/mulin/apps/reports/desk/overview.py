@@ -27,6 +27,7 @@ from mulin.apps.voice.queries.matter_filters import match_matter_state
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.views.rates import build_recent_months_scope
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.exports.spreadsheets import build_csv
@@ -34,7 +35,6 @@ from mulin.core.gate import Viewer
 from mulin.core.places.grids import GridMap, build_grid_choices, list_grids
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 SPANS = {1: gettext_lazy("本月"), 3: gettext_lazy("近 3 个月"), 12: gettext_lazy("近 12 个月")}

@@ -13,10 +13,10 @@ from mulin.apps.voice.models import Commitment, Matter, Round, Voice
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.places.queries import NAMES, get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 from mulin.core.workbench import Cell, Column
 from mulin.core.workbench.columns import resolve_attribute_path

@@ -20,7 +20,7 @@ from mulin.apps.reports.rules.map_drawing import MapCommunity, build_map_legend,
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.rules.month import parse_month
 from mulin.core import gate
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 

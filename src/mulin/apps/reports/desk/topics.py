@@ -15,7 +15,7 @@ from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import Voice
 from mulin.core import gate, jobs
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing, SearchFilter, serve_list
 

@@ -19,9 +19,9 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core import gate
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path, get_community_title
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.models import Entry
 
 QUOTES, EVENTS, MONTHS = 12, 60, 24

@@ -15,7 +15,7 @@ from django.utils.translation import ngettext
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import BriefEvidence
 from mulin.apps.voice.rules.rates import Rate, RateKind
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 
 GOOD, ALL, SILENT = "good", "all", "silent"
 

@@ -25,11 +25,11 @@ from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.places.models import Place
 from mulin.core.records import queries as register_queries
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry
 
 LATE, TOPICS, DECIDED = 20, 5, 30

@@ -19,8 +19,8 @@ from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 
 OFFICE, COMMUNITY, STEER = "office.see", "community.see", "matter.steer"
 STATES = ("late", "week", "running", "returned", "climbed", "meeting", "proposals", "watched")

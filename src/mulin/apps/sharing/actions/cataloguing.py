@@ -24,11 +24,11 @@ from mulin.apps.sharing.models import OPEN_STATES, Copy, Item, ItemKind, Loan, S
 from mulin.apps.sharing.queries.catalogue import ITEM, build_item_search_text
 from mulin.apps.sharing.queries.stations import list_managed_stations, require_station_keeper
 from mulin.apps.sharing.rules.call_numbers import compute_shelf_sort_key
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import attachments, idempotency, search
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 

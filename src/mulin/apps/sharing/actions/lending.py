@@ -24,13 +24,12 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date_around_reservations
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_loan_period
+from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.notifications.deadlines import get_last_day_of_deadline
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.records import attachments
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.refusals import Refusal, require
 
 State = Loan.State
@@ -90,7 +89,7 @@ def _end_loan(loan: Loan, now: datetime) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
     if loan.item.kind == ItemKind.ROOM and get_requested_loan_period(loan)[0] > now:
         loan.state, loan.copy, loan.out_at = State.READY, None, None
-        loan.due_on = get_last_day_of_deadline(get_requested_loan_period(loan)[1])
+        loan.due_on = to_deadline_day(get_requested_loan_period(loan)[1])
         loan.save()
     else:
         close_loan(loan, State.BACK, now)
@@ -269,9 +268,7 @@ def _check_out_copy(
     loan = existing_request or build_loan_request(item, person, station, now)
     other_loans = [other for other in open_loans if other.item_id == item.pk and other is not loan]
     last_day = (
-        get_last_day_of_deadline(get_requested_loan_period(reservation)[1])
-        if reservation
-        else terms.compute_last_day(today)
+        to_deadline_day(get_requested_loan_period(reservation)[1]) if reservation else terms.compute_last_day(today)
     )
     due_on = compute_due_date(station, last_day, now)
     # Tools and vehicles are reserved by date, so the loan is shortened to end before the next reservation.

@@ -11,11 +11,11 @@ from django.utils.translation import override
 
 from mulin.apps.sharing.actions.date_notices import notify_reservation_date_outcomes
 from mulin.apps.sharing.models import Loan
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import private_notices
 from mulin.core.notifications.template_fields import ShortMessage
-from mulin.core.records.days import to_local_date
 
 WILL_BE_DELIVERED = _("您等的书在%(station)s留好了，社区找一位邻居给您送去。")
 AGREED = _("%(station)s答应了：%(day)s起，%(thing)s给您留着。")

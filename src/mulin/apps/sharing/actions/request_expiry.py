@@ -14,9 +14,9 @@ from mulin.apps.sharing.actions.waiting_list import assign_free_copies, close_lo
 from mulin.apps.sharing.models import WAITING_STATES, ItemKind, Loan
 from mulin.apps.sharing.queries.loans import JOINS
 from mulin.apps.sharing.rules.lending_terms import CONFIRMATION_NOTICE, QUEUE_PERIOD
+from mulin.core.dates import to_local_date
 from mulin.core.events import PersonLeft, PersonStayed
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import to_local_date
 
 State, Why = Loan.State, Loan.Why
 

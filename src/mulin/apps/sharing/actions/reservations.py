@@ -30,6 +30,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     get_item_unavailable_period,
     get_requested_loan_period,
 )
+from mulin.core.dates import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import may_manage_group
@@ -41,7 +42,6 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.core.refusals import Refusal, require
 
 State, Why = Loan.State, Loan.Why

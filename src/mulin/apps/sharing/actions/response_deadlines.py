@@ -15,6 +15,7 @@ from django.urls import reverse
 from mulin.apps.sharing.actions.notices import format_loan_reference
 from mulin.apps.sharing.models import Item, ItemKind, Loan
 from mulin.apps.sharing.rules.lending_terms import COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import deadlines, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
@@ -22,7 +23,6 @@ from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.open_days import OpenDays, is_permanently_closed
 from mulin.core.publications.news import format_chinese_date
-from mulin.core.records.days import to_local_date
 
 State = Loan.State
 FETCH, CONFIRM = "sharing.fetch", "sharing.confirm"
@@ -40,7 +40,7 @@ def compute_response_deadline(
     end = deadlines.compute_response_deadline(
         allowance, now, rung=rung, place=loan.station.facility, open_days=open_days
     )
-    return max(deadlines.get_last_day_of_deadline(end), loan.confirm_by or date.min)
+    return max(to_deadline_day(end), loan.confirm_by or date.min)
 
 
 def build_deadline_wording(loan: Loan, last: date) -> MessageWording:

@@ -15,6 +15,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.sharing.models import Item, Rule, Station
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION, require_station_keeper
 from mulin.apps.sharing.rules import codes
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Facility
@@ -23,7 +24,6 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100

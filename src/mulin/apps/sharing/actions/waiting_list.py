@@ -18,13 +18,13 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.catalogue import GONE_STATES
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION, get_lending_terms, is_station_keeper
 from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
+from mulin.core.dates import to_local_date
 from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications import arrangement_checks
 from mulin.core.people.models import Person
 from mulin.core.places.open_days import is_permanently_closed
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 State = Loan.State

@@ -22,9 +22,9 @@ from mulin.apps.sharing.models import WAITING_STATES, Box, Copy, Item, Station, 
 from mulin.apps.sharing.queries import scanning, stations
 from mulin.apps.sharing.queries import stocktaking as stocktaking_queries
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.notifications.arrangements_desk import add_dependency_check
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import (

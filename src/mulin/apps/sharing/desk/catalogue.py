@@ -28,11 +28,11 @@ from mulin.apps.sharing.queries import catalogue, scanning, stations
 from mulin.apps.sharing.rules import codes
 from mulin.apps.sharing.rules.call_numbers import CLASSES
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenField
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places import bookings
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error

@@ -23,10 +23,10 @@ from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import ScanForm
 from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans, scanning, stations
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code

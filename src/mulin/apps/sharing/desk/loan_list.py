@@ -19,10 +19,10 @@ from mulin.apps.sharing.desk.links import build_lending_counter_link, build_stat
 from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.call_button import build_call_cell
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

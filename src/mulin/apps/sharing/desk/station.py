@@ -27,10 +27,10 @@ from mulin.apps.sharing.queries.catalogue import GONE_STATES
 from mulin.apps.sharing.queries.loans import JOINS
 from mulin.core import gate
 from mulin.core.access import actor_names
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message

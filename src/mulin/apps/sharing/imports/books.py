@@ -21,6 +21,7 @@ from mulin.apps.sharing.models import OPEN_STATES, Copy, Station
 from mulin.apps.sharing.queries import stations
 from mulin.apps.sharing.rules import call_numbers, codes
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
@@ -28,7 +29,6 @@ from mulin.core.imports.row_numbers import compare_names_by_number, find_row_num
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require_max_length
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped

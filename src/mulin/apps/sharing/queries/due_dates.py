@@ -7,9 +7,9 @@ from datetime import date, datetime, timedelta
 from mulin.apps.sharing.models import Item, Loan, Station
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.rules.lending_terms import count_spare_copies
-from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline, get_last_day_of_deadline
+from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
+from mulin.core.notifications.deadlines import TimeAllowance, compute_response_deadline
 from mulin.core.places.open_days import OpenDays
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 DAY = timedelta(days=1)
 
@@ -28,7 +28,7 @@ def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: dat
 def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
     """Return the due date of a loan that may run until `last_day`, allowing for the station's opening days."""
     allowance = TimeAllowance(days=(last_day - to_local_date(now)).days)
-    return get_last_day_of_deadline(compute_response_deadline(allowance, now, place=station.facility))
+    return to_deadline_day(compute_response_deadline(allowance, now, place=station.facility))
 
 
 def fit_due_date_around_reservations(

@@ -10,6 +10,7 @@ from django.http import Http404
 
 from mulin.apps.sharing.models import Item, ItemKind, Rule, Station
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, select_lending_terms
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.places.models import Facility
@@ -17,7 +18,6 @@ from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records.calendar import get_cached_calendar
-from mulin.core.records.days import ZONE, to_local_date
 
 LEND_PERMISSION, LIBRARY, SATURDAY = "things.lend", "library", 5
 

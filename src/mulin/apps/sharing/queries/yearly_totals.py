@@ -12,9 +12,9 @@ from datetime import date
 from django.db.models import Count, Q, QuerySet
 
 from mulin.apps.sharing.models import LENT_STATES, ItemKind, Loan
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import end_of_day, start_of_day
 
 MIN_PUBLISHED_COUNT = 10
 TotalsTable = list[tuple[str, list[int | None]]]

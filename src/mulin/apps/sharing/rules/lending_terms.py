@@ -9,8 +9,8 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing.models import HOLDING_STATES, ItemKind, Loan, Rule
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.notifications.deadlines import TimeAllowance
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 
 QUEUE_PERIOD, QUARTER, CONFIRMATION_NOTICE = (timedelta(days=days) for days in (90, 91, 14))
 COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE = (

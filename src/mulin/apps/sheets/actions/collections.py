@@ -30,11 +30,11 @@ from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.queries.row_subjects import RowSubject, get_form_period_start
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, TYPED, FormSetup, RowMode
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 

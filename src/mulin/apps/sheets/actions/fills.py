@@ -30,6 +30,7 @@ from mulin.apps.sheets.rules.setup import (
     strip_dates_from_title,
 )
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.data_handovers import log_data_handover
@@ -37,7 +38,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
 from mulin.engines.workbook import empty_form
 

@@ -23,9 +23,9 @@ from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -16,10 +16,10 @@ from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import PURPOSE, sort_in_roll_order
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core import gate
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import SENSITIVE, Person
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.refusals import catch_refusal
 
 OPEN_FOR = timedelta(days=1)

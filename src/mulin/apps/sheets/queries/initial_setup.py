@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import calendar
 import re
 from collections.abc import Sequence
 from dataclasses import replace
@@ -23,12 +22,16 @@ from mulin.apps.sheets.rules.setup import (
     list_fillable_form_fields,
     strip_dates_from_title,
 )
+from mulin.core.dates import (
+    add_months,
+    last_day_of_month,
+    to_local_date,
+)
 from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.records.days import to_local_date
 
 _PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
 _UNIT = re.compile("(?:填报)?单位(?:名称)?")
@@ -68,9 +71,9 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
     counted, done = last
     if counted == done and not _is_month_end(counted):
         return today
-    year, month = divmod(counted.year * 12 + counted.month - 1 + max(0, round((today - done).days / MONTH_DAYS)), 12)
-    length = calendar.monthrange(year, month + 1)[1]
-    return date(year, month + 1, length if _is_month_end(counted) else min(counted.day, length))
+    months_elapsed = max(0, round((today - done).days / MONTH_DAYS))
+    moved_day = add_months(counted, months_elapsed)
+    return last_day_of_month(moved_day) if _is_month_end(counted) else moved_day
 
 
 def propose_next_reference_date(named: date | None, last: Fill | None, now: datetime) -> date:
@@ -81,7 +84,7 @@ def propose_next_reference_date(named: date | None, last: Fill | None, now: date
 
 
 def _is_month_end(day: date) -> bool:
-    return day.day == calendar.monthrange(day.year, day.month)[1]
+    return day == last_day_of_month(day)
 
 
 def propose_resident_query(opened: OpenForm, *titles: str, counting: bool = False) -> str | None:

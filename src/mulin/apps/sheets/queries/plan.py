@@ -17,9 +17,9 @@ from mulin.apps.sheets.rules.headings import DAY_PARTS
 from mulin.apps.sheets.rules.labels import find_age_band
 from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, Slot
 from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
+from mulin.core.dates import to_local_date
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.facts import FactType, SelectionCount
-from mulin.core.records.days import to_local_date
 
 HIDDEN_ON_PAGES = frozenset({"id_number", "phone"})
 HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_date", "birthday"}

@@ -26,13 +26,13 @@ from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, VoiceKind
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 STAFF_CHANNELS = (SurveyAnswer.Door.PAPER, SurveyAnswer.Door.COUNTER, SurveyAnswer.Door.PHONE)

@@ -21,10 +21,10 @@ from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAn
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.questions import Question
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.records import idempotency, undo_window
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require

@@ -10,11 +10,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.surveys.actions import lifecycle
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.rules import yearly
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal

@@ -22,12 +22,12 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.paper import render_questionnaires_pdf
 from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.table import build_sample_export_rows
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.places.list_filters import build_place_filter
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_title, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message

@@ -21,11 +21,11 @@ from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import export, sampling_frame
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.places.queries import list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 

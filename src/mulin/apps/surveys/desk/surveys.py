@@ -30,12 +30,12 @@ from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 from mulin.apps.surveys.table import build_survey_export_rows
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES, list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message

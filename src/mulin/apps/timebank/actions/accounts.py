@@ -16,10 +16,10 @@ from mulin.apps.timebank.rules.account_numbers import REPLACEMENT_CARD_BASE, com
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.ages import compute_age
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Posted, Refused, Result, Settings, in_force

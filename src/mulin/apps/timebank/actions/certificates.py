@@ -12,10 +12,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Proof, Service
 from mulin.apps.timebank.queries.totals import select_credited_postings
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import certificates
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 

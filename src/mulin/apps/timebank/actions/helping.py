@@ -16,6 +16,7 @@ from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_deadline_to_reco
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people import availability
@@ -23,7 +24,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import in_force

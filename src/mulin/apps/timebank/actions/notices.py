@@ -9,13 +9,13 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, override
 
 from mulin.apps.timebank.models import Application, Help, Holder
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.notifications import appointments, direct_recipients, private_notices
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
 from mulin.core.notifications.private_notices import PersonalNote
-from mulin.core.records.days import ZONE, to_local_date
 
 TextsBySide = tuple[str | Promise, str | Promise]  # for the recipient and for the helper; an empty text sends nothing
 _ANSWER = gettext_lazy("%(when)s 的帮忙，社区查过了：%(why)s")

@@ -20,11 +20,11 @@ from mulin.apps.timebank.rules.packs import (
     list_rule_set_gaps_and_overlaps,
     load_city_rule_packs,
 )
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from mulin.apps.timebank.queries.helps import CREDITED_MINUTES, select_unreported_help
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import start_of_day, to_local_date
 
 
 def mark_hours_reported(*, before: date, by: Viewer, now: datetime) -> int:

@@ -28,6 +28,7 @@ from mulin.apps.timebank.table import export_card_rows
 from mulin.core import gate
 from mulin.core.access.actions import log_access
 from mulin.core.access.person_lookup import find_people_by_typed_text, resolve_person_field
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.disambiguation import MOST
@@ -35,7 +36,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS

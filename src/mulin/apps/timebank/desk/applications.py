@@ -27,10 +27,10 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_application_rows
 from mulin.core import gate
 from mulin.core.access import actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -36,9 +36,9 @@ from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 

@@ -20,6 +20,7 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_team_rows
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
@@ -29,7 +30,6 @@ from mulin.core.groups.table import build_member_export_rows
 from mulin.core.people.call_button import build_call_cell
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link, Listing, SearchFilter, serve_list
 

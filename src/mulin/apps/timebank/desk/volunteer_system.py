@@ -17,9 +17,9 @@ from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.queries.helps import select_unreported_help
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.apps.timebank.table import export_national_report_rows
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, serve_list
 

@@ -11,8 +11,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
+from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenField
-from mulin.core.records.days import ZONE
 
 
 class HelpRequestForm(forms.Form):

@@ -12,10 +12,10 @@ from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.models import Account, Holder, Posting
+from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.groups.models import Group, Membership
 from mulin.core.people.models import Person
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.records.days import end_of_day, start_of_day
 
 MIN_PUBLIC_HELPERS = 10  # figures about fewer people are not shown to everybody
 

@@ -22,10 +22,10 @@ from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message

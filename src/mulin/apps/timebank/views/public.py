@@ -18,8 +18,8 @@ from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.queries.rules import summarise_rule_set
 from mulin.apps.timebank.rules.laws import list_legal_requirements
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.people import certificates
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS
 

@@ -18,13 +18,13 @@ from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY, SECRETARY, Recipient, list_alarm_recipients
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.core import jobs
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, UndeliverableError, build_text_message
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.places.queries import find_community_of_path, get_duty_phone
-from mulin.core.records.days import to_local_date
 
 JOB = "voice.danger_alarm"
 log = logging.getLogger(__name__)

@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.transition import matter_transaction
 from mulin.apps.voice.models import Category, Decision, Learnt, Matter
 from mulin.apps.voice.queries import categories
+from mulin.core.dates import to_local_date
 from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")

@@ -19,9 +19,9 @@ from mulin import canon
 from mulin.apps.voice.models import Decision, Learnt, Voice
 from mulin.apps.voice.queries import categories
 from mulin.core import jobs
+from mulin.core.dates import to_local_date
 from mulin.core.db import shared_cache
 from mulin.core.jobs.work import JobRun
-from mulin.core.records.days import to_local_date
 from mulin.engines.text import Example, Model, Quality, train
 
 JOB_NAME = "voice.learn"

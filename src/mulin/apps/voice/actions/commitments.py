@@ -17,16 +17,16 @@ from mulin.apps.voice.actions.deadlines import clean_due_date, get_matter_respon
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Commitment
-from mulin.apps.voice.rules import deadlines, handovers
+from mulin.apps.voice.rules import handovers
 from mulin.apps.voice.rules.commitments import NEAREST
 from mulin.apps.voice.rules.matter import CommitmentState, Phase
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterPromised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import normalize_input
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 # After these the holder has to answer again.
@@ -84,10 +84,10 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     """
     state = locked.state
     if state.phase is not Phase.PROMISED and state.due is not None and state.due <= now:
-        return deadlines.to_deadline_day(state.due)
+        return to_deadline_day(state.due)
     agreed_days = [promise.due for promise in state.open_promises]
     if state.phase is Phase.PLANNED and state.own_due is not None:
-        agreed_days.append(deadlines.to_deadline_day(state.own_due))
+        agreed_days.append(to_deadline_day(state.own_due))
     today, max_span = to_local_date(now), timedelta(days=get_matter_response_class(locked).promise_days)
     return min(today + max_span, max(_get_first_commitment_day(locked, now) + max_span, today, *agreed_days))
 

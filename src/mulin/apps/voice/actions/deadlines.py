@@ -17,12 +17,12 @@ from mulin.apps.voice.rules.commitments import NEAREST
 from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n.language import format_short_date
 from mulin.core.records.calendar import load_working_calendar
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
@@ -97,7 +97,7 @@ def pause_matter_clock(*, number: str, reason: str, until: date, text: str, by: 
             ).isoformat()
             if locked.state.open_promises:
                 fact["days"] = {
-                    promise.id: deadlines.to_deadline_day(
+                    promise.id: to_deadline_day(
                         deadlines.extend_deadline_for_pause(
                             end_of_day(promise.due), at=now, until=until, working=working
                         )
@@ -129,7 +129,7 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
             fact["due"], fact["days"] = (
                 "",
                 {
-                    promise.id: deadlines.to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
+                    promise.id: to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
                     for promise in state.open_promises
                     if promise.unpaused
                 },

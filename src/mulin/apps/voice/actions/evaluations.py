@@ -20,12 +20,12 @@ from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice, Voice
 from mulin.apps.voice.queries.assessment_deadlines import is_evaluation_window_over, map_voices_to_evaluation_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.voices import claims_registered_speaker_identity
-from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING
 from mulin.apps.voice.rules.matter import JUDGING, MEETING_LEVEL, Outcome, Phase
 from mulin.apps.voice.rules.rounds import PAPER_DAYS, RECURRENCE_DAYS, Verdict, compute_joint_evaluation_verdict
 from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER, clean_limited_text
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterClosed, MatterReopened, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
@@ -34,7 +34,6 @@ from mulin.core.notifications.actions import cancel_notifications_about
 from mulin.core.records import attachments, idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.transaction import action_transaction
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -84,7 +83,7 @@ def _check_late_evaluation_allowed(
         return {"told_late": True}
     if how != Evaluation.How.PAPER:
         return {}
-    last_day = deadlines.to_deadline_day(own_deadline.ends)
+    last_day = to_deadline_day(own_deadline.ends)
     params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
     in_time = (filled_on or last_day) <= last_day and (to_local_date(now) - last_day).days <= PAPER_DAYS
     require(

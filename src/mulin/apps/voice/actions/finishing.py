@@ -19,15 +19,14 @@ from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
 from mulin.apps.voice.queries.unit import find_finishing_unit
 from mulin.apps.voice.rules.commitments import NEAREST
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.apps.voice.rules.state import CommitmentState
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import CommitmentDelivered, MatterDelivered, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.notifications.deadlines import compute_response_deadline
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 

@@ -34,6 +34,7 @@ from mulin.apps.voice.rules.text_cleaning import (
 )
 from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -44,7 +45,6 @@ from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal

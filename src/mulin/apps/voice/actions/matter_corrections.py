@@ -22,13 +22,12 @@ from mulin.apps.voice.queries.corrections import map_reports_to_units, may_corre
 from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.state import LIVE, MatterState, Phase, parse_entry_date, parse_entry_datetime
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import DeliveryTakenBack, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.notifications import delivery_records, retracting
 from mulin.core.notifications.models import Notification
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require

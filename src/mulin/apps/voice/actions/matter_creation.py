@@ -20,11 +20,11 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records import search as search_index
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import Refusal
 

@@ -29,10 +29,10 @@ from mulin.apps.voice.actions.linking import (
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
-from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.matter import JUDGING, UNANSWERED, Phase
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import get_community_committee
@@ -82,7 +82,7 @@ def _is_resolution_commitment(line: EntryData) -> bool:
 
 def _build_merge_delays_deadline_refusal(due: datetime, into: str) -> Refusal:
     said = _("这件事%(day)s到期，比 %(into)s 早，并过去就拖后了。请反过来：把 %(into)s 并进这一件。")
-    return Refusal(said % {"day": format_short_date(deadlines.to_deadline_day(due)), "into": into})
+    return Refusal(said % {"day": format_short_date(to_deadline_day(due)), "into": into})
 
 
 def merge_matters(*, number: str, into: str, by: Viewer, now: datetime, reason: str) -> Matter:

@@ -16,10 +16,10 @@ from mulin.apps.voice.queries import timeline
 from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND, REQUEST, map_voices_to_evaluation_deadlines
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, map_voices_to_people
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
+from mulin.core.dates import to_deadline_day
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import delivery_records, direct_recipients, following, kinds
 from mulin.core.notifications.actions import Addressee, MessageDetails

@@ -20,12 +20,12 @@ from mulin.apps.voice.models import Petition, PetitionRule, Voice
 from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import actions as notifications
 from mulin.core.records import idempotency
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import require

@@ -8,10 +8,9 @@ from typing import Any
 
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.state import RoundState
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.groups.models import Group
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Thread
 from mulin.core.records.writing import RegisterWriter, group_entries_by_thread
 

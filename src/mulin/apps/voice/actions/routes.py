@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries.routes import invalidate_assignment_route_cache
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 

@@ -15,10 +15,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.models import RateRule, ResponseClass
 from mulin.apps.voice.queries import rates
 from mulin.apps.voice.queries.response_classes import KEY
+from mulin.core.dates import to_local_date
 from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 LONGEST_HOURS, LONGEST_DAYS, MAX_MINIMUM_SAMPLE = 24 * 31, 366, 1000

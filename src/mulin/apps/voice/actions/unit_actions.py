@@ -23,10 +23,10 @@ from mulin.apps.voice.actions.transition import MatterTransaction, matter_transa
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import EVALUATION_WINDOW
 from mulin.apps.voice.rules import matter as rules
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_subdistrict_office

@@ -13,11 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.bulk import run_bulk_action
 from mulin.apps.voice.queries.voices import MAX_BATCH_SIZE
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_title
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.engines import typeset

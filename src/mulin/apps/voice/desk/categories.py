@@ -19,8 +19,8 @@ from mulin.apps.voice.actions.classifier_training import VERSIONS_KEPT, parse_co
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
 from mulin.apps.voice.models import Category, Decision, Learnt
 from mulin.apps.voice.queries import categories
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (

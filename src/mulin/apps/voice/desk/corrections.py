@@ -23,9 +23,9 @@ from mulin.apps.voice.rules import corrections as rules
 from mulin.apps.voice.rules.corrections import Corrected, Step
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
-from mulin.core.i18n.language import format_short_date, to_local_time
+from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.i18n.language import format_short_date
 from mulin.core.people.access_log import log_person_access
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData, load_thread_entries
 from mulin.core.refusals import Changed

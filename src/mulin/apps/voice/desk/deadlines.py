@@ -5,9 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 
-from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.i18n.language import format_deadline
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Cell, build_due_cell, build_hours_late_cell
 
 

@@ -32,6 +32,7 @@ from mulin.apps.voice.queries.paper_forms import (
 )
 from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
 from mulin.core import gate
+from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import render_printout
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
@@ -39,7 +40,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error

@@ -17,9 +17,9 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.i18n.language import format_deadline
 from mulin.core.places.queries import get_community_title
-from mulin.core.records.days import end_of_day, to_local_date
 from mulin.core.workbench import Cell, Column
 
 

@@ -19,10 +19,10 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.public_data import iter_matter_table_rows, serialize_matters
 from mulin.apps.voice.table import iter_commitment_export_rows, iter_matter_export_rows
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.exports.spreadsheets import stream_csv
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Export
 from mulin.core.workbench.filters import FilterForm

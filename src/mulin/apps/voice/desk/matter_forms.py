@@ -17,9 +17,9 @@ from mulin.apps.voice.queries.matters import list_matter_commitments
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.unit import find_finishing_unit
 from mulin.apps.voice.queries.voices import list_splittable_voices
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
+from mulin.core.dates import to_deadline_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.i18n.language import format_short_date

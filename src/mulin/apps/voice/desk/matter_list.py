@@ -28,12 +28,12 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import matter_filters as conditions
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import choose_localized_name, format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, redirect_for_empty_selection, serve_list
 

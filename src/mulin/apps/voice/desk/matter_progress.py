@@ -14,10 +14,10 @@ from mulin.apps.voice.queries.public_steps import PublicStep
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.language import format_deadline, format_short_date
-from mulin.core.records.days import to_local_date
 from mulin.core.workbench import Action
 
 FOLLOW_UP = "follow-up"  # the next step that is a page of its own, not an action of the matter

@@ -34,11 +34,11 @@ from mulin.apps.voice.queries.matters import (
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
 from mulin.apps.voice.queries.voices import list_voice_numbers_without_receipt
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import qr_reading
-from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry

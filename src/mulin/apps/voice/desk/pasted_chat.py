@@ -24,9 +24,9 @@ from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.group_replies import PASTED_KEY_PREFIX
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
+from mulin.core.dates import to_local_time
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import to_local_time
 from mulin.core.parsing.chats import ChatMessage, parse_chat_messages
 from mulin.core.parsing.sign_up_lines import parse_sign_up_line
 from mulin.core.people import disambiguation

@@ -22,10 +22,10 @@ from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
 from mulin.apps.voice.views.petitions import build_petition_context, get_petition_or_404
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -15,8 +15,8 @@ from mulin.apps.voice.forms.rules import ResponseClassForm
 from mulin.apps.voice.models import ResponseClass
 from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.rules.state import FIRST_RULES
+from mulin.core.dates import to_local_date
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 

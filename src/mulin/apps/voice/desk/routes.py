@@ -17,12 +17,12 @@ from mulin.apps.voice.forms.rules import RouteForm
 from mulin.apps.voice.models import Route
 from mulin.apps.voice.queries import categories as category_queries
 from mulin.apps.voice.queries import routes
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_responsible_units
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

@@ -16,9 +16,9 @@ from mulin.apps.voice.models import RateRule
 from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE
 from mulin.apps.voice.rules.state import FIRST_RULES
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records.calendar import VERB, get_cached_calendar
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 

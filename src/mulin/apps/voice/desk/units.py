@@ -39,9 +39,9 @@ from mulin.apps.voice.rules.deadlines import DeadlineNearness, classify_deadline
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.rates import build_recent_months_scope
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.records.queries import get_latest_register_hash, pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, DateFilter, Link, Listing, ListTab, serve_action, serve_list

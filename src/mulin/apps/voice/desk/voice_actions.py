@@ -35,10 +35,10 @@ from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.similarity_index import OPEN
 from mulin.apps.voice.queries.speaker_input import get_public_place_name
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import get_community_committee, list_units_for_place
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import get_community_path, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request

@@ -11,10 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.actions.tickets import LONGEST_NUMBER, HotlineTicket
 from mulin.apps.voice.forms.fields import LocationField, NameField, WordsField
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.deadlines import to_deadline_day
+from mulin.core.dates import ZONE, end_of_day, to_deadline_day
 from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
 from mulin.core.places.models import Place
-from mulin.core.records.days import ZONE, end_of_day
 
 
 class TicketForm(TokenForm):

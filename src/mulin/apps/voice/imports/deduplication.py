@@ -17,7 +17,7 @@ import hashlib
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import date, datetime, time, timedelta
+from datetime import datetime, time, timedelta
 from enum import Enum
 from functools import cached_property
 from typing import NamedTuple
@@ -27,10 +27,13 @@ from django.db.models import Q
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import parsing
+from mulin.core.dates import (
+    ZONE,
+    to_optional_local_date,
+)
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import ZONE, to_local_date
 from mulin.core.records.numbering import BadNumber, parse_register_number
 
 LEGACY_KEY_PREFIX = "message:"  # begins the key of voices that came in before tickets had a column of their own
@@ -150,10 +153,6 @@ class ImportedMessage:
         return f"{LEGACY_KEY_PREFIX}{self.number or by_words}"[:80], f"{LEGACY_KEY_PREFIX}{by_words}"
 
 
-def _to_optional_local_day(moment: datetime | None) -> date | None:
-    return moment and to_local_date(moment)
-
-
 class MatchResult(Enum):
     """The result of comparing an imported message with an earlier one."""
 
@@ -205,7 +204,7 @@ class KnownMessage(NamedTuple):
         if (
             said
             and self.ticket == said
-            and (undated or _to_optional_local_day(self.heard) == _to_optional_local_day(one.minute))
+            and (undated or to_optional_local_date(self.heard) == to_optional_local_date(one.minute))
         ):
             return MatchResult.SAME if known else MatchResult.CHANGED
         if said and self.ticket:

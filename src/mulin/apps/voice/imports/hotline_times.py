@@ -9,9 +9,9 @@ from datetime import datetime, time
 from mulin.apps.voice.hotline_headings import PASSED_ON
 from mulin.apps.voice.rules import deadlines
 from mulin.core import parsing
+from mulin.core.dates import end_of_day
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.records.calendar import load_working_calendar
-from mulin.core.records.days import end_of_day
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 

@@ -34,6 +34,7 @@ from mulin.apps.voice.imports.location_parser import LocationResolver
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.categories import match_hotline_category
 from mulin.core import parsing
+from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
@@ -80,7 +81,7 @@ def parse_message_time(day: str, time: str, *, twenty_four: bool = False) -> dat
     if not _is_time_of_day(time):
         return parsing.parse_typed_datetime(time, twenty_four=twenty_four)
     return datetime.combine(
-        parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=parsing.ZONE
+        parsing.parse_typed_date(day), parsing.parse_time_of_day(time, twenty_four=twenty_four), tzinfo=ZONE
     )
 
 

@@ -10,8 +10,8 @@ from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.records.tasks import build_last_second_expression
 
 RETRY_DELAY = timedelta(hours=1)  # before somebody who did not answer is rung again in turn

@@ -13,8 +13,8 @@ from django.db.models import Q
 from django.utils import timezone
 
 from mulin.apps.voice.models import Category, Learnt
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import choose_localized_name
-from mulin.core.records.days import to_local_date
 from mulin.engines.text import Model, categorise
 
 KEY, IN_USE = "mulin.categories", "mulin.categories.in-use"

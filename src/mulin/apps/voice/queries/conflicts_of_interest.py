@@ -8,11 +8,11 @@ from collections.abc import Sequence
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.access.queries import list_employing_units, list_login_actor_references
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import load_thread_entries
 
 

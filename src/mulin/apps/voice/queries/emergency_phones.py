@@ -14,13 +14,12 @@ from mulin.apps.voice.models import EmergencyPhones, Voice
 from mulin.apps.voice.rules.danger import detect_danger
 from mulin.apps.voice.rules.danger_words import Danger
 from mulin.core.access.models import RoleGrant
-from mulin.core.i18n.language import to_local_time
+from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel, Wish
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
-from mulin.core.records.days import to_local_date
 
 DUTY = "duty"
 SECRETARY = "secretary"

@@ -11,8 +11,8 @@ from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
 from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.models import Entry
 
 HOTLINE = "hotline"  # the source of what came with the number of a ticket

@@ -26,12 +26,12 @@ from mulin.apps.voice.rules.deadlines import DeadlineNearness
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
-from mulin.core.records.days import end_of_day, start_of_day, to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.queries import annotate_latest_register_hash
 

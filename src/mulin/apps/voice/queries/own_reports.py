@@ -13,14 +13,13 @@ from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.matters import build_matter_page
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.queries.voices import build_speaker_page
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import UNTOLD_DAYS
 from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME, can_undo_evaluation
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread
 

@@ -11,8 +11,8 @@ from django.utils.translation import pgettext
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_deadline, format_short_date
-from mulin.core.records.days import to_local_date
 
 
 class PublicStep(NamedTuple):

@@ -23,8 +23,8 @@ from mulin import canon
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
+from mulin.core.dates import to_local_date
 from mulin.core.records import queries
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Chain, Entry
 from mulin.core.records.writing import REGISTER
 from mulin.engines.text.repeats import RepeatIndex

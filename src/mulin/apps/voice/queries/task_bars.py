@@ -13,9 +13,9 @@ from mulin.apps.voice.queries.reminders import select_payload_value
 from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.matter import JUDGING, UNIT_ANSWER_EVENT_TYPES
 from mulin.core.access.queries import match_units_of_viewer
+from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.records.days import ZONE
 from mulin.core.records.models import Entry
 
 STEER = "matter.steer"

@@ -19,8 +19,8 @@ from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Entry, Sealed
 from mulin.core.records.writing import parse_entry_rows
 

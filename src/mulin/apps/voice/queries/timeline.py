@@ -22,10 +22,10 @@ from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES
 from mulin.apps.voice.rules.second_thoughts import find_undone_entries
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.dates import ZONE
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n.language import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACE_NAMES
-from mulin.core.records.days import ZONE
 from mulin.core.records.entry_text import get_resident_label
 from mulin.core.records.models import Attachment, Entry, Thread
 from mulin.core.records.writing import EntryData, parse_entry_rows

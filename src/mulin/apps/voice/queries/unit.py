@@ -11,9 +11,9 @@ from mulin.apps.voice.models import Assistance, CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import ROWS, build_state_condition
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.records.days import to_local_date
 
 STATES = ("asked", "running", "late")
 NAMED = ("title", "thread__number", "holder__name", "holder__name_en")

@@ -22,7 +22,7 @@ from mulin.apps.voice.rules.state import (
     parse_entry_date,
     parse_entry_datetime,
 )
-from mulin.core.records.days import end_of_day
+from mulin.core.dates import end_of_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from enum import StrEnum
 
-from mulin.core.records.days import end_of_day, to_local_date
+from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.records.workdays import WorkingCalendar
 
 WEEKDAYS = WorkingCalendar()
@@ -44,11 +44,6 @@ def add_time_allowance(start: datetime, allowance: TimeAllowance, calendar: Work
     if allowance.working_days:
         return end_of_day(calendar.add_working_days(to_local_date(start), allowance.working_days))
     return end_of_day(to_local_date(start) + timedelta(days=allowance.days))
-
-
-def to_deadline_day(end: datetime) -> date:
-    """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
-    return to_local_date(end - timedelta(microseconds=1))
 
 
 def count_pause_days(at: datetime, until: date) -> int:

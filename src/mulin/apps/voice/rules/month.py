@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from mulin.apps.voice.rules.rates import list_months_backwards_from
-from mulin.core.records.days import start_of_day
+from mulin.core.dates import start_of_day
 
 FIRST_YEAR, LAST_YEAR, MONTHS = 2000, 2999, 12
 

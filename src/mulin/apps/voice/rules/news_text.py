@@ -13,8 +13,8 @@ from typing import Any, Literal, NamedTuple
 
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import parse_entry_date
+from mulin.core.dates import to_local_date
 from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count, format_chinese_date
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import EntryData
 
 Tone = Literal["good", "late", ""]

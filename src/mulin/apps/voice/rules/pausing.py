@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
-from mulin.core.records.days import end_of_day
+from mulin.core.dates import end_of_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 

@@ -13,8 +13,8 @@ from typing import NamedTuple
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
+from mulin.core.dates import to_local_date
 from mulin.core.laws import Provision
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 

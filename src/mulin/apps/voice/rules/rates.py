@@ -13,8 +13,12 @@ confidence interval. Below a minimum sample nothing is shown.
 
 from __future__ import annotations
 
+from datetime import date
 from enum import StrEnum
 
+from mulin.core.dates import (
+    shift_month,
+)
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate, Z
 
 __all__ = ["MIN_SAMPLE_SIZE", "Rate", "RateKind", "Z", "list_months_backwards_from"]
@@ -35,5 +39,5 @@ def list_months_backwards_from(last: int, count: int) -> list[int]:
     [202602, 202601, 202512, 202511]
     """
     year, month = divmod(last, 100)
-    counted = [year * 12 + month - 1 - back for back in range(count)]
-    return [number // 12 * 100 + number % 12 + 1 for number in counted]
+    first_days = (shift_month(date(year, month, 1), -back) for back in range(count))
+    return [day.year * 100 + day.month for day in first_days]

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import StrEnum
 
-from mulin.core.records.days import end_of_day
+from mulin.core.dates import end_of_day
 
 FIRST_RULES = date(2000, 1, 1)  # entries that do not name the version of their class mean the first one
 MEETING_LEVEL = 3

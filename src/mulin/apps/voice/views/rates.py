@@ -19,10 +19,10 @@ from mulin.apps.voice.queries.pagination import DeepPaginator
 from mulin.apps.voice.queries.rates import GROUPINGS, PARTS, RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind, list_months_backwards_from
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 20

@@ -27,7 +27,6 @@ from mulin.apps.voice.queries.matters import MatterPage, build_matter_page
 from mulin.apps.voice.queries.own_reports import find_fresh_evaluation
 from mulin.apps.voice.queries.similar import find_similar_items
 from mulin.apps.voice.queries.voices import build_speaker_page
-from mulin.apps.voice.rules.deadlines import to_deadline_day
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.me_too import build_card_sign_in_url
 from mulin.apps.voice.views.own_reports import build_verdict_forms, render_own_report_list, render_report_progress
@@ -40,10 +39,10 @@ from mulin.apps.voice.views.receipt_session import (
 )
 from mulin.core import gate
 from mulin.core.access import rate_limits
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import upcoming
-from mulin.core.records.days import to_local_date
 from mulin.core.records.numbering import BadNumber, parse_register_number
 from mulin.core.records.queries import pin_latest_register_hash
 from mulin.core.web.pages import Request, declare_page_access

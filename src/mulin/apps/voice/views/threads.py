@@ -26,12 +26,12 @@ from mulin.apps.voice.queries.matters import (
 from mulin.apps.voice.queries.pagination import DeepPaginator
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.queries import list_related_meetings
 from mulin.core.notifications.follow_form import handle_follow_form
 from mulin.core.places.queries import clean_public_place_path, list_cached_communities, list_communities
-from mulin.core.records.days import to_local_date
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code

@@ -16,11 +16,11 @@ from mulin.apps.voice.wechat import communities, links, media
 from mulin.core import jobs
 from mulin.core.access import rate_limits, tokens
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, SYSTEM, Grant
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 DAILY_LIMIT = 30  # messages of one sender

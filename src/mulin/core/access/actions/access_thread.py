@@ -11,9 +11,9 @@ from django.http import Http404
 
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import LastSteward
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
-from mulin.core.records.days import to_local_date
 
 KIND = "access"
 

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.core.access.grid_workers import MANAGE, list_grid_worker_candidates
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import phones
 from mulin.core.places.actions import clean_place_name
@@ -19,7 +20,6 @@ from mulin.core.places.models import Grid, GridPlace, Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, require
 
 LONGEST_NAME = 40

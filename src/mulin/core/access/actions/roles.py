@@ -16,9 +16,9 @@ from mulin.core.access.actions.access_thread import (
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
-from mulin.core.records.days import to_local_date
 from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 

@@ -12,9 +12,9 @@ from mulin.core.access import tokens
 from mulin.core.access.actions.access_thread import open_access_register_transaction, require_permission_or_system
 from mulin.core.access.models import Login, OneTimeLink
 from mulin.core.access.refusals import BadLogin, LinkSpent, ShownOnce
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.records.days import to_local_date
 from mulin.core.records.idempotency import claim_form_token
 
 LINK_LIFETIME = timedelta(hours=72)

@@ -12,8 +12,8 @@ from mulin.core.access.actions.roles import build_grant_payload
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.refusals import BadGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 
 MANAGE = "access.manage"  # who opens logins is replaced by another who was given that role for good
 LONGEST = timedelta(days=60)

@@ -13,9 +13,9 @@ from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.capabilities import ASSIGN
 from mulin.core.access.models import Login, TakenTask
 from mulin.core.access.task_assignment import compute_task_hash, list_possible_assignees, may_assign_task
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 
 

@@ -16,11 +16,11 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.forms import StaffLoginForm, UnitLoginForm
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import build_login_export_rows, describe_login_roles, get_workplace_name
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Kind, Place
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request, declare_page_access, may_open_url
 from mulin.core.workbench import (

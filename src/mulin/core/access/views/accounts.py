@@ -25,7 +25,7 @@ from mulin.core.access.views.account_list import (
     list_managed_places,
     render_initial_password_printout,
 )
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Record, TimelineItem, serve_action, serve_record
 

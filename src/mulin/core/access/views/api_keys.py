@@ -17,10 +17,10 @@ from mulin.core.access import actions
 from mulin.core.access.forms import ApiKeyForm
 from mulin.core.access.models import ApiKey
 from mulin.core.access.views.account_list import build_account_list_link
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

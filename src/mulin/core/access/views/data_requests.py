@@ -22,6 +22,7 @@ from mulin.core.access import data_request_documents, paper
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.profile import get_data_request_labels
 from mulin.core.access.table import build_data_request_export_rows
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
@@ -31,7 +32,6 @@ from mulin.core.people.forms import CorrectionRequestForm, DataRequestForm, Eras
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,

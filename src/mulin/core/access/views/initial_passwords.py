@@ -18,8 +18,8 @@ from mulin.core.access.actions import initial_passwords as actions
 from mulin.core.access.forms import IdempotentForm
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import describe_login_roles, get_workplace_name
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, render_printout
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 

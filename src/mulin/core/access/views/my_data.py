@@ -12,12 +12,12 @@ from django.utils.translation import gettext_noop
 from django.views.decorators.cache import never_cache
 
 from mulin.core.access import data_request_documents, paper
+from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
 from mulin.core.people.forms import OwnCorrectionForm, OwnErasureForm
 from mulin.core.people.models import Consent, DataRequest, Person
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

@@ -20,7 +20,7 @@ from mulin.core.access.models import Login, SecondFactor
 from mulin.core.access.rate_limits import get_client_ip
 from mulin.core.access.refusals import Refused, WrongPassword
 from mulin.core.access.viewers import build_login_viewer
-from mulin.core.records.days import to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 

@@ -21,8 +21,8 @@ from mulin.core.access.actions.stand_ins import MANAGE
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.forms import AbsenceForm, StandInForm
 from mulin.core.access.models import Absence, Login, RoleGrant
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Link, Listing, serve_list
 

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import ResolvedHome
@@ -41,7 +42,6 @@ from mulin.core.places.bulk import bulk_create_doors, bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped

@@ -11,6 +11,7 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.plan import FIRST_CHANGES, ImportRow, Wrong
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
@@ -29,7 +30,6 @@ from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, MarkKind, Person
 from mulin.core.people.personal_details import PARTICULARS, clean_birth_date, parse_sex_from_identity_number
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet
 

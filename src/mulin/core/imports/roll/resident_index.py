@@ -12,6 +12,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.core.people import phone as phones
@@ -21,7 +22,6 @@ from mulin.core.people.matching import MatchDoubt, MatchResult, is_institution_p
 from mulin.core.people.models import Person
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 
 COLUMNS = (
     "pk", "name", "name_key", "place_path", "birth_year", "phone", "source_key", "source_list", "left_on", "added_at",

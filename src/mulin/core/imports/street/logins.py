@@ -17,6 +17,7 @@ from mulin.core.access.actions.logins import clean_username
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import get_role_name
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.imports.journal import ImportJournal
@@ -28,7 +29,6 @@ from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.records.days import to_local_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped

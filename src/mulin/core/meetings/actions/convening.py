@@ -8,6 +8,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Invitation
@@ -16,7 +17,6 @@ from mulin.core.meetings.rules import MeetingState, Procedure
 from mulin.core.meetings.rules.procedure_text import describe_convenors
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import date, datetime, timedelta
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.rules import Procedure
 from mulin.core.records.calendar import load_working_calendar
-from mulin.core.records.days import to_local_date
 
 
 def compute_meeting_papers_deadline(procedure: Procedure | None, starts_at: datetime) -> str:

@@ -9,6 +9,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind, Office
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
 from mulin.core.meetings import rules
@@ -17,7 +18,6 @@ from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.people.ages import has_reached_age
 from mulin.core.people.models import Merge, Person
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 from mulin.core.registry import Registry
 

@@ -13,6 +13,7 @@ from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.timezone import localtime
 
+from mulin.core.dates import ZONE
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import format_for_quoting, shorten_title
 from mulin.core.meetings.models import Listed, Meeting
@@ -35,7 +36,6 @@ from mulin.core.notifications.models import Follow, Notification
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.publications.news import format_chinese_datetime
-from mulin.core.records.days import ZONE
 
 RETRACTION_PREFIX = "开会通知有误："
 

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.core import gate, parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rule_kinds
 from mulin.core.meetings.actions.convening import require_valid_place_and_convenor
@@ -40,7 +41,6 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import list_communities
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 

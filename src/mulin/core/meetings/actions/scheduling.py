@@ -9,6 +9,7 @@ from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.events import MeetingCalled, MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -33,7 +34,6 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import RegisterWriter, write_to_register

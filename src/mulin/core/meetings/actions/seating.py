@@ -11,6 +11,7 @@ from django.db.models import Q
 from django.db.models.functions import Left
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, Office
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.transition import MeetingTransaction
@@ -19,7 +20,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key, clean_typed_name
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 

@@ -5,12 +5,12 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
+from mulin.core.dates import to_local_date
 from mulin.core.events import SittingChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions import eligibility
 from mulin.core.meetings.actions.transition import meeting_transaction
-from mulin.core.records.days import to_local_date
 
 
 def record_meeting_chair(

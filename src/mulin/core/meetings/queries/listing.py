@@ -8,13 +8,13 @@ from datetime import datetime
 from django.db.models import F, QuerySet
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Office
 from mulin.core.groups.queries import list_local_offices
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person
 from mulin.core.people.queries import search_people
-from mulin.core.records.days import to_local_date
 from mulin.core.records.models import Thread
 
 HELD_STATES = frozenset({Meeting.State.HELD, Meeting.State.MINUTES, Meeting.State.CONFIRMED})

@@ -8,6 +8,7 @@ from functools import cached_property
 
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.office_holders import list_serving_members
 from mulin.core.i18n.language import format_short_date
@@ -19,7 +20,6 @@ from mulin.core.meetings.rules import MeetingPhase, Procedure, ProcedureViolatio
 from mulin.core.meetings.rules.composition import list_representative_roll_violations
 from mulin.core.meetings.rules.powers import SUBJECTS, get_agenda_item_category, list_obstacles_to_vote
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.records.days import to_local_date
 
 STEPS = ("call", "agenda", "roll", "posted", "room", "minutes")
 

@@ -9,6 +9,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.rules.composition import list_meeting_announcement_faults
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.meetings.rules.preconditions import get_agenda_item, require_meeting_not_over
@@ -22,7 +23,7 @@ from mulin.core.meetings.rules.state import (
     PostedNotice,
     RollLineState,
 )
-from mulin.core.meetings.rules.time_formats import parse_entry_datetime, to_local_date
+from mulin.core.meetings.rules.time_formats import parse_entry_datetime
 from mulin.core.meetings.rules.validity import (
     describe_late_meeting_notice,
     list_meeting_action_violations,

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
-from zoneinfo import ZoneInfo
+from datetime import datetime
 
-ZONE = ZoneInfo("Asia/Shanghai")
-
-
-def to_local_date(at: datetime) -> date:
-    """Return a moment's date in China Standard Time."""
-    return at.astimezone(ZONE).date()
+from mulin.core.dates import (
+    ZONE,
+)
 
 
 def format_clock_time(at: datetime) -> str:

@@ -12,13 +12,13 @@ from django.shortcuts import redirect
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.actions.posting import NOTICE, format_agenda_attachment_role
 from mulin.core.meetings.forms.preparation import MaterialForm, NoticePostedForm
 from mulin.core.meetings.forms.scheduling import AgendaItemForm, RemoveAgendaItemForm
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_subject
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
 from mulin.core.workbench.action_pages import get_requested_action

@@ -14,6 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import queries, rule_kinds
 from mulin.core.meetings.actions.procedures import create_procedure_version, override_procedure_locally
 from mulin.core.meetings.forms.procedures import ProcedureForm
@@ -31,7 +32,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES, list_communities
 from mulin.core.records.calendar import VERB
-from mulin.core.records.days import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 

@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import pre_meeting_input, queries, rules
@@ -21,7 +22,6 @@ from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
 from mulin.core.meetings.views.listing import TITLE, build_meeting_status_cell
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
-from mulin.core.records.days import to_local_date
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_cell, serve_record

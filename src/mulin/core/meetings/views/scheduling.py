@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings import actions, queries, rules
 from mulin.core.meetings.actions.convening import find_applicable_procedure
@@ -36,7 +37,6 @@ from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.places import bookings
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import list_permitted_places
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action

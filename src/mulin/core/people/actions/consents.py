@@ -10,13 +10,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.queries import load_person_consent_data
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 
 LONGEST_WORDING = 300

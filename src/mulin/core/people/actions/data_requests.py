@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import consent
 from mulin.core.people.actions.delegations import RIGHTS
@@ -31,7 +32,6 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal

@@ -9,13 +9,13 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
-from mulin.core.people.mark_rules import compute_next_review_date, require_no_forbidden_topic
+from mulin.core.people.mark_rules import require_no_forbidden_topic
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind, Person
 from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 LONGEST_VALUE = 80
@@ -34,7 +34,7 @@ def set_resident_mark_reviewed(mark: Mark, kind: MarkKind, viewer: Viewer, today
     mark.checked_on, mark.checked_by, mark.check_due_on = (
         today,
         viewer.ref,
-        compute_next_review_date(today, kind.months),
+        add_months(today, kind.months),
     )
 
 

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import departures
@@ -19,7 +20,6 @@ from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.day_corrections import record_date_correction
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal, require
 
 

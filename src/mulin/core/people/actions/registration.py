@@ -9,6 +9,7 @@ from django.db import transaction
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import phone as phones
@@ -23,7 +24,6 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Changed, Refusal
 
 LONGEST_NAME = 120

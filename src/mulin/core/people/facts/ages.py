@@ -10,6 +10,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import parsing
+from mulin.core.dates import (
+    shift_month,
+)
 from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
 from mulin.core.people.facts.catalogue import (
     EVERYBODY,
@@ -78,13 +81,11 @@ def _describe_age_range(value: str, _reading: FactContext) -> str:
 
 def _build_birthday_filter(value: str, reading: FactContext) -> ConditionMatch:
     age, _dash, period = value.partition("-")
-    year, month = reading.day.year, reading.day.month
-    if period == "next":
-        year, month = year + month // 12, month % 12 + 1
-    born = EVERYBODY if age == "any" else Q(birth_year=year - int(age))
+    first_day = shift_month(reading.day, 1 if period == "next" else 0)
+    born = EVERYBODY if age == "any" else Q(birth_year=first_day.year - int(age))
     if period == "year":
         return ConditionMatch(born, _NO_YEAR)
-    return ConditionMatch(born & Q(birth_date__month=month), _NO_YEAR | (_NO_DAY & born))
+    return ConditionMatch(born & Q(birth_date__month=first_day.month), _NO_YEAR | (_NO_DAY & born))
 
 
 def _describe_birthday_filter(value: str, _reading: FactContext) -> str:

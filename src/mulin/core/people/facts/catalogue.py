@@ -15,11 +15,11 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.days import to_local_date
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 from mulin.core.spreadsheet.vocabulary import normalize_heading

@@ -11,6 +11,7 @@ from django.db.models import BooleanField, ExpressionWrapper, Q, TextChoices
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.parsing.identity_numbers import parse_identity_number
 from mulin.core.people import encryption, phone, profile
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
@@ -20,7 +21,6 @@ from mulin.core.people.models import SENSITIVE, Consent, IdentityNumber, Person,
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
-from mulin.core.records.days import start_of_day, to_local_date
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.workbench.action_pages import Text
 

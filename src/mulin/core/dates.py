@@ -1,0 +1,68 @@
+"""Local days and calendar months. Times are stored in UTC; days are those of Asia/Shanghai."""
+
+from __future__ import annotations
+
+from datetime import date, datetime, time, timedelta
+from zoneinfo import ZoneInfo
+
+from dateutil.relativedelta import relativedelta
+
+ZONE = ZoneInfo("Asia/Shanghai")
+
+
+def to_local_date(at: datetime) -> date:
+    """Return the date of a datetime in Shanghai."""
+    return at.astimezone(ZONE).date()
+
+
+def to_optional_local_date(at: datetime | None) -> date | None:
+    """Return the date of a datetime in Shanghai, or None for None."""
+    return to_local_date(at) if at else None
+
+
+def to_local_time(at: datetime) -> datetime:
+    """Convert a datetime to Shanghai time."""
+    return at.astimezone(ZONE)
+
+
+def start_of_day(day: date) -> datetime:
+    """Return the local midnight at which a day begins."""
+    return datetime.combine(day, time(), tzinfo=ZONE)
+
+
+def end_of_day(day: date) -> datetime:
+    """Return the local midnight at which a day ends."""
+    return start_of_day(day + timedelta(days=1))
+
+
+def to_deadline_day(end: datetime) -> date:
+    """Return the day on which a deadline falls; midnight belongs to the day that it ends."""
+    return to_local_date(end - timedelta(microseconds=1))
+
+
+def add_months(day: date, months: int) -> date:
+    """Return the same day some months later, or that month's last day if it is shorter.
+
+    >>> add_months(date(2024, 1, 31), 1).isoformat(), add_months(date(2024, 2, 29), -12).isoformat()
+    ('2024-02-29', '2023-02-28')
+    """
+    later: date = day + relativedelta(months=months)
+    return later
+
+
+def shift_month(day: date, months: int) -> date:
+    """Return the first day of the month that lies `months` after the month of a day.
+
+    >>> shift_month(date(2026, 12, 16), 1), shift_month(date(2026, 1, 31), -1)
+    (datetime.date(2027, 1, 1), datetime.date(2025, 12, 1))
+    """
+    return add_months(day.replace(day=1), months)
+
+
+def last_day_of_month(day: date) -> date:
+    """Return the last day of a day's month.
+
+    >>> last_day_of_month(date(2028, 2, 3)).isoformat()
+    '2028-02-29'
+    """
+    return shift_month(day, 1) - timedelta(days=1)
