@@ -11,11 +11,11 @@ from django.utils import timezone
 
 from mulin.apps.voice.actions import intake
 from mulin.core.people.models import Person
-from mulin.core.records import attachments
 from mulin.operations.backup import copies, creation, manifest, opening, restoring, status
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.backup.refusals import Unusable
 from mulin.project.cli import main
+from tests.media_folder import get_media_folder
 from tests.project.homes import Town, new_home, settle
 
 DAY = timedelta(days=1)
@@ -89,7 +89,7 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
     intake.record_voice(
         by=world.worker, now=timezone.now(), words="最后一句", channel="counter", place=world.door, speaker=speaker
     )
-    (attachments.get_media_folder() / town.photo.path).unlink()
+    (get_media_folder() / town.photo.path).unlink()
     assert main(["backup"]) == 0
     assert town.photo.path in capsys.readouterr().out
     assert status.find_latest_backup().missing == 1

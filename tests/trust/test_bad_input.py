@@ -28,6 +28,7 @@ from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
 from tests.core.records.test_attachments import huge, with_place
+from tests.media_folder import get_media_folder
 from tests.prebuilt import prebuilt
 from tests.world import World, build, photo
 
@@ -135,7 +136,7 @@ def test_a_hostile_file_is_refused_in_words_and_the_words_typed_stay(unit: Clien
     assert said in page
     assert TYPED in page
     assert (Attachment.objects.count(), Entry.objects.count()) == (0, before)
-    assert not [path for path in attachments.get_media_folder().rglob("*") if path.is_file()]
+    assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
 
 
 @pytest.mark.parametrize(
@@ -157,7 +158,7 @@ def test_a_photo_is_stored_anew_under_a_name_of_ours(
     status, page = deliver(unit, number, make(), name)
     assert status == 302, page
     kept = Attachment.objects.get()
-    stored = (attachments.get_media_folder() / kept.path).read_bytes()
+    stored = (get_media_folder() / kept.path).read_bytes()
     assert kept.path == f"{kept.uuid.hex[:2]}/{kept.uuid.hex}.jpg"
     assert b"<script" not in stored
     assert b"PK\x03\x04" not in stored

@@ -23,6 +23,7 @@ from mulin.core.records import attachments, checks
 from mulin.core.records.models import Attachment, Sealed
 from mulin.core.records.writing import write_to_register
 from mulin.portal import errors
+from tests.media_folder import get_media_folder
 from tests.trust.crawler import checksums
 from tests.world import NOON, build, photo
 
@@ -128,7 +129,7 @@ def test_a_photo_that_does_not_fit_leaves_no_half(monkeypatch: pytest.MonkeyPatc
         with pytest.raises(OSError, match="No space"):
             attachments.create_attachment(made, photo(), role="after", now=NOON)
     assert Attachment.objects.count() == 0
-    assert not [path for path in attachments.get_media_folder().rglob("*") if path.is_file()]
+    assert not [path for path in get_media_folder().rglob("*") if path.is_file()]
     assert attachments.create_attachment(made, photo(), role="after", now=NOON).size > 0
 
 

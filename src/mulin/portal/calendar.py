@@ -28,11 +28,7 @@ from mulin.apps.election.models import Election
 from mulin.apps.election.queries import public as elections
 from mulin.apps.surveys.models import Survey
 from mulin.core import gate
-from mulin.core.dates import (
-    shift_month,
-    start_of_day,
-    to_local_date,
-)
+from mulin.core.dates import shift_month, start_of_day, to_local_date
 from mulin.core.exports.calendar_feed import PAST_EVENTS_PERIOD, FeedEvent
 from mulin.core.exports.calendar_feed import serve_calendar_feed as serve_feed
 from mulin.core.gate import ANONYMOUS, Viewer

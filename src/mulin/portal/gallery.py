@@ -14,9 +14,7 @@ from django.templatetags.static import static
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.dates import (
-    ZONE,
-)
+from mulin.core.dates import ZONE
 from mulin.core.forms.fields import DayField
 from mulin.core.web.charts import render_sparkline
 from mulin.core.web.pages import Request, declare_page_access

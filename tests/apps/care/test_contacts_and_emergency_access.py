@@ -25,12 +25,13 @@ from mulin.core.access.models import Look
 from mulin.core.notifications import queries as notifications
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
-from mulin.core.records import attachments, checks
+from mulin.core.records import checks
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import by_card, helps, needs, paired, person, seen_by
 from tests.browsers import signed_in
+from tests.media_folder import get_media_folder
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
@@ -181,7 +182,7 @@ def test_a_helpers_face_is_for_those_she_comes_to(
     assert "双休日" in page
     assert [client.get(face).status_code for client in (home, other, Client())] == [200, 404, 302]
     assert desk.get(reverse("care:door", args=[world.wang.uuid])).content.startswith(b"%PDF-")
-    file = attachments.get_media_folder() / pair.helper.photo.path
+    file = get_media_folder() / pair.helper.photo.path
     with django_capture_on_commit_callbacks(execute=True):
         desk.post(reverse("care:leave", args=[world.li.uuid]))
     assert [client.get(face).status_code for client in (home, desk)] == [404, 404]
@@ -200,7 +201,7 @@ def test_a_face_is_shown_only_with_her_yes_and_goes_with_her(
     assert not Contact.objects.exists()
     row = actions.appoint_contact(**facts, photo=photo(), agreed=True)
     assert row.photo
-    file = attachments.get_media_folder() / row.photo.path
+    file = get_media_folder() / row.photo.path
     client = Client()
     address = reverse("photo", args=[row.photo.uuid])
     assert address in client.get(reverse("care:near"), {"community": "GH"}).content.decode()

@@ -20,6 +20,10 @@ from mulin.core.refusals import Refusal
 DAY = timedelta(days=1)
 
 
+def parse_area_in_hundredths(text):
+    return parsing.parse_area(text).hundredths
+
+
 def half_up(value: Fraction) -> int:
     return floor(value + Fraction(1, 2))
 
@@ -100,9 +104,9 @@ def fen(text):
 @pytest.mark.parametrize(
     ("read", "text", "meant"),
     [
-        (measures.parse_asset_area, "３．５ 亩", 233_333),
-        (measures.parse_asset_area, "1,200.5㎡", 120_050),
-        (measures.parse_asset_area, "1.2万平方米", 1_200_000),
+        (parse_area_in_hundredths, "３．５ 亩", 233_333),
+        (parse_area_in_hundredths, "1,200.5㎡", 120_050),
+        (parse_area_in_hundredths, "1.2万平方米", 1_200_000),
         (fen, "1.2万元", 1_200_000),
         (fen, "0", 0),
         (lambda head: measures.parse_yearly_rent("1200", head), "年租金（按季支付）", 120_000),
@@ -138,7 +142,7 @@ def test_what_is_clear_is_read(read, text, meant):
 @pytest.mark.parametrize(
     ("read", "text"),
     [
-        *((measures.parse_asset_area, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
+        *((parse_area_in_hundredths, text) for text in ("3.5", "两三亩", "3-5亩", "12,5亩", "1 200平方米")),
         *((fen, text) for text in ("1.200", "-5", "1234,56", "1e5")),
         *(
             (measures.parse_percent_increase, text)

@@ -21,7 +21,6 @@ from mulin.apps.voice.models import Commitment
 from mulin.core.jobs.models import Job
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.records import attachments, checks
-from mulin.core.records.attachments import get_media_folder
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 from mulin.engines.typeset import BadSheet
@@ -30,6 +29,7 @@ from tests.apps.timebank.test_earning import confirmed
 from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
+from tests.media_folder import get_media_folder
 from tests.world import NOON, World, later, photo
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import date
 from typing import Any
@@ -71,7 +72,7 @@ def test_a_tree_shows_every_card_once_below_the_one_it_came_from(above: list[int
     came_from = {str(n): str(one) if 0 <= one < n else "" for n, one in enumerate(above)}
     shown = rules.flatten_working_method_tree(came_from)
     assert sorted(name for _depth, name in shown) == sorted(came_from)
-    assert all(depth == len(rules.list_working_method_ancestry(name, came_from)) - 1 for depth, name in shown)
+    assert all(depth == len(list_working_method_ancestry(name, came_from)) - 1 for depth, name in shown)
 
 
 def test_a_card_is_withdrawn_and_shown_again_but_never_drafted_again() -> None:
@@ -123,3 +124,11 @@ def first(**changes: Any) -> Any:
 def test_what_cannot_be_used_is_refused_in_words(data: bytes, why: str) -> None:
     with pytest.raises(Refusal, match=why):
         files.parse_working_method_file(data)
+
+
+def list_working_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
+    """Return the chain of working methods that one was copied from, the earliest first and itself last."""
+    found = [of]
+    while (above := came_from[found[0]]) in came_from:
+        found.insert(0, above)
+    return found

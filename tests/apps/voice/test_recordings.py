@@ -25,6 +25,7 @@ from mulin.operations.backup import creation
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from tests.apps.voice.test_matter_workflow import delivered, heard, holder_of, opened
 from tests.browsers import signed_in
+from tests.media_folder import get_media_folder
 from tests.sounds import amr, upload, wav
 from tests.world import World, later, photo
 
@@ -45,7 +46,7 @@ def list_sources(page: str) -> list[str]:
 
 
 def list_files() -> list[Path]:
-    return [path for path in attachments.get_media_folder().rglob("*.*") if path.suffix != ".jpg"]
+    return [path for path in get_media_folder().rglob("*.*") if path.suffix != ".jpg"]
 
 
 def run_jobs() -> None:

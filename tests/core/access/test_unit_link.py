@@ -9,7 +9,7 @@ import pytest
 from django.db import connection
 from django.http import Http404
 
-from mulin.core.access import actions, queries, refusals
+from mulin.core.access import actions, queries, refusals, tokens
 from mulin.core.access.models import Login, OneTimeLink
 from mulin.core.records.models import Entry
 
@@ -19,7 +19,7 @@ db = pytest.mark.django_db
 @db
 def test_it_works_once(town, now):
     made = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
-    link = queries.find_sign_in_link_by_token(made.token)
+    link = find_link(made.token)
     login = actions.redeem_unit_sign_in_link(link, now=now)
     assert town.viewer(login).groups == {str(town.unit.uuid)}
     assert town.viewer(login).grants == ()
@@ -49,7 +49,7 @@ def test_it_is_valid_for_three_days(town, now):
 @db
 def test_unknown_links_open_nothing_and_no_token_is_stored(town, now):
     made = actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now)
-    assert queries.find_sign_in_link_by_token("x" * 22) is None
+    assert find_link("x" * 22) is None
     with pytest.raises(refusals.LinkSpent):
         actions.redeem_unit_sign_in_link(None, now=now)
     stored = " ".join(str(value) for row in OneTimeLink.objects.values() for value in row.values())
@@ -75,7 +75,7 @@ def test_of_two_at_the_same_time_one_gets_in(town, now):
     gate = threading.Barrier(2)
 
     def use() -> None:
-        link = queries.find_sign_in_link_by_token(made.token)
+        link = find_link(made.token)
         gate.wait()
         try:
             answers.append(actions.redeem_unit_sign_in_link(link, now=now).username)
@@ -90,3 +90,7 @@ def test_of_two_at_the_same_time_one_gets_in(town, now):
     for thread in threads:
         thread.join()
     assert sorted(answers) == ["spent", f"unit-{town.unit.uuid}"]
+
+
+def find_link(token):
+    return queries.find_sign_in_link_by_hmacs(tokens.compute_macs_for_all_keys("link", token))

@@ -161,7 +161,3 @@ def test_the_end_of_a_group_ends_what_hangs_on_it(town, wang):
     ):
         with pytest.raises(Refusal):
             act()
-
-
-def test_searching(town):
-    assert queries.search_groups("桂花 物业", viewer=ANONYMOUS).get() == town.property

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from django.utils import timezone
 
-from mulin.core.jobs.kinds import find_job_type, get_job_types
+from mulin.core.jobs.kinds import _kinds, find_job_type
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import claim_next_job, list_claimable_jobs, run_next_job
 from mulin.core.jobs.work import JobRun
@@ -89,8 +89,8 @@ def test_after_a_kill_another_takes_it_within_minutes(tmp_path: Path) -> None:
 
 
 def test_no_job_of_the_night_waits_out_a_long_lease() -> None:
-    assert nightly.VERIFY in get_job_types()
-    for name in get_job_types():
+    assert nightly.VERIFY in _kinds
+    for name in _kinds:
         kind = find_job_type(name)
         assert kind is not None
         assert kind.lease <= SOON, name

@@ -19,6 +19,7 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from tests.core.meetings.council_setup import at, council
+from tests.core.meetings.headcount import compute_meeting_headcount
 from tests.core.street_setup import NOW
 
 pytestmark = pytest.mark.django_db
@@ -33,7 +34,7 @@ def test_a_long_sheet_takes_no_more_queries_than_a_short_one():
             hall.does(actions.record_sign_in_sheet, at(minute), lines=[SignInLine(person=one) for one in people])
         asked.append(len(made))
     assert asked[0] == asked[1]
-    assert queries.compute_meeting_headcount(hall.row, at(5)).present == 12
+    assert compute_meeting_headcount(hall.row, at(5)).present == 12
     assert list(checks.run_integrity_checks()) == []
 
 

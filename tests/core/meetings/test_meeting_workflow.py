@@ -14,6 +14,7 @@ from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Changed, Refusal
 from tests.core.meetings.council_setup import START, at, council
+from tests.core.meetings.headcount import compute_meeting_headcount
 from tests.core.street_setup import NOW, SYSTEM
 from tests.world import photo
 
@@ -50,7 +51,7 @@ def test_a_council_loses_its_quorum_is_called_again_and_decides():
     hall.does(actions.record_notice_posted, at(70), posted_at=at(70), where="东门宣传栏")
     for person in hall.people:
         hall.does(actions.sign_in_attendee, again, person=person)
-    assert queries.compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
+    assert compute_meeting_headcount(hall.row, again).words() == "应到 21，在场 21"
     hall.does(actions.open_meeting_sitting, again)
     hall.does(actions.record_agenda_item_result, again + timedelta(hours=1), order=1, text="装刷卡道闸")
     hall.does(actions.close_meeting, again + timedelta(hours=1))
@@ -125,9 +126,9 @@ def test_people_leave_and_come_back_stand_aside_and_are_there_once():
     back = hall.does(actions.sign_in_attendee, at(20), person=first)
     assert back.uuid == hall.seats[first]  # her card again: she is back
     held = queries.load_meeting_state(hall.row)
-    assert [queries.compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
+    assert [compute_meeting_headcount(held, at(minute)).present for minute in (5, 15, 25)] == [3, 2, 3]
     hall.does(actions.record_attendee_recusal, at(26), seat=hall.seats[first], order=1)
-    assert queries.compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
+    assert compute_meeting_headcount(hall.row, at(27), 1).words() == "应到 3，在场 3，其中回避 1"
     act = uuid4()
     for _sent in range(2):
         guest = hall.does(actions.sign_in_attendee, at(30), name="路过的人", capacity="guest", at=at(3), act=act)
@@ -144,7 +145,7 @@ def test_a_device_that_was_cut_off_brings_its_people_after_the_end():
     hall.does(actions.close_meeting, at(60))
     late = hall.does(actions.sign_in_attendee, at(90), person=hall.people[2], at=at(5))
     hall.does(actions.sign_out_attendee, at(90), seat=late.uuid, at=at(30))
-    assert queries.compute_meeting_headcount(hall.row, at(20)).present == 3
+    assert compute_meeting_headcount(hall.row, at(20)).present == 3
     with pytest.raises(Refusal, match="已经开完了"):
         hall.does(actions.sign_in_attendee, at(95), name="后来的人")
     hall.does(actions.post_minutes, at(100), text="到会三人。")
@@ -159,7 +160,7 @@ def test_one_vote_for_each_door_and_one_person_stands_for_one():
     hall.does(actions.remove_from_meeting_roll, NOW, listed=Listed.objects.earliest("pk").uuid)
     hall.does(actions.call_meeting, NOW, starts_at=START, room="二楼", entitled=2)
     hall.come(*hall.people)
-    assert queries.compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
+    assert compute_meeting_headcount(hall.row, at(0)).present == 1  # both live behind one door
     with pytest.raises(Refusal, match="不能请人代"):
         hall.does(actions.sign_in_attendee, at(0), name="没来的人", proxy=hall.seats[hall.people[0]])
 

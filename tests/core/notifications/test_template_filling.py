@@ -167,11 +167,11 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
         [private_notices.PersonalNote(world.wang, "BM-1", "轮到您了", kind=kind.name)], now=at(10)
     )
     work(at(10))
-    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([], None)
+    assert (heard, find_first_delivery_time("BM-1", world.wang)) == ([], None)
     (line,) = lines(world, at(14))
     actions.record_contact_attempt(numbers=[line.number], reached=True, by=world.worker, now=at(15))
     private_notices.mark_notifications_told_in_person(["BM-1"], by=world.worker, now=at(16))
-    assert (heard, delivery_records.find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
+    assert (heard, find_first_delivery_time("BM-1", world.wang)) == ([("15点", at(15))], at(15))
 
 
 @pytest.mark.parametrize("variables", ["count,number,news", "title,time"])
@@ -227,3 +227,8 @@ def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_fo
         for form in TemplateKind
     ]
     assert [(one.form, one.whole) for one in fitted] == [(form, True) for form in TemplateKind]
+
+
+def find_first_delivery_time(about, person):
+    rows = delivery_records.list_delivered_notifications([about]).filter(person=person)
+    return rows.values_list("done_at", flat=True).first()

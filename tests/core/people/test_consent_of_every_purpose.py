@@ -26,11 +26,7 @@ def add(town, name, **more):
 
 
 def reads(person, purpose, now, subject=""):
-    try:
-        queries.require_consent(person, purpose, now=now, subject=subject)
-    except Refusal:
-        return False
-    return True
+    return queries.has_consented(person, purpose, now=now, subject=subject)
 
 
 def yes(person, purpose, town, **more):

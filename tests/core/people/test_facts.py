@@ -11,7 +11,6 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Selection
 from mulin.core.people.models import Consent, Mark, MarkKind, Person
-from mulin.core.places import grids
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from tests.grids import build_grids
@@ -224,7 +223,6 @@ def test_the_nearest_grid_counts_and_who_has_no_door_is_uncounted(world: World, 
     assert ask(roll, world.clerk, "grid=none") == ("long xu", "")
     poor = Selection((Condition("grid", (str(first.uuid),)), Condition("mark.dibao", ("yes",))), DAY)
     assert [poor.run(world.worker, NOON).count(households=each).number for each in (False, True)] == [4, 2]
-    assert grids.find_grid_by_name(world.door.path, "桂花新村社区第一网格") == first
     with pytest.raises(Refusal, match="没有这个选项"):
         ask(roll, world.stranger, f"grid={first.uuid}")
 

@@ -55,12 +55,11 @@ def test_person(town):
 @access_table(
     Household,
     """
-    visible: read | may: read | check: households_at
+    visible: read | may: read
         any     STAFF STEWARDS
     may: people.edit
         any     STAFF
     """,
-    households_at=lambda viewer, row: row in queries.list_households_at_door(row.door, viewer=viewer),
 )
 def test_household(town):
     return {"the resident's": town.resident.household}

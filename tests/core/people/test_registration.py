@@ -34,8 +34,7 @@ def test_she_lives_in_the_household_of_her_door(town):
     wang, son = add(town), add(town, "王小强")
     assert wang.household == son.household
     assert queries.list_household_members(wang, viewer=town.worker) == [wang, son]
-    assert queries.list_households_at_door(town.door, viewer=town.worker).get() == wang.household
-    assert not queries.list_households_at_door(town.door, viewer=ANONYMOUS).exists()
+    assert Household.objects.get(door=town.door) == wang.household
     assert Entry.objects.count() == 0  # personal data stays out of the register
 
 

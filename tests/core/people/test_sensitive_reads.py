@@ -13,7 +13,7 @@ from mulin.core.people.identity_numbers import (
     list_undecryptable_numbers,
     read_identity_numbers,
 )
-from mulin.core.people.marks import build_person_has_mark_subquery, read_resident_marks
+from mulin.core.people.marks import read_resident_marks
 from mulin.core.people.models import IdentityNumber, Person
 from mulin.core.refusals import Refusal
 from tests import world as worlds
@@ -46,14 +46,13 @@ def test_the_administrator_gets_neither_numbers_nor_marks(roll):
     assert read_identity_numbers(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
     assert read_resident_marks(people, viewer=STEWARD, purpose="填表", now=NOON) == {}
     assert find_people_by_identity_numbers(roll.numbers.values(), viewer=STEWARD) == {}
-    assert not Person.objects.filter(build_person_has_mark_subquery("alone", viewer=STEWARD, on=DAY)).exists()
 
 
 def test_a_mark_holds_until_its_last_day(world, roll):
     def alone(day):
-        return set(
-            Person.objects.filter(build_person_has_mark_subquery("alone", viewer=world.worker, on=day), left_on=None)
-        )
+        people = list(Person.objects.filter(left_on=None))
+        marks = read_resident_marks(people, viewer=world.worker, purpose="填表", now=NOON, on=day)
+        return {person for person in people if "alone" in marks[person.pk]}
 
     assert alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
     assert alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}

@@ -84,4 +84,4 @@ def test_the_yard_that_is_written_is_the_yard_that_is_meant(town):
 def test_parts_from_columns_of_their_own():
     parts = {("3", "5"): ("3", "5", ""), ("三组", "5号"): ("3", "5", ""), ("3幢", "2单元", "201室"): ("3", "201", "2")}
     for columns, (building, number, unit) in parts.items():
-        assert address.parse_address(address.join_address_columns(*columns)) == address.Address(building, number, unit)
+        assert address.parse_address("-".join(columns)) == address.Address(building, number, unit)

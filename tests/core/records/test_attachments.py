@@ -13,6 +13,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import write_to_register
+from tests.media_folder import get_media_folder
 from tests.world import NOON, photo
 
 pytestmark = pytest.mark.django_db
@@ -51,7 +52,7 @@ def test_the_place_hidden_in_a_photo_is_gone() -> None:
     with Image.open(io.BytesIO(data)) as before:
         assert before.getexif().get_ifd(GPS)
     kept = attachments.create_attachment(thread(), data, role="after", now=NOON)
-    stored = (attachments.get_media_folder() / kept.path).read_bytes()
+    stored = (get_media_folder() / kept.path).read_bytes()
     with Image.open(io.BytesIO(stored)) as after:
         assert not dict(after.getexif())
         assert after.size == (64, 48)
@@ -142,4 +143,4 @@ def test_what_is_hostile_or_broken_is_refused_in_words(data: bytes) -> None:
     with pytest.raises(attachments.BadFile, match=r"[一-龥]"):
         attachments.create_attachment(made, data, role="after", now=NOON)
     assert Attachment.objects.count() == 0
-    assert not list(attachments.get_media_folder().rglob("*.*"))
+    assert not list(get_media_folder().rglob("*.*"))

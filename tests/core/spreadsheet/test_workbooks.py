@@ -7,7 +7,7 @@ from datetime import date, datetime, time
 import pytest
 from openpyxl.styles import Font
 
-from mulin.core.spreadsheet import BadTable, SheetCell, WhichSheet, list_visible_sheets, read_spreadsheet
+from mulin.core.spreadsheet import BadTable, SheetCell, WhichSheet, read_spreadsheet
 from tests.core.spreadsheet.files import texts, xlsx
 
 
@@ -104,7 +104,7 @@ def test_of_several_lists_somebody_says_which():
     data = xlsx(*ROLL, 月季=[["姓名", "门牌"], ["李", "3-202"]], 空的=[])
     with pytest.raises(WhichSheet, match="2 个工作表") as asked:
         read_spreadsheet(data)
-    assert asked.value.names == ("Sheet", "月季") == list_visible_sheets(data)
+    assert asked.value.names == ("Sheet", "月季")
     assert texts(read_spreadsheet(data, sheet="月季")) == [["李", "3-202"]]
     with pytest.raises(BadTable, match="没有叫“桂花”的工作表"):
         read_spreadsheet(data, sheet="桂花")

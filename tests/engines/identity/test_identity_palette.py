@@ -7,8 +7,9 @@ import pytest
 
 import mulin.portal
 from mulin.engines.identity import Face, palette, theme
-from mulin.engines.identity.colour import compute_contrast, simulate_colour_blindness
+from mulin.engines.identity.colour import compute_contrast
 from mulin.engines.identity.palette import MIN_ACCENT_CONTRAST, MIN_TEXT_CONTRAST, WHITE
+from tests.engines.identity.colour_blindness import simulate_colour_blindness
 
 CSS = Path(mulin.portal.__file__).parent / "static" / "css" / "mulin.css"
 HUES = range(360)

@@ -23,10 +23,8 @@ from mulin.engines.ledger import (
     statement,
 )
 from mulin.engines.ledger.merkle import (
-    build_consistency_proof,
     build_inclusion_proof,
     compute_merkle_root,
-    is_valid_consistency_proof,
     is_valid_inclusion_proof,
 )
 from mulin.engines.ledger.row import serialize_row_for_hash
@@ -71,16 +69,6 @@ def test_every_leaf_is_proven_and_nothing_else(size: int) -> None:
         assert not is_valid_inclusion_proof("forged", place, size, proof, top)
         assert not is_valid_inclusion_proof(f"h{place}", place, size, [*proof, top], top)
         assert not is_valid_inclusion_proof(f"h{place}", size, size, proof, top)
-        assert is_valid_consistency_proof(
-            place + 1, compute_merkle_root(hashes[: place + 1]), size, top, build_consistency_proof(hashes, place + 1)
-        )
-        assert not is_valid_consistency_proof(
-            place + 1,
-            compute_merkle_root(["x", *hashes[:place]]),
-            size,
-            top,
-            build_consistency_proof(hashes, place + 1),
-        )
 
 
 def test_a_statement_of_a_day_is_the_replay_of_that_day(store: MemoryStore) -> None:

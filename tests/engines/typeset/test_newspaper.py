@@ -19,7 +19,7 @@ from mulin.engines.typeset.newspaper import (
     render_issue_pngs,
 )
 from mulin.engines.typeset.newspaper import story as story_module
-from mulin.engines.typeset.newspaper.rendering import measure_text_block_end_positions
+from tests.engines.typeset.block_ends import measure_text_block_end_positions
 from tests.engines.typeset.pdf_text import TOFU, text_of
 from tests.engines.typeset.test_paper_rendering import HOSTILE
 

@@ -19,12 +19,7 @@ from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.records.day_corrections import (
-    CorrectableDate,
-    CorrectableDateSource,
-    list_column_dates,
-    register,
-)
+from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_column_dates, register
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 

@@ -14,11 +14,7 @@ from mulin.apps.culture.models import Association
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import may_manage_group
-from mulin.core.records.day_corrections import (
-    CorrectableDateSource,
-    list_entry_dates,
-    register,
-)
+from mulin.core.records.day_corrections import CorrectableDateSource, list_entry_dates, register
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 

@@ -8,10 +8,7 @@ from datetime import date, timedelta
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core import laws
-from mulin.core.dates import (
-    last_day_of_month,
-    shift_month,
-)
+from mulin.core.dates import last_day_of_month, shift_month
 from mulin.core.laws import Provision
 from mulin.core.meetings.rules.statutory import HALF
 

@@ -10,11 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.privacy.models import Sheet
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.records.day_corrections import (
-    CorrectableDateSource,
-    list_column_dates,
-    register,
-)
+from mulin.core.records.day_corrections import CorrectableDateSource, list_column_dates, register
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 

@@ -12,11 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.reports.models import Brief
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.records.day_corrections import (
-    CorrectableDateSource,
-    list_entry_dates,
-    register,
-)
+from mulin.core.records.day_corrections import CorrectableDateSource, list_entry_dates, register
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 

@@ -15,12 +15,7 @@ from mulin.apps.sharing.models import LENT_STATES, Loan
 from mulin.apps.sharing.queries.due_dates import compute_due_date
 from mulin.apps.sharing.queries.stations import get_lending_terms, is_station_keeper
 from mulin.core.dates import to_local_date
-from mulin.core.records.day_corrections import (
-    CorrectableDate,
-    CorrectableDateSource,
-    list_column_dates,
-    register,
-)
+from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_column_dates, register
 from mulin.core.records.writing import RegisterWriter
 from mulin.core.refusals import require
 

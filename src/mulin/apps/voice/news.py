@@ -14,10 +14,7 @@ from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
-from mulin.core.dates import (
-    to_deadline_day,
-    to_local_date,
-)
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.publications import news
 from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
 from mulin.core.records.models import Attachment, Entry

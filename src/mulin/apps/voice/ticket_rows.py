@@ -12,13 +12,7 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies, list_tickets
 from mulin.apps.voice.rules.tickets import normalise_ticket_number
-from mulin.core.dates import (
-    end_of_day,
-    start_of_day,
-    to_deadline_day,
-    to_local_date,
-    to_optional_local_date,
-)
+from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date, to_optional_local_date
 from mulin.core.exports import row_sources
 from mulin.core.exports.row_sources import RowQuery, RowSource, SourceColumn, SourceRow
 from mulin.core.places.queries import get_community_title

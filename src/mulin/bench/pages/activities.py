@@ -17,11 +17,7 @@ from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPla
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.bench import Figure
-from mulin.core.dates import (
-    shift_month,
-    start_of_day,
-    to_local_date,
-)
+from mulin.core.dates import shift_month, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.places.actions import add_place

@@ -64,11 +64,6 @@ def find_api_key_by_token(token: str) -> ApiKey | None:
     return ApiKey.objects.filter(token_mac__in=macs, revoked_at=None).first()
 
 
-def find_sign_in_link_by_token(token: str) -> OneTimeLink | None:
-    """Return the one-time link with this token, or None."""
-    return find_sign_in_link_by_hmacs(tokens.compute_macs_for_all_keys("link", token))
-
-
 def find_sign_in_link_by_hmacs(macs: Iterable[str]) -> OneTimeLink | None:
     """Return the one-time link whose token has one of these MACs, or None."""
     return OneTimeLink.objects.select_related("group").filter(token_mac__in=list(macs)).first()

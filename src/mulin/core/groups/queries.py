@@ -118,9 +118,3 @@ def list_groups_in_scope(viewer: Viewer, *, verb: str) -> QuerySet[Group]:
     near = viewer.build_scope_filter(verb) | Q(place__kind=PlaceKind.STREET)
     rows = gate.filter_visible(Group.objects.filter(near, ended_on=None), viewer, "list").select_related("place")
     return rows.order_by("place_path", "kind", "name", "pk")
-
-
-def search_groups(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Group]:
-    """Return the groups whose normalised name contains the text."""
-    rows = Group.objects.filter(ended_on=None, name_key__contains=build_name_key(text), place_path__startswith=within)
-    return gate.filter_visible(rows, viewer, "search").order_by("place_path", "pk")

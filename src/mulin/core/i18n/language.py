@@ -13,9 +13,7 @@ from django.db.models import QuerySet
 from django.utils import dateformat, timezone
 from django.utils.translation import get_language
 
-from mulin.core.dates import (
-    to_local_time,
-)
+from mulin.core.dates import to_local_time
 from mulin.core.db import shared_cache
 
 NAME_CACHE_SECONDS = 60

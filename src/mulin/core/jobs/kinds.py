@@ -59,11 +59,6 @@ def register(
     _kinds.add(name, JobType(name, run, title, title_for, dict(tells or {}), leads_to, lease, attempts))
 
 
-def get_job_types() -> dict[str, JobType]:
-    """Return every registered job type by name."""
-    return dict(_kinds)
-
-
 def find_job_type(name: str) -> JobType | None:
     """Return the job type with this name, or None if no installed code registers it."""
     return _kinds.get(name)

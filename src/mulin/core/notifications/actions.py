@@ -132,15 +132,6 @@ def queue_notifications(
     )
 
 
-def queue_individual_notifications(*, app: str, said: Sequence[tuple[Addressee, str, str]], now: datetime) -> int:
-    """Queue a separate notification, with its own topic and text, for each addressee; return how many."""
-    return len(
-        save_deliverable_notifications(
-            [(draft, build_notification(app, draft, about, text)) for draft, about, text in said], now
-        )
-    )
-
-
 def build_notification(
     app: str, draft: Addressee, about: str, text: str, details: MessageDetails = NO_DETAILS
 ) -> Notification:

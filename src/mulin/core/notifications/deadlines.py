@@ -5,11 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from mulin.core.dates import (
-    end_of_day,
-    start_of_day,
-    to_local_date,
-)
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Facility

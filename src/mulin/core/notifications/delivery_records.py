@@ -10,21 +10,12 @@ from django.db.models import QuerySet
 
 from mulin.core.notifications import kinds
 from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification
-from mulin.core.people.models import Person
 
 
 def list_delivered_notifications(about: Iterable[str], *, kind: str = "") -> QuerySet[Notification]:
     """Return the delivered notifications about these references, oldest first; `done_at` is the time."""
     rows = Notification.objects.filter(about__in=list(about), outcome__in=DELIVERED_OUTCOMES)
     return (rows.filter(kind=kind) if kind else rows).order_by("done_at", "pk")
-
-
-def find_first_delivery_time(
-    about: str, person: Person, *, kind: str = "", since: datetime | None = None
-) -> datetime | None:
-    """Return when a person first received a message about a reference, among those created `since`, or None."""
-    rows = list_delivered_notifications([about], kind=kind).filter(person=person)
-    return (rows.filter(at__gte=since) if since else rows).values_list("done_at", flat=True).first()
 
 
 def mark_notifications_delivered(rows: Sequence[Notification], *, outcome: str, by_ref: str, now: datetime) -> None:

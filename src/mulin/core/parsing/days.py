@@ -10,9 +10,7 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.dates import (
-    ZONE,
-)
+from mulin.core.dates import ZONE
 from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day

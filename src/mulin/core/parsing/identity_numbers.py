@@ -79,17 +79,6 @@ def is_male_identity_number(number: str) -> bool:
     return int(number[16]) % 2 == 1
 
 
-def mask_identity_number(number: str) -> str:
-    """Hide the date of birth in an identity number, for public notices.
-
-    Examples
-    --------
-    >>> mask_identity_number("990101193503080124")
-    '990101********0124'
-    """
-    return f"{number[:6]}{'*' * 8}{number[14:]}" if number else ""
-
-
 def mask_identity_numbers_in_text(text: str) -> str:
     """Hide the date of birth in anything in a text that looks like an identity number.
 
@@ -99,17 +88,3 @@ def mask_identity_numbers_in_text(text: str) -> str:
     '号码 990101********012X，电话 13800000001'
     """
     return _INSIDE.sub(lambda found: f"{found[1]}{'*' * 8}{found[2]}", text)
-
-
-def matches_masked_number(masked: str, number: str) -> bool:
-    """Return whether a masked identity number could be this one; a run of stars may hide any length.
-
-    Examples
-    --------
-    >>> matches_masked_number("990101****0124", "990101193503080124")
-    True
-    >>> matches_masked_number("990101********0125", "990101193503080124")
-    False
-    """
-    shown = re.split(r"[*#●•?]+|X{2,}", normalise_identity_number(masked))
-    return 1 < len(shown) <= LENGTH // 2 and bool(re.fullmatch(".+".join(map(re.escape, shown)), number))

@@ -7,9 +7,7 @@ from typing import Protocol
 
 from django.db.models import Case, Expression, F, IntegerField, Q, Value, When
 
-from mulin.core.dates import (
-    add_months,
-)
+from mulin.core.dates import add_months
 
 
 class HasBirthDate(Protocol):

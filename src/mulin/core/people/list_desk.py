@@ -24,16 +24,7 @@ from mulin.core.people.table import build_resident_export_rows
 from mulin.core.places.queries import get_community_path, list_communities, list_permitted_communities
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import (
-    BulkAction,
-    Cell,
-    Column,
-    Export,
-    Link,
-    Listing,
-    ListTab,
-    serve_list,
-)
+from mulin.core.workbench import BulkAction, Cell, Column, Export, Link, Listing, ListTab, serve_list
 
 ROWS = 25
 LEFT = "left"

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable
 from datetime import date, datetime, timedelta
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet
+from django.db.models import F, Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.models import SENSITIVE, Mark, Person
+from mulin.core.people.models import Mark, Person
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
 
 REVIEW_LEAD_TIME = timedelta(days=14)  # how long before its day a check becomes a task
@@ -34,15 +34,6 @@ def read_resident_marks(
         ):
             found[mark.person_id][mark.kind] = mark
     return found
-
-
-def build_person_has_mark_subquery(*kinds: str, viewer: Viewer, on: date, person: str = "pk") -> Exists:
-    """Return an `Exists` for a person having any of these tags (marks) on a day; false without the permission.
-
-    A list filtered by it tells who has the mark, so log the people shown with `read_resident_marks`.
-    """
-    rows = Mark.objects.in_force_on(on).filter(viewer.build_scope_filter(SENSITIVE, "person__place_path"))
-    return Exists(rows.filter(person=OuterRef(person), kind__in=kinds))
 
 
 def list_resident_marks_to_review(viewer: Viewer, now: datetime) -> QuerySet[Mark]:

@@ -19,7 +19,7 @@ from mulin.core.parsing import normalize_input
 from mulin.core.people import consent, phone
 from mulin.core.people import search as people_search
 from mulin.core.people.consent import ConsentFacts, DelegationTerms, GivenConsent
-from mulin.core.people.models import DataRequest, Household, Merge, Person, Purpose
+from mulin.core.people.models import DataRequest, Merge, Person
 from mulin.core.people.phone import mask_phone
 from mulin.core.places import address
 from mulin.core.places.models import Kind, Place
@@ -250,11 +250,6 @@ def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
     return list(rows.select_related("place").order_by("birth_year", "pk"))
 
 
-def list_households_at_door(door: Place, *, viewer: Viewer) -> QuerySet[Household]:
-    """Return the households at a door that the viewer may see."""
-    return gate.filter_visible(Household.objects.filter(door=door), viewer, "read").order_by("label", "pk")
-
-
 def load_person_consent_data(person: Person) -> ConsentFacts:
     """Load a person's consents, delegations and birth data for the consent rules."""
     agreed = tuple(
@@ -280,13 +275,6 @@ def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
 def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person's consent to a purpose and subject is valid now."""
     return consent.has_valid_consent(load_person_consent_data(person), purpose, subject, now)
-
-
-def require_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> None:
-    """Refuse unless a person has a valid consent to this purpose."""
-    if not has_consented(person, purpose, now=now, subject=subject):
-        label = dict(Purpose.choices).get(purpose, purpose)
-        raise Refusal(_("本人没有同意“%(purpose)s”，或者已经收回了。") % {"purpose": label})
 
 
 def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:

@@ -211,15 +211,6 @@ def describe_address(read: Address) -> str:
     return " ".join(part for part in parts if part)
 
 
-def join_address_columns(*columns: str) -> str:
-    """Join an address given in separate columns: building or group, entrance, and door number.
-
-    >>> join_address_columns("3", "5"), parse_address(join_address_columns("三组", "", "5号"))
-    ('3-5', Address(building='3', door='5', unit='', compound=''))
-    """
-    return "-".join(part for part in map(normalize_input, columns) if part)
-
-
 def matches_ancestor_names(written: str, names: Iterable[str]) -> bool:
     """Return whether the text before a building number names the places above it, given as normalised names.
 

@@ -19,13 +19,7 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.places.models import Grid, GridPlace, Place
 from mulin.core.places.normalization import build_name_key, build_natural_sort_key
-from mulin.core.places.queries import (
-    COMMUNITIES,
-    coarsen_place_to_building,
-    get_community_path,
-    get_community_title,
-    list_path_prefixes,
-)
+from mulin.core.places.queries import COMMUNITIES, coarsen_place_to_building, get_community_title, list_path_prefixes
 
 NO_GRID = "none"  # in a query, in place of a grid's uuid
 _NUMBERED = re.compile(r"(?:网格)?第?0*(\d+)号?(?:网格)?")
@@ -57,18 +51,6 @@ def normalize_grid_name(name: str) -> str:
 def get_grid_title(grid: Grid) -> str:
     """Return a grid's name in the reader's language; only numbered grids have an English name."""
     return _("第%(n)s网格") % {"n": grid.name_key} if is_english_active() and grid.name_key.isdecimal() else grid.name
-
-
-def find_grid_by_name(path: str, name: str) -> Grid | None:
-    """Return the named grid in a path's community, or None; the name may begin with the community's."""
-    home = get_community_path(path)
-    grids = {grid.name_key: grid for grid in Grid.objects.filter(place_path=home).select_related("community")}
-    if not grids:
-        return None
-    community = next(iter(grids.values())).community.name_key
-    return grids.get(normalize_grid_name(name)) or grids.get(
-        normalize_grid_name(build_name_key(name).removeprefix(community))
-    )
 
 
 def sort_grids(grids: Iterable[Grid]) -> list[Grid]:

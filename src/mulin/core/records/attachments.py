@@ -12,9 +12,7 @@ import io
 import uuid
 import warnings
 from datetime import datetime
-from pathlib import Path
 
-from django.conf import settings
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 from PIL import Image, ImageOps, UnidentifiedImageError
@@ -43,11 +41,6 @@ TOO_LARGE = gettext_lazy("照片太大了（超过五千万像素），请缩小
 
 class BadFile(Refusal, ValueError):  # noqa: N818 - named by what it is
     """Raised when an upload cannot be accepted; the message says why and what to do."""
-
-
-def get_media_folder() -> Path:
-    """Return the folder of the file system storage; read and write its files through `core.storage`."""
-    return Path(settings.MEDIA_ROOT)
 
 
 def _compute_stored_image_size(width: int, height: int) -> tuple[int, int]:

@@ -8,7 +8,6 @@ from mulin.core.spreadsheet.reading import (
     MOST_BYTES,
     extract_all_cell_texts,
     list_importable_sheets,
-    list_visible_sheets,
     read_all_sheets,
     read_spreadsheet,
 )
@@ -27,7 +26,6 @@ __all__ = [
     "WhichSheet",
     "extract_all_cell_texts",
     "list_importable_sheets",
-    "list_visible_sheets",
     "read_all_sheets",
     "read_spreadsheet",
 ]

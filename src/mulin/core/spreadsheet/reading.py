@@ -87,19 +87,6 @@ def read_spreadsheet(
     )
 
 
-def list_visible_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tuple[str, ...]:
-    """List the names of a file's visible, non-empty sheets; the one sheet of a CSV file is named "".
-
-    Raises
-    ------
-    BadTable
-        The file cannot be read.
-    """
-    return tuple(
-        part.name for part in _open_sheets(data, most_bytes) if not part.hidden and _read_sheet_grid(part, 1).lines
-    )
-
-
 def list_importable_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tuple[str, ...]:
     """List the names of the sheets that hold a list, in the form that `read_spreadsheet` accepts.
 

@@ -1,6 +1,6 @@
 """A Merkle tree over the hashes of the rows: short proofs that a row is in the printed journal.
 
-The tree, its inclusion and its consistency proofs are those of RFC 6962 (certificate transparency), section 2.1.
+The tree and its inclusion proofs are those of RFC 6962 (certificate transparency), section 2.1.
 """
 
 from __future__ import annotations
@@ -88,64 +88,3 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
     for left, sister in zip(reversed(turns), sisters, strict=True):
         node = _hash_inner_node(node, sister) if left else _hash_inner_node(sister, node)
     return node.hex() == expected
-
-
-def build_consistency_proof(hashes: Sequence[str], earlier: int) -> list[str]:
-    """Return the Merkle proof that the first `earlier` rows are a prefix of this tree (1 <= earlier <= size)."""
-
-    def collect_subproof_hashes(low: int, high: int, size: int, *, whole: bool) -> list[bytes]:
-        if size == high - low:
-            return [] if whole else [_hash_subtree(leaves[low:high])]
-        cut = _largest_power_of_two_below(high - low)
-        if size <= cut:
-            return [
-                *collect_subproof_hashes(low, low + cut, size, whole=whole),
-                _hash_subtree(leaves[low + cut : high]),
-            ]
-        return [
-            *collect_subproof_hashes(low + cut, high, size - cut, whole=False),
-            _hash_subtree(leaves[low : low + cut]),
-        ]
-
-    if not 1 <= earlier <= len(hashes):
-        raise IndexError(f"{earlier} of {len(hashes)}")
-    leaves = [_hash_leaf(text) for text in hashes]
-    return [node.hex() for node in collect_subproof_hashes(0, len(leaves), earlier, whole=True)]
-
-
-def is_valid_consistency_proof(
-    earlier: int, earlier_root: str, size: int, later_root: str, proof: Sequence[str]
-) -> bool:
-    """Check a Merkle consistency proof between two printed roots.
-
-    Examples
-    --------
-    >>> hashes = ["a", "b", "c", "d", "e"]
-    >>> root, proof = compute_merkle_root(hashes), build_consistency_proof(hashes, 3)
-    >>> is_valid_consistency_proof(3, compute_merkle_root(hashes[:3]), 5, root, proof)
-    True
-    >>> is_valid_consistency_proof(3, compute_merkle_root(["a", "x", "c"]), 5, root, proof)
-    False
-
-    """
-    if not 1 <= earlier <= size:
-        return False
-    nodes = [bytes.fromhex(node) for node in proof]
-
-    def rebuild_both_roots(total: int, part: int, *, whole: bool) -> tuple[bytes, bytes]:
-        if part == total:
-            node = bytes.fromhex(earlier_root) if whole else nodes.pop(0)
-            return node, node
-        cut = _largest_power_of_two_below(total)
-        if part <= cut:
-            old, new = rebuild_both_roots(cut, part, whole=whole)
-            return old, _hash_inner_node(new, nodes.pop(0))
-        old, new = rebuild_both_roots(total - cut, part - cut, whole=False)
-        left = nodes.pop(0)
-        return _hash_inner_node(left, old), _hash_inner_node(left, new)
-
-    try:
-        old, new = rebuild_both_roots(size, earlier, whole=True)
-    except IndexError:
-        return False
-    return not nodes and old.hex() == earlier_root and new.hex() == later_root

@@ -13,9 +13,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from mulin.core.dates import (
-    to_local_date,
-)
+from mulin.core.dates import to_local_date
 from mulin.operations.backup import order
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 

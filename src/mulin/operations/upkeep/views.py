@@ -16,16 +16,7 @@ from mulin.core.jobs import kinds, queries, queueing
 from mulin.core.jobs.models import Job, State
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
-from mulin.core.workbench import (
-    Cell,
-    ChoiceFilter,
-    Column,
-    DateFilter,
-    Link,
-    Listing,
-    ListTab,
-    serve_list,
-)
+from mulin.core.workbench import Cell, ChoiceFilter, Column, DateFilter, Link, Listing, ListTab, serve_list
 from mulin.operations.upkeep.alarms import list_operator_alarms
 from mulin.operations.upkeep.system_status import collect_system_status
 

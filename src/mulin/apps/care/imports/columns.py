@@ -9,11 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.imports.quantities import QuantityField, build_count_measure
 from mulin.core.imports.roll.columns import PERSON_FIELDS, RESIDENT_STATUSES, VILLAGE_GROUP
-from mulin.core.imports.steps.state_words import (
-    GONE,
-    MISSING,
-    PRESENT,
-)
+from mulin.core.imports.steps.state_words import GONE, MISSING, PRESENT
 from mulin.core.imports.steps.states import StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField

@@ -10,13 +10,7 @@ from mulin.apps.collective.imports.terms import USES
 from mulin.apps.collective.models import Asset, Stake
 from mulin.core.imports.quantities import AREA, MONEY, QuantityField, build_count_measure
 from mulin.core.imports.roll.columns import DOOR
-from mulin.core.imports.steps.state_words import (
-    BELONGINGS,
-    DEAD,
-    MOVED,
-    PRESENT,
-    RELATIVE,
-)
+from mulin.core.imports.steps.state_words import BELONGINGS, DEAD, MOVED, PRESENT, RELATIVE
 from mulin.core.imports.steps.states import ENDED, KEEP, EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField

@@ -30,11 +30,6 @@ _RISE_BY_SUM = re.compile(
 )
 
 
-def parse_asset_area(text: str) -> int:
-    """Parse an area that names its unit into hundredths of a square metre."""
-    return parsing.parse_area(text).hundredths
-
-
 def parse_amount_in_fen(text: str, head: str = "") -> int:
     """Parse an amount, which may be zero; a bare number is in the column heading's unit, else in yuan."""
     return parsing.parse_money(text, next((f"{sign}元" for sign in "亿万千" if sign in head), "元")).hundredths

@@ -8,9 +8,7 @@ from datetime import date, timedelta
 from itertools import count, takewhile
 from statistics import median_high, median_low
 
-from mulin.core.dates import (
-    add_months,
-)
+from mulin.core.dates import add_months
 
 DAY = timedelta(days=1)
 ONCE = 0  # as `months`: all of it on the first day

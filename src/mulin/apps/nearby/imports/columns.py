@@ -5,11 +5,7 @@ from __future__ import annotations
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.imports.coordinates import LATITUDE, LONGITUDE
-from mulin.core.imports.steps.state_words import (
-    CLOSED,
-    HOURS,
-    OPEN,
-)
+from mulin.core.imports.steps.state_words import CLOSED, HOURS, OPEN
 from mulin.core.imports.steps.states import ENDED, EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet.import_field import ImportField
 

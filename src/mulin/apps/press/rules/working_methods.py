@@ -146,18 +146,6 @@ def compare_working_method_cards(original: MethodCard, copy: MethodCard) -> list
     return [*_pair_original_and_copied_steps(original.steps, copy.steps), *takes]
 
 
-def list_working_method_ancestry(of: str, came_from: Mapping[str, str]) -> list[str]:
-    """Return the chain of working methods that one was copied from, the earliest first and itself last.
-
-    >>> list_working_method_ancestry("c", {"a": "", "b": "a", "c": "b"})
-    ['a', 'b', 'c']
-    """
-    found = [of]
-    while (above := came_from[found[0]]) in came_from:
-        found.insert(0, above)
-    return found
-
-
 def flatten_working_method_tree(came_from: Mapping[str, str]) -> list[tuple[int, str]]:
     """Return each working method's key and tree depth, copies after their original, else in the given order.
 

@@ -20,13 +20,7 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_actor_names_for_data_subject
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request
-from mulin.core.workbench import (
-    Action,
-    Link,
-    Record,
-    TimelineItem,
-    serve_record,
-)
+from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
 
 
 def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:

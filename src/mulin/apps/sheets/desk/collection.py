@@ -27,17 +27,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import (
-    Action,
-    Cell,
-    Column,
-    Link,
-    Listing,
-    Record,
-    build_due_cell,
-    serve_list,
-    serve_record,
-)
+from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, build_due_cell, serve_list, serve_record
 
 
 def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:

@@ -22,11 +22,7 @@ from mulin.apps.sheets.rules.setup import (
     list_fillable_form_fields,
     strip_dates_from_title,
 )
-from mulin.core.dates import (
-    add_months,
-    last_day_of_month,
-    to_local_date,
-)
+from mulin.core.dates import add_months, last_day_of_month, to_local_date
 from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection

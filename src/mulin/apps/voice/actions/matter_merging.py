@@ -13,10 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import assistance, evaluations, speaker_marks
 from mulin.apps.voice.actions.categories import record_category_decision
-from mulin.apps.voice.actions.deadlines import (
-    compute_response_deadline,
-    get_matter_response_class,
-)
+from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.evaluations import recompute_matter_outcome
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import (

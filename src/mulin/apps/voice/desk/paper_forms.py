@@ -27,10 +27,7 @@ from mulin.apps.voice.forms import (
 from mulin.apps.voice.models import Evaluation, Sheet, Voice
 from mulin.apps.voice.paper import render_paper_forms_pdf, render_work_order_pdf
 from mulin.apps.voice.queries import paper_forms as queries
-from mulin.apps.voice.queries.matters import (
-    find_matter_by_number,
-    list_matter_commitments,
-)
+from mulin.apps.voice.queries.matters import find_matter_by_number, list_matter_commitments
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
 from mulin.apps.voice.queries.voices import list_voice_numbers_without_receipt
 from mulin.core import gate

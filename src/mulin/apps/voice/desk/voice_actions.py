@@ -19,12 +19,7 @@ from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
-from mulin.apps.voice.forms import (
-    LocateForm,
-    OpenMatterForm,
-    TransferVoiceForm,
-    build_single_textarea_form,
-)
+from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice

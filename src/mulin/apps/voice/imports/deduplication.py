@@ -27,10 +27,7 @@ from django.db.models import Q
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules.tickets import redact_caller_details
 from mulin.core import parsing
-from mulin.core.dates import (
-    ZONE,
-    to_optional_local_date,
-)
+from mulin.core.dates import ZONE, to_optional_local_date
 from mulin.core.people.phone import extract_phone_digits
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path

@@ -26,7 +26,7 @@ from mulin.apps.voice.rules.deadlines import DeadlineNearness
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
-from mulin.core.dates import end_of_day, start_of_day, to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import choose_localized_name
@@ -150,13 +150,6 @@ class MatterRow(NamedTuple):
     def end(self) -> datetime | None:
         """Return the matter's deadline, one second after `due`."""
         return self.due + timedelta(seconds=1) if self.due else None
-
-    def with_commitment_deadline(self, day: date, now: datetime) -> MatterRow:
-        """Return a copy of the row with one commitment's due date as its deadline."""
-        end = end_of_day(day)
-        return self._replace(
-            nearness=deadlines.classify_deadline(end, start=self.opened_at, now=now), due=to_last_second(end)
-        )
 
 
 ROW_FIELDS = (

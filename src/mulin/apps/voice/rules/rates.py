@@ -16,9 +16,7 @@ from __future__ import annotations
 from datetime import date
 from enum import StrEnum
 
-from mulin.core.dates import (
-    shift_month,
-)
+from mulin.core.dates import shift_month
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate, Z
 
 __all__ = ["MIN_SAMPLE_SIZE", "Rate", "RateKind", "Z", "list_months_backwards_from"]

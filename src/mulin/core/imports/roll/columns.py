@@ -6,13 +6,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.imports.steps.state_words import (
-    BELONGINGS,
-    GONE,
-    MISSING,
-    PRESENT,
-    RELATIVE,
-)
+from mulin.core.imports.steps.state_words import BELONGINGS, GONE, MISSING, PRESENT, RELATIVE
 from mulin.core.imports.steps.states import KEEP, StatusVocabulary
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.column_owners import FORMER_HOMES, RELATIVES

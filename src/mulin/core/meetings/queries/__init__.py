@@ -2,7 +2,6 @@
 
 from mulin.core.meetings.queries.compliance import (
     InviteeRow,
-    compute_meeting_headcount,
     list_meeting_invitees,
     list_procedure_violations,
     list_uninvited_responsible_units,
@@ -33,7 +32,6 @@ __all__ = [
     "MeetingProgress",
     "build_meeting_progress",
     "compute_earliest_meeting_day",
-    "compute_meeting_headcount",
     "describe_voter_roll_shortfall",
     "get_procedure_in_force",
     "get_visible_threads_by_number",

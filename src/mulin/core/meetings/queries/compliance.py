@@ -12,7 +12,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Answer, Invitation, Listed, Meeting
-from mulin.core.meetings.rules import Headcount, ProcedureViolation
+from mulin.core.meetings.rules import ProcedureViolation
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import load_thread_entries
 
@@ -22,14 +22,6 @@ def load_meeting_state(meeting: Meeting) -> rules.MeetingState:
     found = rules.replay_meeting_entries(load_thread_entries(meeting.thread))
     assert found is not None  # noqa: S101  the row exists only behind its first entry
     return found
-
-
-def compute_meeting_headcount(
-    meeting: Meeting | rules.MeetingState, at: datetime, item: int | None = None
-) -> Headcount:
-    """Count a meeting's voters at a moment; for one agenda item, without those recused from it."""
-    held = load_meeting_state(meeting) if isinstance(meeting, Meeting) else meeting
-    return rules.compute_headcount_at(held.procedure or rules.NO_PROCEDURE, held, at, item)
 
 
 def list_procedure_violations(

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from mulin.core.dates import (
-    ZONE,
-)
+from mulin.core.dates import ZONE
 
 
 def format_clock_time(at: datetime) -> str:

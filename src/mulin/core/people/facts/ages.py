@@ -10,9 +10,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import parsing
-from mulin.core.dates import (
-    shift_month,
-)
+from mulin.core.dates import shift_month
 from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
 from mulin.core.people.facts.catalogue import (
     EVERYBODY,

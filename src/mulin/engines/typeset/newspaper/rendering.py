@@ -68,14 +68,6 @@ def render_issue_pngs(paper: Newspaper, layout: Layout, *, ppi: int = 90, book: 
     return [drawn] if isinstance(drawn, bytes) else drawn
 
 
-def measure_text_block_end_positions(
-    paper: Newspaper, layout: Layout, *, book: FontBook | None = None
-) -> list[tuple[float, float]]:
-    """Return the planned and the actual position of each text block's last line, in points from the top."""
-    compiler, _ = _build_typst_compiler(paper, layout, book or FontBook.of_machine(), watched="yes")
-    return [tuple(pair) for pair in json.loads(compiler.query("<foot>", field="value"))]
-
-
 def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> list[list[PageElement]]:
     """Return the drawing elements of each page of an issue, in reading order."""
     waiting = list(layout.fillers)
