@@ -12,6 +12,8 @@ from django.utils import timezone
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.core.access.models import Login, Look, SavedView
+from mulin.core.people import facts
+from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Handover, IdentityNumber, Person
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
 from tests.browsers import signed_in
@@ -169,6 +171,18 @@ def test_a_list_for_the_wall_is_masked_each_time_unless_she_says_otherwise(worke
     assert read_rows(worker.download())[0].startswith("沈桂英 990101193503080124 13800000001")
     worker.upload(form)
     assert read_rows(worker.download()) == masked
+
+
+def test_new_detail_is_masked_on_the_wall_by_default(worker):
+    Person.objects.update(source_list="第二棉纺厂")  # the column stands in for a new one
+    workplace = facts.build_detail_fact("source_list", "原工作单位", ("原工作单位",), key="workplace")
+
+    with catalogue._facts.override({workplace.key: workplace}):
+        worker.upload(build_sheet("90岁以上老人公示名单", "姓名 性别 原工作单位", note=JUNE))
+        assert read_rows(worker.download()) == ["沈桂英 女 ***", "蒋宝林 男 ***"]
+
+        worker.do("who", wall=False)
+        assert read_rows(worker.download()) == ["沈桂英 女 第二棉纺厂", "蒋宝林 男 第二棉纺厂"]
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out(worker):

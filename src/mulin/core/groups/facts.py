@@ -8,6 +8,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.groups.models import GroupKind, Membership
 from mulin.core.people import facts
+from mulin.core.people.facts import masks
 
 MEMBER = facts.FactChoice("party", gettext_lazy("中共党员"), ("中共党员", "党员", "中国共产党党员", "共产党员"))
 
@@ -35,6 +36,7 @@ def register_facts() -> None:
             ("党员", "是否党员", "中共党员", "是否中共党员", "是否为党员", "是否是党员"),
             lambda reading: dict.fromkeys(reading.load_once(_load_party_members), True),
             facts.build_flag_criterion(_build_party_member_filter),
+            on_walls=masks.show_value,
         ),
         facts.Fact(
             "politics",
@@ -43,5 +45,7 @@ def register_facts() -> None:
             ("政治面貌",),
             lambda reading: dict.fromkeys(reading.load_once(_load_party_members), MEMBER.code),
             choices=(MEMBER,),
+            on_walls=masks.show_value,
+            of_anybody=True,
         ),
     )

@@ -18,13 +18,13 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people import actions, merging, queries
-from mulin.core.people.actions.merging import HOME, SELECTABLE_FIELDS
+from mulin.core.people.actions.merging import HOME, get_selectable_fields
 from mulin.core.people.duplicates import list_likely_duplicate_people
 from mulin.core.people.list_desk import list_resident_tabs
 from mulin.core.people.models import Merge, Person
+from mulin.core.people.personal_details import describe_detail, read_recorded_details
 from mulin.core.people.phone import extract_phone_digits, mask_phone
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404
-from mulin.core.people.sensitive_reads import authorize_sensitive_read
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import format_full_address, get_community_title
@@ -118,7 +118,7 @@ def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
         person, other = other, person
 
     def merge_people_from_form(_form: object) -> None:
-        taken = [name for name in SELECTABLE_FIELDS if request.POST.get(name) == OTHER]
+        taken = [name for name in get_selectable_fields() if request.POST.get(name) == OTHER]
         two = request.POST.get(HOME) == BOTH
         actions.merge_people(keep=person, other=other, taken=taken, two_homes=two, by=viewer, now=timezone.now())
 
@@ -183,24 +183,23 @@ def _find_merge_candidates(person: Person, words: str, viewer: Viewer) -> list[P
     ]
 
 
-def _authorize_ethnicity_comparison(person: Person, other: Person, viewer: Viewer) -> bool:
-    both, purpose = [person, other], gettext_noop("比对重复的档案")
-    return authorize_sensitive_read(both, field="ethnicity", purpose=purpose, viewer=viewer, now=timezone.now()) == both
-
-
 def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Viewer) -> list[dict[str, Any]]:
     """Return the values of two records side by side, and which of each is kept by default."""
     came_back = person.left_on is not None and other.left_on is None
     titles = {"name": _("姓名"), HOME: _("住址"), "phone": _("电话"), "birth_year": _("出生年份")}
     if person.birth_date or other.birth_date:
         titles["birth_year"] = _("出生日期")
-    more = {"sex": _("性别"), "relation": _("与户主关系"), "hukou_kind": _("户籍类别"), "hukou_address": _("户籍地址")}
-    if (person.ethnicity or other.ethnicity) and _authorize_ethnicity_comparison(person, other, viewer):
-        more["ethnicity"] = _("民族")
-    titles |= {name: title for name, title in more.items() if getattr(person, name) or getattr(other, name)}
+    purpose = gettext_noop("比对重复的档案")
+    recorded = read_recorded_details([person, other], viewer=viewer, purpose=purpose, now=timezone.now())
+    details = {fact.column: fact for fact in recorded if fact.column != "birth_date"}
+    titles |= {column: str(fact.label) for column, fact in details.items()}
+
     rows = []
     for name, title in titles.items():
-        own, theirs = (_format_person_field(row, name) for row in (person, other))
+        own, theirs = (
+            describe_detail(details[name], row) if name in details else _format_person_field(row, name)
+            for row in (person, other)
+        )
         taken = asked[name] == OTHER if name in asked else bool(theirs and (not own or (name == HOME and came_back)))
         differ = _get_comparable_value(person, name) != _get_comparable_value(other, name) or own != theirs
         choose = differ and bool(own and theirs)
@@ -213,7 +212,7 @@ def _build_comparison_rows(person: Person, other: Person, asked: Any, viewer: Vi
 
 
 def _get_comparable_value(person: Person, name: str) -> Any:
-    return extract_phone_digits(person.phone) if name == "phone" else getattr(person, SELECTABLE_FIELDS[name][0])
+    return extract_phone_digits(person.phone) if name == "phone" else getattr(person, get_selectable_fields()[name][0])
 
 
 def _format_person_field(person: Person, name: str) -> str:
@@ -223,9 +222,6 @@ def _format_person_field(person: Person, name: str) -> str:
     worded = {
         "phone": mask_phone(person.phone),
         "birth_year": person.birth_date or person.birth_year,
-        "sex": person.get_sex_display(),
-        "relation": person.get_relation_display(),
-        "hukou_kind": person.get_hukou_kind_display(),
     }
     return str(worded.get(name, getattr(person, name)) or "")
 

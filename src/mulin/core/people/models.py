@@ -72,7 +72,7 @@ class Person(models.Model):
     birth_date = models.DateField(null=True, blank=True)
     sex = models.CharField(max_length=6, choices=Sex.choices, blank=True)
     relation = models.CharField(max_length=20, choices=Relation.choices, blank=True)
-    ethnicity = models.CharField(max_length=20, blank=True)  # shown only through `sensitive_reads.read_ethnicities`
+    ethnicity = models.CharField(max_length=20, blank=True)  # shown only through `personal_details`
     hukou_kind = models.CharField(max_length=12, choices=HukouKind.choices, blank=True)
     hukou_address = models.CharField(max_length=200, blank=True)
     source_key = models.CharField(max_length=80, blank=True, db_index=True)

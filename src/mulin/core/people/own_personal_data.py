@@ -12,8 +12,10 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.people import personal_data
 from mulin.core.people.departures import has_died
+from mulin.core.people.facts import list_detail_facts
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
+from mulin.core.people.personal_details import describe_detail
 from mulin.core.places.queries import format_full_address
 from mulin.core.records import sealed_texts
 from mulin.core.records.models import Sealed
@@ -30,12 +32,7 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
         (_("登记的社区") if person.guest else _("住在"), format_full_address(person.place)),
         (_("电话"), person.phone),
         (_("出生年份"), str(person.birth_year or "")),
-        (_("出生日期"), person.birth_date.isoformat() if person.birth_date else ""),
-        (_("性别"), person.get_sex_display()),
-        (_("与户主关系"), person.get_relation_display()),
-        (_("民族"), person.ethnicity),
-        (_("户籍类别"), person.get_hukou_kind_display()),
-        (_("户籍地址"), person.hukou_address),
+        *((str(fact.label), describe_detail(fact, person)) for fact in list_detail_facts()),
         (_("原来名单里的编号"), person.source_key),
         (
             _("去世日期") if person.left_on and has_died(person) else _("搬走的日子"),

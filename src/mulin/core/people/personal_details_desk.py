@@ -18,12 +18,12 @@ from django.views.decorators.cache import never_cache
 from mulin.core.forms.fields import DayField
 from mulin.core.parsing.identity_numbers import parse_identity_number
 from mulin.core.people.actions import personal_details as actions
-from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
+from mulin.core.people.facts import Fact, FactType, list_detail_facts
+from mulin.core.people.facts.details import get_column_length
 from mulin.core.people.identity_numbers import read_identity_numbers
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
-from mulin.core.people.personal_details import PARTICULARS
+from mulin.core.people.personal_details import may_see_detail, read_recorded_details
 from mulin.core.people.record_desk import build_person_action_page_header, get_person_or_404, render_person_record
-from mulin.core.people.sensitive_reads import may_see_sensitive_data, read_ethnicities
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
@@ -33,32 +33,26 @@ from mulin.core.workbench.action_pages import get_requested_action
 _UNKNOWN = ("", gettext_lazy("不详"))
 
 
+def _build_detail_field(fact: Fact) -> forms.Field:
+    if fact.type is FactType.DAY:
+        return DayField(label=fact.label, required=False)
+    if fact.type is FactType.CHOICE:
+        choices = [(choice.code, choice.label) for choice in fact.choices]
+        return forms.ChoiceField(label=fact.label, choices=[_UNKNOWN, *choices], required=False)
+    return forms.CharField(label=fact.label, max_length=get_column_length(fact.column), required=False)
+
+
 class PersonalDetailsForm(forms.Form):
     """The form for the optional personal details that higher authorities' forms ask for."""
 
-    birth_date = DayField(label=gettext_lazy("出生日期"), required=False)
-    sex = forms.ChoiceField(label=gettext_lazy("性别"), choices=[_UNKNOWN, *Sex.choices], required=False)
-    relation = forms.ChoiceField(
-        label=gettext_lazy("与户主关系"), choices=[_UNKNOWN, *Relation.choices], required=False
-    )
-    ethnicity = forms.ChoiceField(
-        label=gettext_lazy("民族"),
-        choices=[_UNKNOWN, *((name, name) for name in (*ETHNICITIES, *OTHER_ETHNICITIES))],
-        required=False,
-    )
-    hukou_kind = forms.ChoiceField(
-        label=gettext_lazy("户籍类别"), choices=[_UNKNOWN, *HukouKind.choices], required=False
-    )
-    hukou_address = forms.CharField(label=gettext_lazy("户籍地址"), max_length=200, required=False)
     despite_number = forms.BooleanField(
         label=gettext_lazy("已核对：和身份证号不一致，仍按这里填的保存"), required=False, widget=forms.HiddenInput
     )
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 
-    def __init__(self, *args: Any, with_ethnicity: bool, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, details: list[Fact], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if not with_ethnicity:
-            del self.fields["ethnicity"]
+        self.fields = {fact.column: _build_detail_field(fact) for fact in details} | self.fields
 
 
 class IdentityNumberForm(forms.Form):
@@ -94,22 +88,20 @@ def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
 @declare_page_access(verb="people.edit", post=True)
 @never_cache
 def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
-    """Edit a resident's birth date, sex, relation to the head of household, ethnicity and hukou registration."""
+    """Edit the personal details of a resident that the viewer may see."""
     viewer, now = request.viewer, timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
-    initial = {name: getattr(person, name) for name in PARTICULARS} | {
-        "based_on": actions.compute_personal_details_version(person)
-    }
-    if person.ethnicity:
-        # Called only to log the access: the form shows the stored ethnicity.
-        read_ethnicities([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
+    details = [fact for fact in list_detail_facts() if may_see_detail(fact, person, viewer)]
+    recorded = read_recorded_details([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
+    initial = {fact.column: getattr(person, fact.column) for fact in recorded}
+    initial["based_on"] = actions.compute_personal_details_version(person)
 
     def update_details_from_form(form: PersonalDetailsForm) -> None:
         data = form.cleaned_data
         try:
             actions.update_personal_details(
                 person=person,
-                values={name: data[name] for name in PARTICULARS if name in data},
+                values={fact.column: data[fact.column] for fact in details},
                 based_on=data["based_on"],
                 despite_number=data["despite_number"],
                 by=viewer,
@@ -120,7 +112,7 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
             form.fields["despite_number"].widget = forms.CheckboxInput()
             raise
 
-    form = partial(PersonalDetailsForm, with_ethnicity=may_see_sensitive_data(viewer, person), initial=initial)
+    form = partial(PersonalDetailsForm, details=details, initial=initial)
     note = _("都可以不填，办事、填表用得着才登记。有了出生日期，年龄和选民资格都按周岁算。")
     action = Action(_("编辑基本信息"), update_details_from_form, form, note=note, button=_("保存"))
     return serve_action(request, build_person_action_page_header(person), action)

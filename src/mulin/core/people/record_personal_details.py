@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -18,7 +18,8 @@ from mulin.core.people.badges import TONES
 from mulin.core.people.data_handovers import describe_handover, list_data_handovers
 from mulin.core.people.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
-from mulin.core.people.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data, read_ethnicities
+from mulin.core.people.personal_details import describe_detail, read_recorded_details
+from mulin.core.people.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data
 from mulin.core.workbench import Link
 
 PURPOSE = gettext_noop("查看居民档案")
@@ -74,16 +75,33 @@ def _get_identity_number_state(person: Person) -> str:
     )
 
 
+class DetailLine(NamedTuple):
+    """A personal detail on the record; a text that `is_stored_text` is Chinese on an English page too."""
+
+    label: object
+    text: str
+    is_stored_text: bool
+
+
+def _list_detail_lines(person: Person, viewer: Viewer, now: datetime) -> list[DetailLine]:
+    lines = []
+    for fact in read_recorded_details([person], viewer=viewer, purpose=PURPOSE, now=now):
+        if fact.column not in {"birth_date", "sex"}:  # these have their own places on the page
+            text = describe_detail(fact, person)
+            lines.append(DetailLine(fact.label, text, text == getattr(person, fact.column)))
+    return lines
+
+
 def build_personal_details_context(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
     """Return the context of `people/particulars.html`, and log access to the sensitive data it shows."""
+    details = _list_detail_lines(person, viewer, now)
     if not may_see_sensitive_data(viewer, person):
-        return {}
+        return {"details": details}
     handovers = list(list_data_handovers(person)[:HANDOVERS])
     names = entry_text.get_actor_names(row.made_by for row in handovers)
-    ethnicities = read_ethnicities([person], viewer=viewer, purpose=PURPOSE, now=now) if person.ethnicity else {}
     return {
         "sees_sensitive": True,
-        "ethnicity": ethnicities.get(person.pk, ""),
+        "details": details,
         "number_state": _get_identity_number_state(person),
         "marks": _list_resident_mark_rows(person, viewer, now),
         "handovers": [(row.made_at, names.get(row.made_by, ""), describe_handover(row)) for row in handovers],

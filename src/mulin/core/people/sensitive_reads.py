@@ -34,14 +34,6 @@ def authorize_sensitive_read(
     return allowed
 
 
-def read_ethnicities(people: Iterable[Person], *, viewer: Viewer, purpose: str, now: datetime) -> dict[int, str]:
-    """Return the ethnicity ("" if unknown) of each person the viewer may see, and log the access."""
-    return {
-        one.pk: one.ethnicity
-        for one in authorize_sensitive_read(people, field="ethnicity", purpose=purpose, viewer=viewer, now=now)
-    }
-
-
 def split_into_batches(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
     """Yield slices of a sequence that are small enough for one query."""
     for start in range(0, len(items), BATCH):

@@ -149,7 +149,8 @@ def _clear_fields_emptied_since_backup(keys: KeysFile) -> int:
     for field, names in keys.emptied.items():
         label, _, name = field.rpartition(".")
         rows: Any = get_model_by_stored_label(label)._base_manager  # noqa: SLF001
-        full = [one for one in rows.exclude(**{name: ""}).values_list("uuid", flat=True) if one in names]
+        empty = {name: None if rows.model._meta.get_field(name).null else ""}  # noqa: SLF001
+        full = [one for one in rows.exclude(**empty).values_list("uuid", flat=True) if one in names]
         for start in range(0, len(full), BATCH):
-            count += rows.filter(uuid__in=full[start : start + BATCH]).update(**{name: ""})
+            count += rows.filter(uuid__in=full[start : start + BATCH]).update(**empty)
     return count

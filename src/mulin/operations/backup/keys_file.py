@@ -24,6 +24,7 @@ from django.db.models import Model
 
 from mulin import canon
 from mulin.core.db.labels import get_stored_label
+from mulin.core.people.facts import list_detail_facts
 from mulin.core.records import appendonly
 from mulin.operations.backup import order
 from mulin.operations.backup.refusals import Unusable
@@ -32,11 +33,6 @@ from mulin.operations.backup.streams import GunzipWriter, gzip_chunks, read_back
 
 FORMAT = 1
 WITHDRAWN = "withdrawn"
-# personal fields of rows that stay when their content goes
-PERSONAL_FIELDS = {
-    "people.Person": ("phone", "ethnicity", "hukou_address"),
-    "voice.Voice": ("speaker_name", "speaker_phone", "slip_mac", "where"),
-}
 
 
 @dataclass(frozen=True)
@@ -71,6 +67,15 @@ def read_personal_text_keys(snapshot: Snapshot) -> dict[UUID, bytes]:
     return {UUID(str(name)): bytes(secret) for name, secret in snapshot.rows(query)}
 
 
+def _list_erasable_columns(label: str) -> list[str]:
+    """List the personal fields of a model's rows that stay when their content goes."""
+    columns = {
+        "people.Person": ["phone", *(fact.column for fact in list_detail_facts() if fact.erasable)],
+        "voice.Voice": ["speaker_name", "speaker_phone", "slip_mac", "where"],
+    }
+    return columns.get(label, [])
+
+
 def _build_keys_file_records(
     snapshot: Snapshot, keys: dict[UUID, bytes], header: dict[str, Any]
 ) -> Iterator[dict[str, Any]]:
@@ -85,10 +90,11 @@ def _build_keys_file_records(
             continue
         names = [str(UUID(str(row[0]))) for row in snapshot.rows(f"SELECT uuid FROM {meta.db_table}")]  # noqa: S608
         yield {"model": label, "living": names}
-        for column in PERSONAL_FIELDS.get(label, ()):
+        for column in _list_erasable_columns(label):
             if column not in columns:
                 continue
-            query = f"""SELECT uuid FROM {meta.db_table} WHERE "{column}" = ''"""  # noqa: S608
+            is_empty = "IS NULL" if meta.get_field(column).null else "= ''"
+            query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {is_empty}'  # noqa: S608
             yield {
                 "field": f"{label}.{column}",
                 "emptied": [str(UUID(str(row[0]))) for row in snapshot.rows(query)],

@@ -19,10 +19,7 @@ from mulin.apps.sheets.rules.setup import FACT, IS, MARKS, PLACE, TODAY, TYPED, 
 from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
 from mulin.core.dates import to_local_date
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people.facts import FactType, SelectionCount
-
-HIDDEN_ON_PAGES = frozenset({"id_number", "phone"})
-HIDDEN_ON_WALLS = HIDDEN_ON_PAGES | {"address", "hukou_address", "door", "birth_date", "birthday"}
+from mulin.core.people.facts import FactType, SelectionCount, masks
 
 
 @dataclass
@@ -113,8 +110,8 @@ class CellFormatter:
         if not reads or slot.key in self.withheld:
             return self.get_constant_value(slot)
         value, fact = item.values.get(assignment.source), self.opened.catalogue.get(assignment.fact)
-        if self.opened.setup.wall and assignment.fact in (self.private if self.opened.source else HIDDEN_ON_WALLS):
-            value = value_formats.mask_personal_value(assignment.fact, value)
+        if self.opened.setup.wall:
+            value = self._get_mask(assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
             value = find_age_band(value, slot.choices) or value
         if isinstance(value, NotRecorded):
@@ -151,12 +148,22 @@ class CellFormatter:
         """Return the row to write for a person or record, with a formatted value for each form field."""
         return PlannedRow(item, {slot.key: self.format_slot_value(item, slot) for slot in slots}, part=part)
 
+    def _get_mask(self, key: str) -> masks.Mask:
+        """Return what a public list does with a resident's fact, or with a column of other records."""
+        fact = self.opened.catalogue.get(key)
+        if not self.opened.source:
+            return fact.on_walls if fact else masks.show_value
+        if key not in self.private:
+            return masks.show_value
+        return fact.on_walls if fact and fact.on_walls is not masks.show_value else masks.hide_text
+
     def mask_for_preview(self, slot: Slot, value: object) -> object:
         """Mask a value for the web page; identity and phone numbers appear in full only in the file."""
         key = self.opened.setup.slots[slot.key].fact if slot.key in self.opened.setup.slots else ""
-        hidden = key in (self.private if self.opened.source else HIDDEN_ON_PAGES)
+        fact = self.opened.catalogue.get(key)
+        hidden = key in self.private if self.opened.source else fact is not None and fact.is_masked_on_pages
         if hidden and isinstance(value, str | date) and not value_formats.is_masked(str(value)):
-            return value_formats.mask_personal_value(key, value)
+            return self._get_mask(key)(value)
         return mask_identity_numbers_in_text(value) if isinstance(value, str) else value
 
 

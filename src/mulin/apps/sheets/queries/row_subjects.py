@@ -22,7 +22,6 @@ from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
 DETAIL = ".detail"
-PLAIN_TEXTS = frozenset({"name", "head_name", "id_number", "phone", "address", "hukou_address", "door", "birthday"})
 _HOUSEHOLD_FACTS = ("address", "household_size", "community", "street", "grid", "compound", "building", "door")
 
 
@@ -60,7 +59,7 @@ def list_withheld_form_fields(opened: OpenForm) -> set[str]:
         assignment = opened.setup.get(slot)
         key = "mark" if assignment.source == MARKS else assignment.fact
         fact = opened.catalogue.get(key)
-        if key and (fact is None or (opened.setup.wall and fact.sensitive and key not in PLAIN_TEXTS)):
+        if key and (fact is None or (opened.setup.wall and fact.is_withheld_from_walls)):
             withheld.add(slot.key)
     return withheld
 
@@ -82,7 +81,7 @@ def _convert_resident_value_for_form(fact: Fact, raw: Mapping[str, facts.Value])
     value = raw[fact.key]
     if value is None and fact.key.endswith(DETAIL) and not raw[fact.key.removesuffix(DETAIL)]:
         return NotRecorded()
-    if not isinstance(value, str) or fact.key in PLAIN_TEXTS:
+    if not isinstance(value, str) or fact.verbatim:
         return value
     choice = next((one for one in fact.choices if one.code == value), None)
     return Word(choice.spellings[0], choice.spellings) if choice else Word(value)

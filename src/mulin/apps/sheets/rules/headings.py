@@ -7,13 +7,9 @@ from collections.abc import Callable, Iterable, Sequence
 
 from mulin.apps.sheets.rules.setup import EMPTY, FACT, HEAD, HOUSEHOLD_SERIAL, MARKS, SERIAL, RowMode, Slot
 from mulin.core.exports.row_sources import RowSource
+from mulin.core.people.facts import is_fact_of_anybody
 
 FindFact = Callable[[str], str]  # the key of the fact that a heading names, or ""
-# Facts that anybody named in a row may have, so that the heading alone does not say whose they are
-PERSONAL = frozenset({
-    "name", "sex", "birth_date", "birth_year", "age", "id_number", "phone", "address", "relation", "ethnicity",
-    "hukou", "hukou_address", "politics",
-})  # fmt: skip
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}
 _THIRD_PARTY_WORDS = re.compile(
     "结对(?!对象|老人)|帮扶(?!对象)|包[保户]|志愿者(?!姓名)|护理员|服务人员|"
@@ -75,11 +71,11 @@ def _infer_fact_source(groups: Sequence[str], heading: str, find: FindFact) -> s
     heading = _IN_A_SENTENCE.get(heading, heading)
     spellings = ("".join((*groups[-1:], heading)), heading, _SUBJECTS.sub("", heading.removesuffix("本人")))
     key = next(filter(None, map(find, spellings)), "")
-    if not key and heading.startswith("户主") and (of_head := find(heading[2:].removeprefix("的"))) in PERSONAL:
+    if not key and heading.startswith("户主") and is_fact_of_anybody(of_head := find(heading[2:].removeprefix("的"))):
         return HEAD + of_head
-    if key in PERSONAL and any(group.startswith("户主") for group in groups):
+    if is_fact_of_anybody(key) and any(group.startswith("户主") for group in groups):
         return FACT + "head_name" if key == "name" else HEAD + key
-    if key in PERSONAL and not all(_NEUTRAL_GROUP.fullmatch(_SUBJECTS.sub("", group)) for group in groups):
+    if is_fact_of_anybody(key) and not all(_NEUTRAL_GROUP.fullmatch(_SUBJECTS.sub("", group)) for group in groups):
         return EMPTY
     return FACT + key if key else EMPTY
 
@@ -103,7 +99,7 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
             owner, source = "other", EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else ""
-        elif key in PERSONAL and not _is_heading_about_listed_resident(slot):
+        elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
             if owner == "other" or (
                 key != "relation" and source in proposed.values() and key in {"phone", "id_number"}
             ):

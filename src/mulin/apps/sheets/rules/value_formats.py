@@ -159,23 +159,6 @@ def parse_typed_cell_value(text: str) -> str | Decimal | None:
     return Decimal(text) if _NUMBER.fullmatch(text) else text or None
 
 
-def mask_personal_value(key: str, value: Value) -> Value:
-    """Mask an identity number, phone number, address or birth date for public display.
-
-    >>> mask_personal_value("id_number", "990101193503080124"), mask_personal_value("address", "桂花新村1幢101室")
-    ('990101********0124', '桂花新村1幢***室')
-    """
-    if isinstance(value, date) and key == "birth_date":
-        return f"{value.year}年"
-    if not isinstance(value, str) or not value:
-        return value
-    if key == "id_number":
-        return value[:6] + "*" * (len(value) - 10) + value[-4:]
-    if key in {"address", "hukou_address", "door"}:
-        return re.sub(r"[0-9A-Za-z-]+(?=\D*$)", "***", value)
-    return phone.mask_phone(value) if key == "phone" else "***"
-
-
 def matches_masked_text(masked: str, whole: str) -> bool:
     """Return whether a text masked with asterisks could stand for a full text.
 

@@ -1,4 +1,4 @@
-"""Parsing of birth date, identity number, sex, relation, ethnicity and hukou from a residents' list.
+"""Parsing of personal details and identity numbers from a residents' list.
 
 Each value is passed to the row's validation as text, under the name of its `Person` column or `NUMBER`.
 """
@@ -31,13 +31,13 @@ from mulin.core.parsing.identity_numbers import (
 from mulin.core.people import facts
 from mulin.core.people.choices import HukouKind
 from mulin.core.people.facts import Fact
+from mulin.core.people.facts.details import get_column_length
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
 from mulin.core.refusals import Refusal, catch_refusal
-from mulin.core.spreadsheet import SheetRow
+from mulin.core.spreadsheet import LONGEST_CELL, SheetRow
 
 NUMBER = "identity_number"
-COLUMNS = {key: key for key in ("sex", "relation", "ethnicity", "hukou_address")} | {"hukou": "hukou_kind"}  # by fact
 WITHOUT, BACK, BY_NUMBER, BY_LIST = "without", "back", "number", "list"
 MOST_CHOICES = 20
 _LUNAR = re.compile("[农阴]历")
@@ -51,7 +51,9 @@ def read_personal_details(draft: ImportDraft) -> None:
         return
     viewer = get_viewer_for_resident_lookups(draft.by)
     finder = FactColumnFinder(draft)
-    for fact in facts.get_facts(COLUMNS).values():
+    for fact in facts.list_detail_facts():
+        if fact.column == "birth_date":  # it shares a column with the year
+            continue
         if not fact.verb or viewer.can_somewhere(fact.verb):
             for column in finder.claim_fact_columns(fact, several=fact.key == "hukou"):
                 _read_fact_column(draft, fact, column)
@@ -64,10 +66,13 @@ def read_personal_details(draft: ImportDraft) -> None:
 
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
-    values, unknown, name = dict[str, str](), [], COLUMNS[fact.key]
+    values, unknown, name = dict[str, str](), [], fact.column
+    longest = get_column_length(name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
         try:
-            values[word] = "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), 200)
+            values[word] = (
+                "" if word in {"无", "暂无"} else clean_unencrypted_text(str(fact.parse(word) or ""), longest)
+            )
         except Refusal:
             unknown.append(word)
     choices = [(one.code, str(one.label)) for one in fact.choices] if len(fact.choices) <= MOST_CHOICES else []

@@ -21,20 +21,19 @@ from mulin.core.imports.roll.marks import (
     describe_imported_resident_mark,
     load_imported_resident_marks,
 )
-from mulin.core.imports.roll.personal_details import COLUMNS, NUMBER
+from mulin.core.imports.roll.personal_details import NUMBER
 from mulin.core.parsing.identity_numbers import extract_birth_date
 from mulin.core.people import encryption, facts
 from mulin.core.people.actions.marks import set_resident_mark_reviewed
 from mulin.core.people.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.mark_kinds import list_visible_resident_mark_kinds
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Mark, MarkKind, Person
-from mulin.core.people.personal_details import PARTICULARS, clean_birth_date, parse_sex_from_identity_number
+from mulin.core.people.personal_details import clean_birth_date, parse_sex_from_identity_number
 from mulin.core.people.sensitive_reads import authorize_sensitive_read, split_into_batches
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import Sheet
 
 PURPOSE = gettext_noop("核对导入的名单")
-_READ = {*PARTICULARS, NUMBER, MARKS}
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,7 +59,9 @@ class StoredDetails:
             to_local_date(now),
         )
         texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
-        self.is_empty = not any(_READ & one.keys() for one in texts)
+        self._facts = {fact.column: fact for fact in facts.list_detail_facts()}
+        compared = {*self._facts, NUMBER, MARKS}
+        self.is_empty = not any(compared & one.keys() for one in texts)
         numbers = {one[NUMBER] for one in texts if NUMBER in one}
         self.holders = find_people_by_identity_numbers(numbers, viewer=self._reader) if numbers else {}
         self._kinds = list_visible_resident_mark_kinds(self._reader) if any(MARKS in one for one in texts) else []
@@ -70,13 +71,12 @@ class StoredDetails:
         self.foreign_kinds: dict[str, None] = {}  # names of kinds that the community of some row does not keep
         self._lines: dict[str, int] = {}
         self._shown: dict[str, list[Person]] = defaultdict(list)
-        self._facts = {COLUMNS.get(key, key): fact for key, fact in facts.get_facts([*COLUMNS, "birth_date"]).items()}
 
     def load_people(self, keys: Collection[int]) -> None:
         """Load people's stored details, unless they are already loaded or the list has none to compare."""
         wanted = [] if self.is_empty else [key for key in keys if key > 0 and key not in self._people]
         for some in split_into_batches(wanted):
-            rows = Person.objects.filter(pk__in=some).only("uuid", "place_path", "birth_year", *PARTICULARS)
+            rows = Person.objects.filter(pk__in=some).only("uuid", "place_path", "birth_year", *self._facts)
             self._people |= {person.pk: person for person in rows}
             for row in IdentityNumber.objects.filter(
                 self._reader.build_scope_filter(SENSITIVE, "person__place_path"), person__in=some
@@ -115,11 +115,11 @@ class StoredDetails:
     def _compare_personal_details(
         self, row: ImportRow, person: Person | None, who: str, *, may: bool
     ) -> Iterator[tuple[str, str | date]]:
-        said: dict[str, str | date] = {name: row.text(name) for name in PARTICULARS if row.text(name)}
-        if not may:
-            said.pop("ethnicity", None)
-        if "birth_date" in said:
-            said["birth_date"] = date.fromisoformat(row.text("birth_date"))
+        said: dict[str, str | date] = {
+            name: date.fromisoformat(row.text(name)) if fact.type is facts.FactType.DAY else row.text(name)
+            for name, fact in self._facts.items()
+            if row.text(name) and (may or not fact.verb)
+        }
         stored = self._numbers.get(person.pk, "") if person else ""
         number = row.text(NUMBER) or stored
         given: dict[str, str | date] = (
@@ -133,12 +133,13 @@ class StoredDetails:
                 continue
             if not row.text(NUMBER) and value != given.get(name, value):
                 raise Wrong("birth_year", _("出生日期或性别和已经登记的身份证号不一致，请核对。"))
-            if isinstance(value, date):
+            if name == "birth_date" and isinstance(value, date):
                 self._check_birth_date(row, value)
             if person:
                 fact = self._facts[name]
                 row.note_change(who, fact.label, old and fact.describe(old), fact.describe(value))
-                self._shown["ethnicity"] += [person] * bool(old and name == "ethnicity")
+                if old and fact.sensitive:
+                    self._shown[fact.logged_as].append(person)
             yield name, value
 
     def _check_birth_date(self, row: ImportRow, day: date) -> None:
@@ -186,7 +187,7 @@ class StoredDetails:
         return mark
 
     def log_sensitive_access(self) -> None:
-        """Log access to residents' stored status tags and ethnicity, which the preview may show as old values."""
+        """Log access to residents' stored status tags and sensitive details, which the preview may show."""
         for field, people in self._shown.items():
             authorize_sensitive_read(
                 people[:FIRST_CHANGES], field=field, purpose=PURPOSE, viewer=self._by, now=self._now

@@ -6,14 +6,14 @@ import json
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, TextChoices
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.gate import Viewer
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.people import merging, personal_data
-from mulin.core.people.choices import HukouKind, Relation, Sex
+from mulin.core.people.facts import Fact, Value, list_detail_facts
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow
@@ -27,36 +27,34 @@ LABELS = {
     "place_path": gettext_lazy("门牌"),
     "phone": gettext_lazy("电话"),
     "birth_year": gettext_lazy("出生年份"),
-    "birth_date": gettext_lazy("出生日期"),
-    "sex": gettext_lazy("性别"),
-    "relation": gettext_lazy("与户主关系"),
-    "ethnicity": gettext_lazy("民族"),
-    "hukou_kind": gettext_lazy("户籍类别"),
-    "hukou_address": gettext_lazy("户籍地址"),
     "value": gettext_lazy("具体情况"),
     "ends_on": gettext_lazy("结束日期"),
     "checked_on": gettext_lazy("上次核实"),
     "source_key": gettext_lazy("编号"),
     "left_on": gettext_lazy("离开了"),
 }
-CHOICES: dict[str, type[TextChoices]] = {"sex": Sex, "relation": Relation, "hukou_kind": HukouKind}
 
 
 def _list_import_changes_to_person(person: Person) -> QuerySet[Changed]:
     return Changed.objects.filter(person=person)
 
 
-def _format_stored_value(name: str, value: object) -> object:
-    return CHOICES[name](str(value)).label if value and name in CHOICES else value or "—"
+def _format_stored_value(detail: Fact | None, value: Value) -> object:
+    if not value:
+        return "—"
+    return detail.describe(value) if detail else value
 
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
+    details = {fact.column: fact for fact in list_detail_facts()}
+    labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
     for one in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
         old, new = json.loads(one.old), json.loads(one.new)
         said = [
-            f"{LABELS[name]}：{_format_stored_value(name, old[name])} → {_format_stored_value(name, new[name])}"
+            f"{labels[name]}：{_format_stored_value(details.get(name), old[name])}"
+            f" → {_format_stored_value(details.get(name), new[name])}"
             for name in old
-            if name in LABELS
+            if name in labels
         ]
         text = "；".join(said) or "；".join(f"{old[name]} → {new[name]}" for name in old)
         yield PersonalDataRow(one.source.at, _("一份名单改了登记，原来的留着备撤销"), text, _("导入"))

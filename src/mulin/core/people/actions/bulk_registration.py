@@ -10,11 +10,10 @@ from django.db import transaction
 
 from mulin.core.events import PeopleMoved, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, search
+from mulin.core.people import departures, facts, search
 from mulin.core.people import phone as phones
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year, require_residential_place
 from mulin.core.people.models import Household, Person
-from mulin.core.people.personal_details import PARTICULARS
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
@@ -23,7 +22,7 @@ from mulin.core.places.permission import require_permission_at
 BATCH = 500
 UPDATED_FIELDS = [
     "name", "name_key", "phone", "birth_year", "place", "place_path", "household", "source_key", "source_list",
-    "left_on", "left_noted_at", *PARTICULARS,
+    "left_on", "left_noted_at",
 ]  # fmt: skip
 
 
@@ -34,7 +33,7 @@ class ImportedPerson:
     `known` is the primary key of a person who is already registered; the name may then be empty.
     `source_key` is the person's number in the list of the community `source_list` (its path). A new person
     with `left_on` is registered as having left on that day. `particulars` are validated values of the
-    columns in `PARTICULARS`.
+    personal details, by column.
     """
 
     name: str
@@ -82,7 +81,7 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
                     returned.append(person)
                 _copy_row_to_person(person, changes[person.pk], homes, now)
                 search.index_person(person)
-                person.save(update_fields=[*UPDATED_FIELDS])
+                person.save(update_fields=[*UPDATED_FIELDS, *facts.list_detail_columns()])
         for start in range(0, len(returned), BATCH):
             departures.record_return_of_departed_people(returned[start : start + BATCH], by=by, now=now)
         for start in range(0, len(moved), BATCH):

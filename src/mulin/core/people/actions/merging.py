@@ -15,7 +15,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.people import departures, merging, search
+from mulin.core.people import departures, facts, merging, search
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
 from mulin.core.people.models import Departure, Different, Merge, Person
@@ -25,13 +25,17 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
 HOME = "home"
-SELECTABLE_FIELDS = {
-    "name": ("name", "name_key"),
-    HOME: ("place", "place_path", "household", "left_on", "left_noted_at", "left_day_unknown"),
-    "phone": ("phone",),
-    "birth_year": ("birth_year", "birth_date"),
-    **{name: (name,) for name in ("sex", "relation", "ethnicity", "hukou_kind", "hukou_address")},
-}
+
+
+def get_selectable_fields() -> dict[str, tuple[str, ...]]:
+    """Return the values that a merge can take from either record, each with its columns."""
+    return {
+        "name": ("name", "name_key"),
+        HOME: ("place", "place_path", "household", "left_on", "left_noted_at", "left_day_unknown"),
+        "phone": ("phone",),
+        "birth_year": ("birth_year", "birth_date"),
+        **{column: (column,) for column in facts.list_detail_columns() if column != "birth_date"},
+    }
 
 
 @contextmanager
@@ -64,8 +68,8 @@ def merge_people(
 ) -> Person:
     """Merge two records of the same person and return the record that is kept.
 
-    `taken` lists the keys of `SELECTABLE_FIELDS` whose values come from the other record. Values that the kept record
-    lacks are always taken from the other. With `two_homes` the person lives at both addresses.
+    `taken` lists the keys of `get_selectable_fields` whose values come from the other record. Values that the kept
+    record lacks are always taken from the other. With `two_homes` the person lives at both addresses.
     When a resident and a guest are merged, the resident's record is kept.
     """
     if keep.guest and not other.guest:
@@ -83,7 +87,7 @@ def merge_people(
         one_lived_here = kept.left_on is None or gone.left_on is None
         merging.apply_merge_rules(work)
         kept_row = Person.records.filter(pk=kept.pk)
-        for name, fields in SELECTABLE_FIELDS.items():
+        for name, fields in get_selectable_fields().items():
             unknown = name != HOME and not getattr(kept, name) and getattr(gone, name)
             if name in taken or unknown:
                 work.update_rows(kept_row, **{field: getattr(gone, field) for field in fields})

@@ -10,21 +10,20 @@ from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
-from mulin.core.people import encryption
-from mulin.core.people.choices import HukouKind, Relation, Sex
+from mulin.core.people import encryption, facts
+from mulin.core.people.choices import Sex
 from mulin.core.people.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.models import SENSITIVE, IdentityNumber, Person
 from mulin.core.people.personal_details import (
-    PARTICULARS,
     clean_birth_date,
+    clean_detail,
     clean_ethnicity,
-    clean_unencrypted_text,
     parse_sex_from_identity_number,
 )
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import format_full_address
-from mulin.core.refusals import Changed, Refusal, require
+from mulin.core.refusals import Changed, Refusal
 
 NUMBER, RECORD = "number", "record"  # which of the two is right where they disagree
 
@@ -35,7 +34,7 @@ class Disagreement(Refusal):
 
 def compute_personal_details_version(person: Person) -> str:
     """Return a fingerprint of a person's details, used to detect concurrent edits."""
-    return compute_row_fingerprint(person, "birth_year", *PARTICULARS)
+    return compute_row_fingerprint(person, "birth_year", *facts.list_detail_columns())
 
 
 def _lock_person(person: Person, by: Viewer, verb: str) -> Person:
@@ -72,18 +71,21 @@ def update_personal_details(
     """
     with transaction.atomic():
         row = _lock_person(person, by, "people.edit")
-        if "ethnicity" in values:
-            require_permission_at(by, SENSITIVE, row.place_path)
+        details = facts.list_detail_facts()
+        for fact in details:
+            if fact.verb and fact.column in values:
+                require_permission_at(by, fact.verb, row.place_path)
         if based_on and compute_personal_details_version(row) != based_on:
             raise Changed(_("您打开以后，有人改过这一位的登记。您写的还在，请对照新的内容再保存一次。"))
-        changed = [name for name in PARTICULARS if name in values and values[name] != getattr(row, name)]
+        changed = [
+            name for name in facts.list_detail_columns() if name in values and values[name] != getattr(row, name)
+        ]
         for name in changed:
             setattr(row, name, values[name])
         clean_birth_date(row.birth_date if "birth_date" in changed else None, now)
         clean_ethnicity(row.ethnicity)
-        row.hukou_address = clean_unencrypted_text(row.hukou_address, 200)
-        for value, choices in ((row.sex, Sex), (row.relation, Relation), (row.hukou_kind, HukouKind)):
-            require(value in {"", *choices.values}, _("请从列表里选一项。"))
+        for fact in details:
+            setattr(row, fact.column, clean_detail(fact, getattr(row, fact.column)))
         stored = IdentityNumber.objects.filter(person=row).first()
         if stored and not despite_number and (number := encryption.decrypt_identity_number(stored)):
             born, sex = row.birth_date if "birth_date" in changed else None, row.sex if "sex" in changed else ""

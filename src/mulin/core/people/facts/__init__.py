@@ -14,11 +14,15 @@ from mulin.core.people.facts.catalogue import (
     Value,
     find_fact_by_heading,
     get_facts,
+    is_fact_of_anybody,
+    list_detail_columns,
+    list_detail_facts,
     list_facts,
     register,
     register_fact_source,
 )
 from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_flag_criterion, build_range_criterion
+from mulin.core.people.facts.details import build_detail_fact
 from mulin.core.people.facts.households import HouseholdRow, group_households
 from mulin.core.people.facts.selection import Condition, Selection, SelectionCount, SelectionResult
 from mulin.core.people.facts.values import load_fact_values, load_household_values
@@ -40,11 +44,15 @@ __all__ = [
     "SelectionResult",
     "Value",
     "build_choice_filter_criterion",
+    "build_detail_fact",
     "build_flag_criterion",
     "build_range_criterion",
     "find_fact_by_heading",
     "get_facts",
     "group_households",
+    "is_fact_of_anybody",
+    "list_detail_columns",
+    "list_detail_facts",
     "list_facts",
     "load_fact_values",
     "load_household_values",

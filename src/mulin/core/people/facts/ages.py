@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core import parsing
 from mulin.core.dates import shift_month
 from mulin.core.people.ages import build_min_age_filter, build_under_age_filter, compute_age, has_reached_age
+from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import (
     EVERYBODY,
     NOBODY,
@@ -23,7 +24,8 @@ from mulin.core.people.facts.catalogue import (
     FactType,
     Value,
 )
-from mulin.core.people.facts.criteria import build_range_criterion, parse_date_range, parse_number_range
+from mulin.core.people.facts.criteria import build_range_criterion, parse_number_range
+from mulin.core.people.facts.details import build_detail_fact
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet import vocabulary
 
@@ -100,13 +102,8 @@ def _load_birthdays(reading: FactContext) -> dict[int, Value]:
 
 
 FACTS = (
-    Fact(
-        "birth_date",
-        gettext_lazy("出生日期"),
-        FactType.DAY,
-        vocabulary.BIRTH_DATE,
-        lambda reading: {one.pk: one.birth_date for one in reading.people},
-        build_range_criterion("birth_date", parse_date_range),
+    build_detail_fact(
+        "birth_date", gettext_lazy("出生日期"), vocabulary.BIRTH_DATE, erasable=False, on_walls=masks.mask_to_year
     ),
     Fact(
         "birth_year",
@@ -116,6 +113,8 @@ FACTS = (
         lambda reading: {one.pk: one.birth_year for one in reading.people},
         build_range_criterion("birth_year"),
         read=parsing.parse_birth_year,
+        on_walls=masks.show_value,
+        of_anybody=True,
     ),
     Fact(
         "age",
@@ -125,6 +124,8 @@ FACTS = (
         lambda reading: {one.pk: _compute_age_if_certain(one, reading.day) for one in reading.people},
         Criterion(_build_age_filter, _describe_age_range, (*BANDS, "90..", UNKNOWN), _merge_age_ranges),
         read=lambda text: parsing.parse_int(text.removesuffix("岁").removesuffix("周")),
+        on_walls=masks.show_value,
+        of_anybody=True,
     ),
     Fact(
         "birthday",
@@ -140,5 +141,7 @@ FACTS = (
                 *("any-month", "any-next"),
             ),
         ),
+        on_walls=masks.hide_text,
+        verbatim=True,
     ),
 )

@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.facts.masks import Mask, hide_value
 from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.queries import get_community_path
@@ -135,6 +136,17 @@ class Fact:
         All members of a household have the same value.
     place_path
         The community whose own column it is; empty if all have it.
+    column
+        The column of `Person` that holds a personal detail. Such a fact is edited, imported, merged, undone and
+        copied for the resident without further code; `build_detail_fact` makes one.
+    erasable
+        A personal detail that was emptied since a backup is emptied again when that backup is restored.
+    on_walls
+        Masks the value on a list that is posted in public. A sensitive fact that it hides wholly is left out.
+    of_anybody
+        Anybody named in a row may have it, so its heading alone does not say that it is the resident's.
+    verbatim
+        A text that a form gets as it is stored, without looking for it among the form's choices.
     """
 
     key: str
@@ -149,11 +161,26 @@ class Fact:
     logged_as: str = ""
     of_household: bool = False
     place_path: str = ""
+    column: str = ""
+    erasable: bool = True
+    on_walls: Mask = hide_value
+    of_anybody: bool = False
+    verbatim: bool = False
 
     @property
     def sensitive(self) -> bool:
         """Whether every read of this resident attribute is written to the access log."""
         return bool(self.logged_as)
+
+    @property
+    def is_withheld_from_walls(self) -> bool:
+        """Whether a public list leaves the fact's column empty."""
+        return self.sensitive and self.on_walls is hide_value
+
+    @property
+    def is_masked_on_pages(self) -> bool:
+        """Whether even the preview of a form shows the value only as a public list would."""
+        return self.sensitive and not self.is_withheld_from_walls
 
     def parse(self, text: str) -> Value:
         """Parse a spreadsheet cell; return None if empty or "not known", and raise `Refusal` if unreadable."""
@@ -224,6 +251,23 @@ def list_facts(viewer: Viewer, path: str = "") -> list[Fact]:
 
     found = [*_facts.values(), *(fact for source in _sources.values() for fact in source())]
     return list(filter(may_read_attribute, found))
+
+
+def list_detail_facts() -> list[Fact]:
+    """List the personal details, the facts with a `column`, in the order of the model's fields."""
+    by_column = {fact.column: fact for fact in _facts.values() if fact.column}
+    columns = (field.name for field in Person._meta.concrete_fields)  # noqa: SLF001 - Django's documented options
+    return [by_column[column] for column in columns if column in by_column]
+
+
+def list_detail_columns() -> list[str]:
+    """List the columns of `Person` that hold personal details."""
+    return [fact.column for fact in list_detail_facts()]
+
+
+def is_fact_of_anybody(key: str) -> bool:
+    """Return whether anybody named in a row may have the fact with this key."""
+    return key in _facts and _facts[key].of_anybody
 
 
 def get_facts(keys: Iterable[str]) -> dict[str, Fact]:

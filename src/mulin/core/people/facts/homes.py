@@ -8,6 +8,7 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.people.models import Person
 from mulin.core.places import grids
@@ -100,7 +101,17 @@ def _build_lives_in_grid_condition(value: str, _reading: FactContext) -> Conditi
 
 _ADDRESS = (*vocabulary.ADDRESS, *vocabulary.RESIDENCE, "联系地址", "门牌")
 FACTS = (
-    Fact("address", gettext_lazy("现住址"), FactType.TEXT, _ADDRESS, _load_addresses, of_household=True),
+    Fact(
+        "address",
+        gettext_lazy("现住址"),
+        FactType.TEXT,
+        _ADDRESS,
+        _load_addresses,
+        of_household=True,
+        on_walls=masks.mask_house_number,
+        of_anybody=True,
+        verbatim=True,
+    ),
     Fact(
         "street",
         gettext_lazy("街道"),
@@ -108,6 +119,7 @@ FACTS = (
         ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道"),
         _build_place_name_loader(Kind.STREET),
         of_household=True,
+        on_walls=masks.show_value,
     ),
     Fact(
         "community",
@@ -117,6 +129,7 @@ FACTS = (
         _build_place_name_loader(*COMMUNITIES),
         _build_home_place_filter(*COMMUNITIES),
         of_household=True,
+        on_walls=masks.show_value,
     ),
     Fact(
         "grid",
@@ -126,6 +139,7 @@ FACTS = (
         _load_grid_names,
         Criterion(_build_lives_in_grid_condition, _describe_grid),
         of_household=True,
+        on_walls=masks.show_value,
     ),
     Fact(
         "compound",
@@ -135,6 +149,7 @@ FACTS = (
         _build_place_name_loader(*COMPOUNDS),
         _build_home_place_filter(*COMPOUNDS),
         of_household=True,
+        on_walls=masks.show_value,
     ),
     Fact(
         "building",
@@ -144,6 +159,7 @@ FACTS = (
         _build_place_name_loader(Kind.BUILDING),
         _build_home_place_filter(Kind.BUILDING),
         of_household=True,
+        on_walls=masks.show_value,
     ),
     Fact(
         "door",
@@ -152,5 +168,7 @@ FACTS = (
         (*vocabulary.ROOM, "门牌号"),
         _load_door_numbers,
         of_household=True,
+        on_walls=masks.mask_house_number,
+        verbatim=True,
     ),
 )

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.choices import Relation
+from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, FactType, Value
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
@@ -121,8 +122,16 @@ FACTS = (
         vocabulary.HEAD_NAME,
         _load_household_head_names,
         of_household=True,
+        on_walls=masks.show_value,
+        verbatim=True,
     ),
     Fact(
-        "household_size", gettext_lazy("家庭人口数"), FactType.NUMBER, _SIZE, _load_household_sizes, of_household=True
+        "household_size",
+        gettext_lazy("家庭人口数"),
+        FactType.NUMBER,
+        _SIZE,
+        _load_household_sizes,
+        of_household=True,
+        on_walls=masks.show_value,
     ),
 )

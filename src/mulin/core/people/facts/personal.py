@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from datetime import timedelta
 from itertools import compress
 
@@ -15,14 +15,15 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.parsing.identity_numbers import parse_identity_number
 from mulin.core.people import encryption, phone, profile
 from mulin.core.people.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouKind, Relation, Sex
+from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactChoice, FactContext, FactType, Value
-from mulin.core.people.facts.criteria import build_choice_filter_criterion, build_flag_criterion
+from mulin.core.people.facts.criteria import build_flag_criterion
+from mulin.core.people.facts.details import build_column_loader, build_detail_fact
 from mulin.core.people.models import SENSITIVE, Consent, IdentityNumber, Person, Purpose
 from mulin.core.people.sensitive_reads import split_into_batches
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import clean_typed_name
 from mulin.core.spreadsheet import vocabulary
-from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
 _VISITED = re.compile(r"(within|over)-([1-9][0-9]{0,3})")
@@ -59,17 +60,8 @@ _HUKOUS = {
 }
 
 
-def _build_person_column_loader(column: str) -> Callable[[FactContext], dict[int, Value]]:
-    return lambda reading: {person.pk: getattr(person, column) or None for person in reading.people}
-
-
-def _build_choice_fact(
-    key: str, label: Text, headings: tuple[str, ...], labels: type[TextChoices], spellings: Mapping[str, str]
-) -> Fact:
-    column = "hukou_kind" if key == "hukou" else key
-    choices = tuple(FactChoice(one.value, one.label, tuple(spellings[one.value].split())) for one in labels)
-    criterion = build_choice_filter_criterion(column, choices)
-    return Fact(key, label, FactType.CHOICE, headings, _build_person_column_loader(column), criterion, choices)
+def _build_choices(labels: type[TextChoices], spellings: Mapping[str, str]) -> tuple[FactChoice, ...]:
+    return tuple(FactChoice(choice.value, choice.label, tuple(spellings[choice.value].split())) for choice in labels)
 
 
 def _load_phones(reading: FactContext) -> dict[int, Value]:
@@ -157,9 +149,24 @@ _ETHNICITIES = tuple(
 )
 FACTS = (
     Fact(
-        "name", gettext_lazy("姓名"), FactType.TEXT, _NAME, _build_person_column_loader("name"), read=clean_typed_name
+        "name",
+        gettext_lazy("姓名"),
+        FactType.TEXT,
+        _NAME,
+        build_column_loader("name"),
+        read=clean_typed_name,
+        on_walls=masks.show_value,
+        of_anybody=True,
+        verbatim=True,
     ),
-    _build_choice_fact("sex", gettext_lazy("性别"), vocabulary.SEX, Sex, _SEXES),
+    build_detail_fact(
+        "sex",
+        gettext_lazy("性别"),
+        vocabulary.SEX,
+        choices=_build_choices(Sex, _SEXES),
+        erasable=False,
+        on_walls=masks.show_value,
+    ),
     Fact(
         "id_number",
         gettext_lazy("身份证号"),
@@ -169,6 +176,9 @@ FACTS = (
         read=parse_identity_number,
         verb=SENSITIVE,
         logged_as="identity",
+        on_walls=masks.mask_identity_number,
+        of_anybody=True,
+        verbatim=True,
     ),
     Fact(
         "phone",
@@ -179,39 +189,31 @@ FACTS = (
         read=lambda text: phone.parse_imported_phone(text) or None,
         verb="people.edit",
         logged_as="phone",
+        on_walls=masks.mask_phone,
+        of_anybody=True,
+        verbatim=True,
     ),
-    _build_choice_fact(
+    build_detail_fact(
         "relation",
         gettext_lazy("与户主关系"),
         vocabulary.RELATION,
-        Relation,
-        _RELATIONS,
+        choices=_build_choices(Relation, _RELATIONS),
+        erasable=False,
+        on_walls=masks.show_value,
     ),
-    Fact(
-        "ethnicity",
-        gettext_lazy("民族"),
-        FactType.CHOICE,
-        ("民族", "族别"),
-        _build_person_column_loader("ethnicity"),
-        build_choice_filter_criterion("ethnicity", _ETHNICITIES),
-        _ETHNICITIES,
-        verb=SENSITIVE,
-        logged_as="ethnicity",
+    build_detail_fact(
+        "ethnicity", gettext_lazy("民族"), ("民族", "族别"), choices=_ETHNICITIES, verb=SENSITIVE, logged_as="ethnicity"
     ),
-    _build_choice_fact(
-        "hukou",
+    build_detail_fact(
+        "hukou_kind",
         gettext_lazy("户籍类别"),
         ("户籍类别", "户籍类型", "户籍性质", "户口性质", "户口类别", "户口类型", "人口类型", "人口类别"),
-        HukouKind,
-        _HUKOUS,
+        key="hukou",
+        choices=_build_choices(HukouKind, _HUKOUS),
+        erasable=False,
+        on_walls=masks.show_value,
     ),
-    Fact(
-        "hukou_address",
-        gettext_lazy("户籍地址"),
-        FactType.TEXT,
-        _HUKOU_ADDRESS,
-        _build_person_column_loader("hukou_address"),
-    ),
+    build_detail_fact("hukou_address", gettext_lazy("户籍地址"), _HUKOU_ADDRESS, on_walls=masks.mask_house_number),
     Fact(
         "newcomer",
         HukouKind.NEWCOMER.label,
@@ -219,6 +221,7 @@ FACTS = (
         ("流动人口", "外来人口", "是否流动人口", "是否外来人口", "是否为流动人口"),
         _load_migrant_flags,
         build_flag_criterion(lambda _reading: ConditionMatch(Q(hukou_kind=HukouKind.NEWCOMER), Q(hukou_kind=""))),
+        on_walls=masks.show_value,
     ),
     Fact(
         "state",
@@ -232,6 +235,7 @@ FACTS = (
             (HERE.code, LEFT.code),
         ),
         (HERE, LEFT),
+        on_walls=masks.show_value,
     ),
     Fact(
         "lacks",
@@ -244,6 +248,7 @@ FACTS = (
             lambda value, _reading: _MISSING_FIELDS[value][0] if value in _MISSING_FIELDS else "",
             tuple(_MISSING_FIELDS),
         ),
+        on_walls=masks.show_value,
     ),
     Fact(
         "last_visit",
@@ -262,5 +267,6 @@ FACTS = (
         Criterion(
             _build_last_visit_filter, _describe_last_visit, ("within-30", "within-90", "over-30", "over-90", NEVER)
         ),
+        on_walls=masks.show_value,
     ),
 )
