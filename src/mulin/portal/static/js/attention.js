@@ -12,7 +12,7 @@
   if (outcome) {
     const taken = location.hash || document.querySelector("[autofocus]") || document.activeElement !== document.body;
     if (taken) {
-      const words = outcome.querySelector("h2, p") || outcome.firstChild;
+      const words = outcome.querySelector("h2, p") || [...outcome.childNodes].find((node) => node.textContent.trim());
       setTimeout(() => words.replaceWith(words.cloneNode(true)), SETTLED);
     } else {
       outcome.tabIndex = -1;

@@ -1,0 +1,22 @@
+"""The sentences that a survey's staff pages choose by its state."""
+
+from __future__ import annotations
+
+from django import template
+from django.utils.translation import gettext as _
+
+from mulin.apps.surveys.models import Survey
+
+register = template.Library()
+
+
+@register.simple_tag
+def sampling_next_step(survey: Survey, *, sealed: object) -> str:
+    """Say where the drawing of a survey's sample stands; `sealed` is whether its daily checksum exists."""
+    if survey.frame_counts:
+        return _("抽样已完成，名单不能更换。")
+    if sealed:
+        return _("校验码已封存，现在可以抽样。")
+    if survey.seed:
+        return _("今天的校验码今夜才封存，明天来抽。")
+    return _("先公布抽样办法，次日抽样；也可以在“更多操作”里选“调查全部住户”。")
