@@ -8,11 +8,12 @@ OFFLINE := $(if $(WHEELS),--no-index --find-links "$(WHEELS)")
 OURS    := --disable-pip-version-check --quiet --no-index --no-deps --no-build-isolation
 LOCKED  := -r requirements/run.lock -r requirements/build.lock
 BOTH    := --numprocesses 2  # both cores; tests/shares.py says which tests stay together
+DJHTML  := find src -name '*.html' | xargs $(BIN)/djhtml --tabwidth 2
 DATA    := tests/core tests/apps tests/laws tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full postgres check soak chrome69 bench cluster streets coverage mutation lock messages clean
+.PHONY: help demo install wheels test test-full postgres format check soak chrome69 bench cluster streets coverage mutation lock messages clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -35,8 +36,11 @@ test-full: $(VENV)/dev  ## All the other tests: browser, installations, packages
 	@$(MAKE) --no-print-directory postgres
 postgres: $(VENV)/dev  ## The data tests on PostgreSQL: the last part of `make test-full`
 	$(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest $(DATA) -m "not browser and not once" $(BOTH)
+format: $(VENV)/dev  ## Format Python, templates and style sheets
+	$(BIN)/ruff format . && $(DJHTML) && $(BIN)/python tools/format_css.py
 check: $(VENV)/dev  ## Format, lint, layers, types
-	$(BIN)/ruff format --check . && $(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
+	$(BIN)/ruff format --check . && $(DJHTML) --check && $(BIN)/python tools/format_css.py --check
+	$(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
