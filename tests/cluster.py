@@ -46,7 +46,8 @@ def _other_user() -> str | None:
 @contextmanager
 def cluster(*, durable: bool = False) -> Iterator[str]:
     """Start one and give a URL for a database `mulin` in it."""
-    bin_folder, user = binaries(), _other_user()
+    bin_folder = binaries()
+    user = _other_user()
     folder = Path(tempfile.mkdtemp(prefix="mulin-pg-"))
     try:
         if user:

@@ -48,7 +48,8 @@ def outbound() -> Iterator[list[str]]:
 def _nothing_went_out(outbound: list[str]) -> Iterator[None]:
     """A test that tried to leave fails, even where a library swallowed the refusal."""
     yield
-    gone, outbound[:] = list(outbound), []
+    gone = list(outbound)
+    outbound[:] = []
     assert not gone, f"outbound: {gone}"
 
 

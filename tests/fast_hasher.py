@@ -8,7 +8,9 @@ from django.contrib.auth.hashers import Argon2PasswordHasher
 class QuickArgon2(Argon2PasswordHasher):
     """The same algorithm, quick."""
 
-    time_cost, memory_cost, parallelism = 1, 8, 1
+    time_cost = 1
+    memory_cost = 8
+    parallelism = 1
 
 
 def use_quick_hasher(settings: Any) -> None:

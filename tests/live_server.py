@@ -47,7 +47,9 @@ class Server:
     """`mulin serve` in a process of its own."""
 
     def __init__(self, process: subprocess.Popen[bytes], port: int, log: Path) -> None:
-        self.process, self.port, self.log = process, port, log
+        self.process = process
+        self.port = port
+        self.log = log
 
     def part(self, what: str) -> int:
         """The pid of a part: the worker, the web master, or a web process; waits until it is there."""

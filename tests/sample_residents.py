@@ -31,7 +31,8 @@ PEOPLE = """
     sun     孙阿娣  female  1938-04-04  122  桂花新村/3/402  head    alone
     xu      许文彬  male    1960-09-09  131  -               head    alone
 """
-NEWCOMERS, LEFT = {"yang", "long"}, {"sun": date(2026, 2, 1)}
+NEWCOMERS = {"yang", "long"}
+LEFT = {"sun": date(2026, 2, 1)}
 ESTATES = {"桂花新村": "XC", "桂花北院": "BY"}
 
 
@@ -76,7 +77,8 @@ def build_roll(world: World) -> Roll:
     roll = Roll({}, {}, {}, hb, qs)
     for count, line in enumerate(PEOPLE.strip().splitlines(), 1):
         key, name, sex, born, serial, home, relation, marks = line.split()
-        place, household = hb, None
+        place = hb
+        household = None
         if home != "-":
             estate, building, door = home.split("/")
             within = _place("compound", ESTATES[estate], estate, world.gh)

@@ -105,7 +105,8 @@ def furnish(home: Path, url: str = "", schema: str = "") -> None:
 
 def keep() -> None:
     """Keep what the migrations just made on SQLite."""
-    kept, part = _kept("sqlite"), SHELF / f"{os.getpid()}.part"
+    kept = _kept("sqlite")
+    part = SHELF / f"{os.getpid()}.part"
     with connection.cursor() as cursor:
         cursor.execute("VACUUM INTO %s", [str(part)])
     _put(part, kept)

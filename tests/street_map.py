@@ -12,7 +12,10 @@ from mulin.core.places.normalization import build_name_key
 from mulin.engines import reach
 from tests.world import NOON
 
-LON, LAT, METRE = 1_200_000_000, 300_000_000, 104  # e7; east of the corner, about one metre
+# e7; east of the corner, about one metre
+LON = 1_200_000_000
+LAT = 300_000_000
+METRE = 104
 
 
 def at(east: int, north: int = 0) -> dict[str, int]:
@@ -22,7 +25,8 @@ def at(east: int, north: int = 0) -> dict[str, int]:
 
 def house(community: Place, number: str, east: int, north: int = 10) -> Place:
     """A building on the map."""
-    path, name = f"{community.path}{number}/", f"{number}幢"
+    path = f"{community.path}{number}/"
+    name = f"{number}幢"
     row, _new = Place.objects.update_or_create(
         path=path,
         defaults={

@@ -102,7 +102,8 @@ def read_figures(benchmark: str) -> dict[str, float]:
 
 @pytest.mark.parametrize(("readme", "unit"), [("README.md", "s"), ("README.zh-CN.md", "秒")])
 def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str) -> None:
-    pages, backup = read_figures("pages"), read_figures("backup")
+    pages = read_figures("pages")
+    backup = read_figures("backup")
     expected = [f"{pages[f'{name}.anew_ms'] / 1000:.2f}" for name in ("desk", "search", "intake_post")]
     imported = re.search(r"95,000 residents \| (\d+) s", (DOCS / "performance.md").read_text(encoding="utf-8"))
     assert imported

@@ -143,7 +143,8 @@ def test_the_page_lists_every_registration_point() -> None:
 
 
 def test_every_row_of_the_page_names_one_registration_point() -> None:
-    rows, points = read_rows(), [resolve_name(path) for path in list_points()]
+    rows = read_rows()
+    points = [resolve_name(path) for path in list_points()]
     named = [find_object(row[0].strip("`")) for row in rows]
     assert not [row[0] for row, function in zip(rows, named, strict=True) if function not in points]
     assert len(set(named)) == len(rows), "a point has two rows"

@@ -17,7 +17,9 @@ from fontTools.pens.ttGlyphPen import TTGlyphPen
 from mulin.engines.typeset import FontBook
 from mulin.engines.typeset.fonts import SANS
 
-EM, ASCENT, DESCENT = 1000, 880, -120
+EM = 1000
+ASCENT = 880
+DESCENT = -120
 BLOCKS = ((0x20, 0x7E), (0xA0, 0x17F), (0x2010, 0x2027), (0x2030, 0x205E), (0x2100, 0x27BF), (0x3000, 0x9FFF))
 BLOCKS += ((0xFF01, 0xFF5E), (0xFFE0, 0xFFE6), (0x20BB7, 0x20BB7))  # full-width forms, and the 𠮷 of some names
 SOURCE = Path(__file__)

@@ -17,7 +17,8 @@ from PIL import Image, ImageOps
 from playwright.sync_api import Browser, Page, sync_playwright
 
 ROOT = Path(__file__).resolve().parent.parent
-DESK, PHONE = (1280, 760), (390, 760)
+DESK = (1280, 760)
+PHONE = (390, 760)
 BORDER = "#c9bfab"
 QUALITY = 80
 

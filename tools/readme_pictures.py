@@ -16,8 +16,11 @@ from playwright.sync_api import Browser, sync_playwright
 
 ROOT = Path(__file__).resolve().parent.parent
 FILES = {"en": "overview.png", "zh-CN": "overview.zh.png"}
-HEIGHT, GAP, CORNER = 800, 28, 14
-BACKGROUND, BORDER = "#efe8db", "#c9bfab"
+HEIGHT = 800
+GAP = 28
+CORNER = 14
+BACKGROUND = "#efe8db"
+BORDER = "#c9bfab"
 # The demo's role (none for a passer-by), the address, and the size of the window.
 PHONE = ("", "/", 390, 2 * HEIGHT + GAP)
 DESKS = (("worker", "/desk/", 1280, HEIGHT), ("office", "/office/", 1280, HEIGHT))

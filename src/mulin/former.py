@@ -50,7 +50,8 @@ class _FormerMethod:
     """A descriptor that serves a method under its former name."""
 
     def __init__(self, old: str, new: str) -> None:
-        self.old, self.new = old, new
+        self.old = old
+        self.new = new
 
     def __get__(self, instance: object, owner: type) -> Any:
         _warn_renamed(self.old, self.new)

@@ -87,7 +87,8 @@ class _Function:
         self.known = {arg.arg: _annotated(arg.annotation, names) for arg in [*node.args.args, *node.args.kwonlyargs]}
         for step in ast.walk(node):
             if isinstance(step, ast.Assign) and isinstance(step.targets[0], ast.Name):
-                name, found = step.targets[0].id, self.infer(step.value)
+                name = step.targets[0].id
+                found = self.infer(step.value)
                 self.known[name] = found if self.known.get(name, found) is found else None
 
     def infer(self, node: ast.expr) -> type | None:

@@ -15,7 +15,8 @@ from mulin.core.web.pages import View, declare_page_access, may_open_url
 from tests.access.tables import parse_roles
 from tests.access.town import ROLES, Town
 
-EVERY_STAFF, HEADS = "STAFF OTHER_STAFF", "secretary other_secretary office"
+EVERY_STAFF = "STAFF OTHER_STAFF"
+HEADS = "secretary other_secretary office"
 AUDIENCES = {
     "everybody": "EVERYBODY",
     "program": "EVERYBODY",  # sessions and form tokens do not count; a key says what may be done
@@ -95,7 +96,8 @@ def test_every_address_declares_the_audience_of_its_line():
 
 def test_every_view_admits_its_audience_and_turns_away_the_others(db):
     """Who is not signed in is sent to the door; everybody else, and every form, gets 404."""
-    viewers, expected = Town().viewers, read_expected()
+    viewers = Town().viewers
+    expected = read_expected()
     requests = {"GET": RequestFactory().get("/"), "POST": RequestFactory().post("/")}
     for name, view in find_views(get_resolver()):
         admitted = parse_roles(AUDIENCES[expected.get(name, describe(view))])

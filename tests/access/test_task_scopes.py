@@ -10,7 +10,9 @@ from mulin.core.gate import Grant, Viewer
 from mulin.core.records import tasks
 from tests.world import NOON
 
-PLACE, UNIT, LOGIN = "BG/ZZ/", "0123456789abcdef0123456789abcdef", "login:someone"
+PLACE = "BG/ZZ/"
+UNIT = "0123456789abcdef0123456789abcdef"
+LOGIN = "login:someone"
 VIEWER = Viewer(
     ref=LOGIN,
     groups=frozenset({UNIT}),

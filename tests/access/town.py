@@ -25,7 +25,9 @@ from mulin.core.places.normalization import build_name_key
 
 NOW = datetime(2026, 3, 2, 7, 0, tzinfo=ZoneInfo("Asia/Shanghai"))  # in UTC it is still the day before
 TODAY = date(2026, 3, 2)
-YESTERDAY, TOMORROW, LONG_AGO = date(2026, 3, 1), date(2026, 3, 3), date(2025, 1, 1)
+YESTERDAY = date(2026, 3, 1)
+TOMORROW = date(2026, 3, 3)
+LONG_AGO = date(2025, 1, 1)
 HOUR = timedelta(hours=1)
 SLIP = "GH-2026-000001-0"  # the number on the slip holder's slip
 

@@ -47,7 +47,9 @@ def send_request(
     """Call the view of an address as the viewer. Without `keep`, what it writes is rolled back."""
     request = RequestFactory().get(address) if post is None else RequestFactory().post(address, post)
     match = request.resolver_match = resolve(request.path)
-    request.viewer, request.user, request.session = viewer, AnonymousUser(), {}
+    request.viewer = viewer
+    request.user = AnonymousUser()
+    request.session = {}
     request._messages = default_storage(request)
     with transaction.atomic():
         response = match.func(request, **match.kwargs)

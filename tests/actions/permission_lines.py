@@ -27,7 +27,10 @@ from mulin.core.gate import Grant, Viewer
 
 Action = Callable[..., Any]
 
-STREET, HERE, ELSEWHERE = "BG/", "BG/GH/", "BG/YX/"  # of tests/world.py; every scenario plays in HERE
+# of tests/world.py; every scenario plays in HERE
+STREET = "BG/"
+HERE = "BG/GH/"
+ELSEWHERE = "BG/YX/"
 SIGNED_IN = "signed in"
 EVERY_VERB = tuple(Grant(verb, path) for verb in PERMISSIONS for path in (STREET, HERE))
 TOO_NARROW = {"": (ELSEWHERE,), "at street": (HERE, ELSEWHERE), "anywhere": (), "elsewhere": (HERE,)}
@@ -116,7 +119,8 @@ class Line:
 
 
 def _parse_way(text: str) -> Way:
-    party, verbs = "", []
+    party = ""
+    verbs = []
     for term in text.split(" and "):
         name, _, where = term.partition(" ")
         if "." in name:

@@ -46,9 +46,13 @@ class Scene:
     """The street of `tests.world`, a clock, and the parties that try every call."""
 
     def __init__(self, table: Mapping[Action, str]) -> None:
-        self.table, self.now, self.world = table, timezone.now(), world.build()
+        self.table = table
+        self.now = timezone.now()
+        self.world = world.build()
         town = self.world
-        self.worker, self.colleague, self.clerk = town.worker, town.colleague, town.clerk
+        self.worker = town.worker
+        self.colleague = town.colleague
+        self.clerk = town.clerk
         self.secretary = _viewer("gh-secretary", "secretary", town.gh, None)
         self.steward = _viewer("steward", "steward", town.street, None)
         self._staff = town.stranger
@@ -101,7 +105,8 @@ class Scene:
         `now` and a required `key` are filled in. `allowed` replaces the table's line for arguments that take another
         check. `succeeded` reads the result of an action that reports what it refused instead of raising.
         """
-        line, parameters = Line(allowed or self.table[action]), inspect.signature(action).parameters
+        line = Line(allowed or self.table[action])
+        parameters = inspect.signature(action).parameters
         if "now" in parameters:
             kwargs.setdefault("now", self.now)
         if "key" in parameters and parameters["key"].default is inspect.Parameter.empty:
@@ -117,9 +122,11 @@ class Scene:
             with transaction.atomic():
                 own_args, own_kwargs = deepcopy((args, kwargs))  # actions change the rows they are given
                 try:
-                    accepted, why = bool(succeeded(action(*own_args, by=viewer, **own_kwargs))), ""
+                    accepted = bool(succeeded(action(*own_args, by=viewer, **own_kwargs)))
+                    why = ""
                 except (Http404, Refusal) as refusal:
-                    accepted, why = False, f" ({refusal!r})"
+                    accepted = False
+                    why = f" ({refusal!r})"
                 transaction.set_rollback(True)
             if accepted != expected:
                 outcome = "accepted" if accepted else "refused"

@@ -35,7 +35,8 @@ def is_action(function: ast.FunctionDef) -> bool:
 def actions_in_source() -> set[str]:
     found = set()
     for path in (ROOT / "src/mulin").rglob("*.py"):
-        text, module = path.read_text(encoding="utf-8"), module_name(path, ROOT / "src")
+        text = path.read_text(encoding="utf-8")
+        module = module_name(path, ROOT / "src")
         if "Viewer" in text and not module.startswith(ONLY_RUN_BY_THE_OPERATOR):
             functions = (node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef))
             found |= {f"{module}.{function.name}" for function in functions if is_action(function)}

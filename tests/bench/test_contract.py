@@ -26,7 +26,8 @@ class Fake:
     TITLE = "Fake: nothing in particular"
 
     def __init__(self, *figures: bench.Figure, missing: str = "") -> None:
-        self.figures, self.missing = figures, missing
+        self.figures = figures
+        self.missing = missing
 
     def run(self, options: bench.Options) -> Iterator[bench.Figure]:
         assert options.quick

@@ -161,7 +161,9 @@ def test_the_administrator_of_one_community_has_no_checklist(admin):
 def test_a_route_that_was_added_by_itself_is_kept(admin):
     save(admin, "communities", lines="荷塘村")
     save(admin, "units", lines="自来水公司")
-    water, village, now = Group.objects.get(name="自来水公司"), Place.objects.get(code="HT"), timezone.now()
+    water = Group.objects.get(name="自来水公司")
+    village = Place.objects.get(code="HT")
+    now = timezone.now()
     by = build_login_viewer(Login.objects.get(), today=timezone.localdate())
     add_assignment_route(
         place=village, category="school", unit=water, starts_on=timezone.localdate(), source="村里定的", by=by, now=now

@@ -97,7 +97,8 @@ def test_a_resident_reads_who_exported_the_list_with_her_name(world: World) -> N
     assert logged() == [(world.wang.uuid, "resident", "导出居民名单")]
     assert Look.objects.get().viewer == world.worker.ref
 
-    her, card = Client(), access.issue_neighbour_card(world.wang, by=SYSTEM, now=timezone.now())
+    her = Client()
+    card = access.issue_neighbour_card(world.wang, by=SYSTEM, now=timezone.now())
     her.post("/card/", {"number": card.card.number, "pin": card.pin})
     assert "看了姓名、门牌和出生年份，为了导出居民名单" in her.get("/in/looks/").text
 
@@ -134,7 +135,9 @@ def test_exports_of_voices_name_their_speakers_once(world: World) -> None:
     unit_actions.explain_why_matter_unsolvable(
         number=judged, text="等拆迁", ground="征收公告", by=world.unit, now=timezone.now()
     )
-    wang, li, worker = world.wang.uuid, world.li.uuid, signed_in("gh-worker", "worker", world.gh)
+    wang = world.wang.uuid
+    li = world.li.uuid
+    worker = signed_in("gh-worker", "worker", world.gh)
     slips = {"number": [first, second], "key": "run"}
     cases = [
         ("/desk/voices/?save=csv", None, [(wang, "words", "导出等处理的民声")]),
@@ -161,7 +164,8 @@ def test_staff_read_who_exported_the_list_of_logins(world: World) -> None:
 
 
 def test_saving_the_waiting_voices_takes_the_same_queries_for_any_number_of_rows(world: World) -> None:
-    worker, counts = signed_in("gh-worker", "worker", world.gh), []
+    worker = signed_in("gh-worker", "worker", world.gh)
+    counts = []
     for words in ("灯不亮", "门坏了", "水管漏"):
         intake.record_voice(by=world.worker, now=timezone.now(), words=words, channel="counter", place=world.door)
         with CaptureQueriesContext(connection) as sent:

@@ -47,7 +47,8 @@ def test_a_verb_is_held_somewhere_whatever_its_place():
 
 def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
     town = Town()
-    everybody, uuid = Person.objects.all(), town.people["neighbour"].uuid
+    everybody = Person.objects.all()
+    uuid = town.people["neighbour"].uuid
     assert gate.get_visible_or_404(everybody, town.viewers["worker"], "read", uuid=uuid) == town.people["neighbour"]
     with pytest.raises(Http404):
         gate.get_visible_or_404(everybody, town.viewers["resident"], "read", uuid=uuid)
@@ -60,7 +61,8 @@ def test_hidden_missing_and_forbidden_rows_all_answer_404(db):
 
 def test_get_asks_the_policy_for_its_purpose(db):
     town = Town()
-    pairs, helper = type(town.pairs["helper"]).objects.all(), town.viewers["helper"]
+    pairs = type(town.pairs["helper"]).objects.all()
+    helper = town.viewers["helper"]
     assert gate.get_visible_or_404(pairs, helper, "read") == town.pairs["helper"]
     with pytest.raises(Http404):
         gate.get_visible_or_404(pairs, helper, "asked")

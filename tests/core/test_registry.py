@@ -75,7 +75,9 @@ def test_running_ready_again_adds_nothing_and_keeps_the_order() -> None:
     ],
 )
 def test_appending_to_a_former_list_registers_with_a_warning(former_list, target, register) -> None:
-    before, first, second = list(target.values()), object(), object()
+    before = list(target.values())
+    first = object()
+    second = object()
     with target.override():
         for item in (first, second, first):
             with pytest.deprecated_call(match=rf"call {register.__module__}\.{register.__name__}\(name") as caught:

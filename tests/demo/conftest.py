@@ -41,7 +41,8 @@ def _part() -> None:
 def lives_in(home: Home) -> Iterator[None]:
     """Let the default database be that file and the files that folder, whatever the run uses otherwise."""
     entry = connections.settings["default"]
-    plain, media = dict(entry), plain_settings.MEDIA_ROOT
+    plain = dict(entry)
+    media = plain_settings.MEDIA_ROOT
     _part()
     entry.update({**build_database_settings(""), "NAME": home.database})
     plain_settings.MEDIA_ROOT = home.files

@@ -44,7 +44,9 @@ def walk(role: DemoRole, *, each: int = 1, strolls: bool = True) -> None:
     """
     client = Client()
     start = client.post(reverse("demo-step", args=[role.key]))["Location"]
-    shut, costly, opened = [], [], Counter[str]()
+    shut = []
+    costly = []
+    opened = Counter[str]()
     seen: set[str] = set()
     queue = deque([(start, ""), ("/", "")])
     while queue:

@@ -73,7 +73,8 @@ def _table(client: Client, path: str) -> list[list[str]]:
 
 def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
     for path, head in SAVED.items():
-        page, lines = office.get(path, follow=True), _table(office, path)
+        page = office.get(path, follow=True)
+        lines = _table(office, path)
         assert "save=xlsx" in page.content.decode(), path
         assert lines[0][0] == head, path
         assert len(lines) - 1 == page.context["page"].paginator.count, path
@@ -93,7 +94,8 @@ def test_saved_voices_are_known_by_their_number(office: Client) -> None:
 
 
 def test_the_steward_saves_who_can_sign_in(steward: Client) -> None:
-    page, lines = steward.get("/desk/logins/"), _table(steward, "/desk/logins/")
+    page = steward.get("/desk/logins/")
+    lines = _table(steward, "/desk/logins/")
     assert lines[0] == ["姓名", "登录名", "什么人", "哪里的", "角色", "能不能进门"]
     assert len(lines) - 1 == page.context["page"].paginator.count
 

@@ -32,7 +32,9 @@ class MockStreet:
     """`instead` replaces the answer of an endpoint: by JSON, a status, bytes, or a function of the handler."""
 
     def __init__(self, name: str) -> None:
-        self.name, self.address, self.tokens = name, "", list[str]()
+        self.name = name
+        self.address = ""
+        self.tokens = list[str]()
         self.entries = [digest(f"{name} {seq}") for seq in range(5)]
         self.days = {"2026-01-01": "AAAA-AAAA-AAAA", "2026-01-02": "BBBB-BBBB-BBBB"}
         self.counts: dict[str, int] = {}  # of the last month asked for
@@ -84,7 +86,8 @@ def serving(street: MockStreet, tls: ssl.SSLContext | None = None) -> Iterator[s
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self) -> None:
             url = urlsplit(self.path)
-            name, query = url.path.rpartition("/")[2], {key: one[0] for key, one in parse_qs(url.query).items()}
+            name = url.path.rpartition("/")[2]
+            query = {key: one[0] for key, one in parse_qs(url.query).items()}
             street.tokens.append(self.headers["Authorization"])
             answer = street.instead[name] if name in street.instead else street.answer(name, query)
             with suppress(OSError):  # the district may hang up

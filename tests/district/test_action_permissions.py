@@ -11,7 +11,8 @@ from tests.actions.scenarios import Scene, who_may
 from tests.district.method_cards import card_file
 from tests.district.mock_streets import TOKEN, mock_streets
 
-RUN, SEE = "system.run at street", "office.see at street"
+RUN = "system.run at street"
+SEE = "office.see at street"
 
 
 @who_may(
@@ -28,7 +29,8 @@ RUN, SEE = "system.run at street", "office.see at street"
 )
 def test_the_district(s: Scene) -> None:
     with override_settings(MULIN_DISTRICT=True), mock_streets() as start:
-        source, target = start("青石街道"), start("乙街道")
+        source = start("青石街道")
+        target = start("乙街道")
         source.files = [card_file()]
         source.add()
         street = s.do(actions.connect_street_server, address=target.address, token=TOKEN, by=s.steward)

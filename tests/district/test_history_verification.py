@@ -53,7 +53,8 @@ def test_an_alarm_is_told_acknowledged_and_kept_with_the_first_code(start, offic
     row = street.add()
     street.days["2026-01-02"] = "ZZZZ-ZZZZ-ZZZZ"
     read_all()
-    url, pages = Alarm.objects.get().url, ("/desk/", "/desk/district/")
+    url = Alarm.objects.get().url
+    pages = ("/desk/", "/desk/district/")
     assert [url in office.get(page).text for page in pages] == [True, True]
     assert ALERT in list_grave_problems(timezone.now())
     assert office.post(url, {"do": "acknowledge", "reason": " "}).status_code == 422

@@ -17,7 +17,8 @@ from tests.district.mock_streets import MockStreet, serving
 
 
 def write_certificate(path):
-    key, name = ec.generate_private_key(ec.SECP256R1()), x509.Name.from_rfc4514_string("CN=street")
+    key = ec.generate_private_key(ec.SECP256R1())
+    name = x509.Name.from_rfc4514_string("CN=street")
     valid = datetime(2000, 1, 1, tzinfo=UTC), datetime(2200, 1, 1, tzinfo=UTC)
     certificate = (
         x509.CertificateBuilder(name, name, key.public_key(), 1, *(at.replace(tzinfo=None) for at in valid))
@@ -30,7 +31,8 @@ def write_certificate(path):
 
 def test_only_a_trusted_certificate_gets_the_token(start, tmp_path, monkeypatch):
     write_certificate(pem := tmp_path / "street.pem")
-    street, tls = MockStreet("甲街道"), ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    street = MockStreet("甲街道")
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     tls.load_cert_chain(pem)
     with serving(street, tls) as street.address:
         with pytest.raises(Refusal, match="证书没有通过验证"):

@@ -35,8 +35,10 @@ def exported(office, query=""):
 
 
 def test_totals_add_counts_in_a_fixed_order_and_follow_a_late_correction(start, office):
-    small, large = start("小街道"), start("大街道")
-    small.counts, large.counts = {"opened": 10, "judged": 10, "solved": 10}, {"opened": 95, "judged": 90, "solved": 45}
+    small = start("小街道")
+    large = start("大街道")
+    small.counts = {"opened": 10, "judged": 10, "solved": 10}
+    large.counts = {"opened": 95, "judged": 90, "solved": 45}
     small.add()
     second = large.add()
     assert total(office) == [105, 6, 2, "—", "55%"]  # the two rates average 75%
@@ -60,7 +62,9 @@ def distance(key, version=1, amounts=(), **kept):
 
 
 def test_distances_pool_amounts_and_leave_out_another_version(start, office):
-    first, second, newer = start("甲街道"), start("乙街道"), start("丙街道")
+    first = start("甲街道")
+    second = start("乙街道")
+    newer = start("丙街道")
     first.distances = [distance("helped", good=10, n=10), distance("walk", 2, amounts=[(2, 9), (4, 1)], n=10, median=2)]
     second.distances = [distance("helped", good=10, n=40), distance("walk", 2, amounts=[(20, 3)], n=3, median=20)]
     second.distances[0]["recounted"] = {"good": 20, "n": 40, "silent": 0, "median": None}
@@ -78,8 +82,10 @@ def test_distances_pool_amounts_and_leave_out_another_version(start, office):
 
 
 def test_a_silent_street_is_stale_and_then_lacking_but_never_nought(start, office, world):
-    silent, other = start("甲街道"), start("乙街道")
-    silent.counts, other.counts = {"opened": 7}, {"opened": 5}
+    silent = start("甲街道")
+    other = start("乙街道")
+    silent.counts = {"opened": 7}
+    other.counts = {"opened": 5}
     answered = silent.add().answered_at
     other.add()
     silent.instead["status"] = 401
@@ -127,7 +133,8 @@ def test_a_bad_answer_leaves_the_old_figures(start, office, monkeypatch, *, part
     street.add()
     monkeypatch.setattr(client, "MAX_RESPONSE_BYTES", 20_000)
     monkeypatch.setattr(client, "ANSWER_SECONDS", 0.5 if problem == "slow" else 20)
-    street.counts, street.instead[part] = {"opened": 8}, answer
+    street.counts = {"opened": 8}
+    street.instead[part] = answer
     read_all()
     assert (Street.objects.get().problem, total(office)[0], Alarm.objects.count()) == (problem, 7, 0)
 
@@ -143,7 +150,8 @@ def test_impossible_counts_are_refused_and_the_history_is_still_witnessed(start,
 
 def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
     street = start("<b>甲</b>")
-    street.status, street.counts = {"version": "9.0", "added_later": [1.5]}, {"opened": 2, "added_later": 4}
+    street.status = {"version": "9.0", "added_later": [1.5]}
+    street.counts = {"opened": 2, "added_later": 4}
     assert street.add().problem == ""
     text = office.get(PAGE).text
     assert "&lt;b&gt;甲" in text
@@ -151,7 +159,8 @@ def test_a_newer_street_may_send_more_and_its_name_stays_text(start, office):
 
 
 def test_the_token_does_not_follow_a_redirect(start):
-    street, elsewhere = start("甲街道"), start("别处")
+    street = start("甲街道")
+    elsewhere = start("别处")
 
     def redirect(handler):
         handler.send_response(307)
@@ -181,8 +190,10 @@ def test_addresses_that_are_refused_unasked(typed):
 
 
 def test_a_street_is_listed_once_and_can_move_go_and_come_back(start, office):
-    street, other = start("甲街道"), start("乙街道")
-    row, how = street.add(), {"by": SYSTEM, "now": timezone.now()}
+    street = start("甲街道")
+    other = start("乙街道")
+    row = street.add()
+    how = {"by": SYSTEM, "now": timezone.now()}
     assert street.add() == row
     assert TOKEN not in row.token
     with serving(street) as second:
@@ -220,7 +231,8 @@ def test_the_hourly_job_reads_every_street_and_the_page_asks_no_more_for_more(st
 
 
 def test_the_administrator_adds_a_street_in_the_browser(start, world):
-    street, steward = start("甲街道"), signed_in("gh-colleague", "steward", world.street)
+    street = start("甲街道")
+    steward = signed_in("gh-colleague", "steward", world.street)
     sent = {"do": "add", "address": street.address, "token": f" {TOKEN}\n"}
     street.instead["status"] = 401
     refused = steward.post(f"{PAGE}streets/", sent)
@@ -240,8 +252,10 @@ def test_an_ordinary_street_sees_none_of_it(office, settings):
 
 
 def test_the_overview_draws_each_streets_months_and_counts_those_that_answer(start, office):
-    answering, broken = start("甲街道"), start("乙街道")
-    answering.counts, broken.instead["figures"] = {"opened": 7}, 503
+    answering = start("甲街道")
+    broken = start("乙街道")
+    answering.counts = {"opened": 7}
+    broken.instead["figures"] = 503
     answering.add()
     broken.add()
     page = office.get(PAGE)

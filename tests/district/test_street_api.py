@@ -51,8 +51,10 @@ def test_only_a_district_key_in_force_opens_it_and_its_use_is_shown(world, offic
 
 
 def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words(world):
-    numbers, now = make(world), timezone.now()
-    promise, photos = Commitment.objects.get(matter__thread__number=numbers[0]), [unit_actions.Photo(photo())]
+    numbers = make(world)
+    now = timezone.now()
+    promise = Commitment.objects.get(matter__thread__number=numbers[0])
+    photos = [unit_actions.Photo(photo())]
     unit_actions.deliver_commitment(
         number=numbers[0], commitment=promise.uuid, text="换了", photos=photos, by=world.unit, now=now
     )
@@ -69,7 +71,8 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     figures = validation.validate_case_statistics_response(
         answers["figures"].json(), [month.text for month in own.year.months]
     )
-    monthly, standing = ("opened", "delivered", "judged", "solved"), ("running", "late")
+    monthly = ("opened", "delivered", "judged", "solved")
+    standing = ("running", "late")
     sent = [sum(row[name] for row in figures["monthly"]) for name in (*monthly, "due", "on_time")]
     sent += [sum(row[name] for row in figures["standing"]) for name in standing]
     shown = [*map(own.sum_period, monthly), *(own.counts[name, TOTAL] for name in ("due", "on-time", *standing))]
@@ -110,10 +113,12 @@ def test_an_offered_card_is_published_only_by_the_street_and_keeps_its_origin(wo
 
 
 def test_the_district_passes_a_card_on_and_drops_a_withdrawn_one(start, office):
-    source, target = start("青石街道"), start("乙街道")
+    source = start("青石街道")
+    target = start("乙街道")
     source.files = ["not a card", card_file()]
     source.add()
-    row, url = target.add(), f"/desk/district/methods/{MethodCard.objects.get().uuid}/"
+    row = target.add()
+    url = f"/desk/district/methods/{MethodCard.objects.get().uuid}/"
     assert url in office.get("/desk/district/methods/").text
     for _twice in range(2):
         assert office.post(url, {"do": "send", "streets": [row.uuid]}).status_code == 302

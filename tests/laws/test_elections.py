@@ -96,7 +96,8 @@ def valid(voted, code):
 def wins(vote):
     def asked(votes, code):
         """Of 48 who voted and 60 who could."""
-        rules, paper = replace(SHIPPED[code].counting, women=0), ballot(2, 1, vote)
+        rules = replace(SHIPPED[code].counting, women=0)
+        paper = ballot(2, 1, vote)
         sums = tally.count(paper, rules, map(tally.Reading, ["o-"] * votes + ["--"] * (48 - votes)))
         return tally.decide(paper, rules, sums, tally.Turnout(60, 48, 48, 48)).complete
 

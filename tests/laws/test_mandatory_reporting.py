@@ -23,7 +23,8 @@ from tests.laws.rule import Rule
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-HELPER, SEEN = Viewer(ref="login:helper"), "胳膊上有伤"
+HELPER = Viewer(ref="login:helper")
+SEEN = "胳膊上有伤"
 
 
 @pytest.fixture

@@ -13,7 +13,8 @@ from mulin.core.refusals import Refusal
 from tests.core.street_setup import NOW, TODAY
 from tests.laws.rule import Rule
 
-BOTH, ONE = frozenset({1, 2}), frozenset({1})
+BOTH = frozenset({1, 2})
+ONE = frozenset({1})
 DRAFTED = MediationState(parties=BOTH, agreed=BOTH, session_on=TODAY, draft=1, perform_by=TODAY, moved_on=TODAY)
 FACT = {
     "on": str(TODAY),

@@ -27,13 +27,20 @@ CITY, VILLAGE, CODE, PROPERTY, LAND, DECISIONS, BRANCH, COLLECTIVE = (
         "农村集体经济组织法",
     )
 )
-LOCAL, UNREAD, NANTANG = "本地定的", "没有对过原文", "罗伯特议事规则的做法（不是法规）"
-ASSEMBLY, VILLAGERS = "assembly household_assembly", "village_assembly village_households"
-DELEGATES, VILLAGE_DELEGATES = "delegates yearly_appraisal", "village_delegates village_appraisal"
-GROUP, OWNERS, MAJOR = "village_group group_households", "owners owners_major", "major_hearing land_hearing"
+LOCAL = "本地定的"
+UNREAD = "没有对过原文"
+NANTANG = "罗伯特议事规则的做法（不是法规）"
+ASSEMBLY = "assembly household_assembly"
+VILLAGERS = "village_assembly village_households"
+DELEGATES = "delegates yearly_appraisal"
+VILLAGE_DELEGATES = "village_delegates village_appraisal"
+GROUP = "village_group group_households"
+OWNERS = "owners owners_major"
+MAJOR = "major_hearing land_hearing"
 SMALL = f"talk appraisal party_talk party_council party_appraisal supervisors {DELEGATES} {VILLAGE_DELEGATES} {GROUP}"
 MEMBERS = "member_assembly member_delegates"
-PRESENT, ENTITLED = "在场有表决权的人超过一半", "应到的人超过一半"
+PRESENT = "在场有表决权的人超过一半"
+ENTITLED = "应到的人超过一半"
 
 TABLE = {
     "notice_days": [

@@ -125,7 +125,8 @@ def test_rule(rule: Rule, world: World) -> None:
 
 
 def test_it_is_owed_until_the_last_letter_is_served(world: World) -> None:
-    unsent, whole = Complaint(world), Complaint(world)
+    unsent = Complaint(world)
+    whole = Complaint(world)
     unsent.write(DECLINED, 1)
     assert unsent.due() == [15]
     with pytest.raises(Refusal, match="还没有送达"):
@@ -195,7 +196,8 @@ def test_a_step_that_is_not_open_keeps_the_typed_words(world: World) -> None:
 
 
 def test_the_speaker_reads_its_stage_and_that_no_unit_sees_it(world: World) -> None:
-    number, speaker = Complaint(world).number, signed_in("gh-worker", "worker", world.gh)
+    number = Complaint(world).number
+    speaker = signed_in("gh-worker", "worker", world.gh)
     Login.objects.filter(username="gh-worker").update(person=world.wang)
     for page in ("/", f"/slip/{number}/"):
         shown = speaker.get(page).text

@@ -114,8 +114,10 @@ def test_somebody_who_was_entitled_and_stayed_away_is_not_forgotten_at_night() -
 
 
 def test_a_shorter_period_does_not_reach_a_formal_complaint_or_a_villages_records() -> None:
-    world, names = build(), retention.find_retention_category("meetings.names")
-    ordinary, soon = answered(world, "灯坏了"), NOON + timedelta(days=4000)
+    world = build()
+    names = retention.find_retention_category("meetings.names")
+    ordinary = answered(world, "灯坏了")
+    soon = NOON + timedelta(days=4000)
     Complaint(world)
     Sitting(world.gh, "council", "member", 1, start=NOON)
     assert may_set("voice.words", 3653)

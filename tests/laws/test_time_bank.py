@@ -103,7 +103,9 @@ def reported(table_saved_on: date, world: World) -> bool:
     return not tasks(world.worker, "hours.report", NOW)
 
 
-MEASURES, BEIJING, NANJING = "志愿服务记录与证明出具办法", "北京市养老服务时间银行", "南京市养老服务时间银行"
+MEASURES = "志愿服务记录与证明出具办法"
+BEIJING = "北京市养老服务时间银行"
+NANJING = "南京市养老服务时间银行"
 RULES = [
     Rule(
         "recorded in time",
@@ -136,7 +138,8 @@ def test_the_rules_page_shows_each_figure_and_source() -> None:
 
 
 def test_a_worker_records_late_help_with_a_reason() -> None:
-    world, now = build(), later(days=40)
+    world = build()
+    now = later(days=40)
     row = planned(world)
     late = {"row": row, "began": row.planned_from, "ended": row.planned_until, "late_reason": "条子刚找到", "now": now}
     with pytest.raises(Refusal, match="由社工"):

@@ -177,7 +177,8 @@ def test_another_kind_of_database_is_named(made: creation.BackupResult, tmp_path
 
 
 def test_keys_that_do_not_belong_to_the_set_are_refused(made: creation.BackupResult, tmp_path: Path) -> None:
-    found, keys = open_it(made.folder, tmp_path), keys_of(made.keys, tmp_path)
+    found = open_it(made.folder, tmp_path)
+    keys = keys_of(made.keys, tmp_path)
     assert len(keys.keys) == found.manifest.counts["records_sealed"]
     restoring.fit(found, keys)
     for wrong, sentence in (
@@ -203,7 +204,9 @@ def test_a_keys_file_that_is_cut_or_touched_is_refused(made: creation.BackupResu
 
 def test_sealed_sets_want_their_own_identity(made: creation.BackupResult, tmp_path: Path) -> None:
     sealed = made.folder.parent / MADE[1].folder.name
-    own, other, none = tmp_path / "own", tmp_path / "other", tmp_path / "none"
+    own = tmp_path / "own"
+    other = tmp_path / "other"
+    none = tmp_path / "none"
     own.write_text(f"# mine\n{IDENTITY}\n")
     other.write_text(str(pyrage.x25519.Identity.generate()))
     none.write_text("nothing")

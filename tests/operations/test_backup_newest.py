@@ -71,7 +71,8 @@ def test_a_longer_register_wins_and_that_is_reported(town: Town, shelf: BackupFo
 
 
 def test_nothing_older_is_taken_silently(town: Town, shelf: BackupFolder) -> None:
-    first, second = night(shelf, 0), night(shelf, 1)
+    first = night(shelf, 0)
+    second = night(shelf, 1)
     second.keys.write_bytes(b"cut")
     with pytest.raises(Unusable, match=second.keys.name):
         chosen(first.folder)
@@ -105,7 +106,8 @@ def test_the_copy_restores_every_voice_after_a_wrong_clock_and_a_lost_photo(
 
 def test_copies_share_photos_keep_keys_apart_and_are_thinned(town: Town, shelf: BackupFolder, tmp_path: Path) -> None:
     made = [night(shelf, day) for day in (0, 100, 105)]
-    copy, safe = BackupFolder(tmp_path / "copy"), BackupFolder(tmp_path / "safe")
+    copy = BackupFolder(tmp_path / "copy")
+    safe = BackupFolder(tmp_path / "safe")
     assert [one.name for one in copy.list_complete_sets()] == [one.folder.name for one in made[1:]]
     assert [one.name for one in safe.list_keys_files()] == [made[2].keys.name]
     assert copy.list_keys_files() == safe.list_complete_sets() == []

@@ -107,7 +107,8 @@ def test_files_that_are_there_already_are_linked(town: Town, shelf: BackupFolder
 
 
 def test_a_set_is_whole_while_others_write(town: Town, shelf: BackupFolder) -> None:
-    stop, wrong = threading.Event(), list[BaseException]()
+    stop = threading.Event()
+    wrong = list[BaseException]()
 
     def write() -> None:
         try:
@@ -181,7 +182,8 @@ def test_a_missing_tool_is_named_with_how_to_get_it() -> None:
 
 
 def test_sets_and_keys_go_when_the_rule_says(tmp_path: Path) -> None:
-    shelf, rule = BackupFolder(tmp_path), BackupRetention(daily=5, weekly=4, keys=2)
+    shelf = BackupFolder(tmp_path)
+    rule = BackupRetention(daily=5, weekly=4, keys=2)
     night = datetime(2026, 1, 1, 18, tzinfo=UTC)  # two in the morning in Shanghai
     held: dict[int, set[str]] = {}
     for day in range(70):

@@ -80,7 +80,8 @@ def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(clu
 
 
 def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
-    other, found = Street("qu", "https://qu.example.cn", 8102, is_district=True), []
+    other = Street("qu", "https://qu.example.cn", 8102, is_district=True)
+    found = []
     for server, street in ((cluster.servers[0], BAIGUO), (cluster.servers[1], BAIGUO), (cluster.servers[0], other)):
         streets.write_settings(cluster, server, street)
         found.append(streets.build_environment(server, street))
@@ -109,7 +110,8 @@ def test_the_proxy_has_both_servers_no_size_limit_and_keeps_the_operators_change
 
 
 def test_the_proxys_check_passes_without_a_database_or_the_streets_name(client: Client, settings: Any) -> None:
-    settings.SECURE_SSL_REDIRECT, settings.SECURE_PROXY_SSL_HEADER = True, ("HTTP_X_FORWARDED_PROTO", "https")
+    settings.SECURE_SSL_REDIRECT = True
+    settings.SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
     text = (config.TEMPLATES / "street.caddy").read_text(encoding="utf-8")
     ((path, header, value),) = re.findall(r"health_uri (\S+)\s+health_headers \{\s+(\S+) (\S+)", text)
     assert client.head(path, headers={header: value, "Host": "10.0.0.2:8101"}).status_code == 200

@@ -167,7 +167,8 @@ def _goes_to_a_meeting(town: world.World, her: Person) -> None:
         by=secretary,
         now=now,
     )
-    held, number = now + timedelta(days=5), meeting.thread.number
+    held = now + timedelta(days=5)
+    number = meeting.thread.number
     meetings.add_agenda_item(number=number, title="狗", by=secretary, now=now)
     meetings.add_to_meeting_roll(number=number, lines=[meetings.NewRollLine("resident", her)], by=secretary, now=now)
     seat = sign_in_attendee(number=number, person=her, by=secretary, now=held).uuid

@@ -39,7 +39,8 @@ class Lines:
 @pytest.fixture
 def lines() -> Iterator[Lines]:
     made = Lines()
-    root, ours = logging.getLogger(), logging.getLogger("mulin")
+    root = logging.getLogger()
+    ours = logging.getLogger("mulin")
     before = ours.level
     root.addHandler(made.handler)
     ours.setLevel(logging.INFO)

@@ -26,7 +26,8 @@ def with_database(url: str, name: str, user: str = "") -> str:
 @pytest.fixture
 def two_roles(postgres_url: str) -> Iterator[tuple[str, str]]:
     """URLs of the owner and of the application for a database of their own."""
-    name, app = "two_roles", "mulin_app"
+    name = "two_roles"
+    app = "mulin_app"
     with psycopg.connect(postgres_url, autocommit=True) as server:
         server.execute(f"DROP DATABASE IF EXISTS {name}")  # type: ignore[arg-type]
         server.execute(f"DROP ROLE IF EXISTS {app}")  # type: ignore[arg-type]

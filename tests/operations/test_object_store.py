@@ -120,7 +120,9 @@ def test_a_recording_arrives_in_pieces_on_one_server_and_is_finished_on_another(
     town: Town, settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(ffmpeg, "is_ffmpeg_installed", lambda: False)
-    data, by, now = b"ID3" + bytes(range(256)) * 40, town.world.worker, timezone.now()
+    data = b"ID3" + bytes(range(256)) * 40
+    by = town.world.worker
+    now = timezone.now()
     number = lessons.create_lesson(
         words=lessons.LessonContent("量血压", "先歇五分钟。"), place=town.world.gh, by=by, now=now
     ).number
@@ -156,7 +158,8 @@ def test_no_backup_is_made_without_the_store(town: Town, store: dict[str, str], 
 def test_a_backup_comes_back_into_an_unused_prefix_without_what_was_erased_since(
     town: Town, store: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    shelf, now = BackupFolder(tmp_path / "backups"), timezone.now()
+    shelf = BackupFolder(tmp_path / "backups")
+    now = timezone.now()
     stays = attachments.create_attachment(town.photo.thread, photo("navy"), role="photo", now=now)
     old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     assert (old.manifest.files, old.manifest.missing) == (2, [])

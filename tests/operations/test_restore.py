@@ -137,7 +137,8 @@ def test_a_drill_restores_looks_and_writes_down_what_it_saw(
     recording_storage.get_recordings_folder().mkdir()
     for name in ("film.mp4", "sound.mp3"):
         (recording_storage.get_recordings_folder() / name).write_bytes(b"recorded")
-    run, unpacked = restore_drill._run_subprocess, set[str]()
+    run = restore_drill._run_subprocess
+    unpacked = set[str]()
 
     def watched(command: list[str], env: dict[str, str]) -> subprocess.CompletedProcess[str]:
         unpacked.update(path.name for path in Path(env["MULIN_HOME"]).glob("files/lessons/*"))

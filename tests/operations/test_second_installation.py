@@ -97,7 +97,8 @@ def import_list(client: Client, kind: str, table: str) -> None:
 
 
 def sign_in(username: str, first_password: str) -> Client:
-    client, own = Client(raise_request_exception=False), "三棵桂花树下的长凳-88"
+    client = Client(raise_request_exception=False)
+    own = "三棵桂花树下的长凳-88"
     page = submit(client, open_page(client, "/in/staff/"), "password", username=username, password=first_password)
     page = submit(client, page, "again", password=own, again=own)
     if page.path.startswith("/in/"):
@@ -148,7 +149,9 @@ def begin(client: Client, path: str, **typed: object) -> str:
 def begin_every_practice(office: Client) -> None:
     """Take the first step of each practice. The four distances have none: they are counted from these."""
     person = next(link for link in open_page(office, "/desk/people/?q=王桂芳").links() if PERSON.search(link))
-    uuid, day, gh = person.split("/")[-2], str(timezone.localdate() + timedelta(days=60)), "桂花社区"
+    uuid = person.split("/")[-2]
+    day = str(timezone.localdate() + timedelta(days=60))
+    gh = "桂花社区"
     form = openpyxl.Workbook()
     form.active.append(["序号", "姓名", "住址"])
     form.save(file := io.BytesIO())
@@ -186,7 +189,9 @@ def begin_every_practice(office: Client) -> None:
 
 def crawl(client: Client) -> Iterator[tuple[str, Page]]:
     """Yield the offering page and the page of each link; of one view and query, the first two addresses."""
-    queue, seen, opened = deque([("", "/")]), {"/"}, Counter[object]()
+    queue = deque([("", "/")])
+    seen = {"/"}
+    opened = Counter[object]()
     while queue:
         origin, path = queue.popleft()
         kind = shape(path), *sorted(parse_qs(urlsplit(path).query))
@@ -224,7 +229,8 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     begin_every_practice(roles["office"])
 
     read_logins_once(monkeypatch)
-    faults, count = [], 0
+    faults = []
+    count = 0
     for role, client in roles.items():
         for origin, page in crawl(client):
             count += 1

@@ -81,12 +81,14 @@ def test_sixty_streets_of_one_database_begin_the_night_at_sixty_minutes() -> Non
 @pytest.mark.postgresql
 @pytest.mark.usefixtures("own_connection")
 def test_a_second_server_needs_the_folder_and_the_key_of_the_first(settings: Any, tmp_path: Path) -> None:
-    shared, key = settings.MEDIA_ROOT, settings.SECRET_KEY
+    shared = settings.MEDIA_ROOT
+    key = settings.SECRET_KEY
     assert peer_checks.WorkerPresence().join_servers() == ""
     assert peer_checks.WorkerPresence().join_servers() == ""
     settings.SECRET_KEY = "another"
     assert "another MULIN_SECRET_KEY" in peer_checks.WorkerPresence().join_servers()
-    settings.SECRET_KEY, settings.MEDIA_ROOT = key, tmp_path / "own"
+    settings.SECRET_KEY = key
+    settings.MEDIA_ROOT = tmp_path / "own"
     assert f"does not share the files in {tmp_path}/own" in peer_checks.WorkerPresence().join_servers()
     shutil.rmtree(shared)
     connection.close()  # the others stop

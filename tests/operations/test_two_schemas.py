@@ -115,10 +115,12 @@ def tables(plain: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
 
 
 def test_two_live_side_by_side_and_nothing_crosses(both: tuple[Home, Home], database: str) -> None:
-    one, two = Living(both[0], "金丝雀甲"), Living(both[1], "金丝雀乙")
+    one = Living(both[0], "金丝雀甲")
+    two = Living(both[1], "金丝雀乙")
     one.ready()
     two.ready()
-    told, other = one.tell(), two.tell()
+    told = one.tell()
+    other = two.tell()
     assert told["path"] == "street_a"
     assert other["path"] == "street_b"
     assert told["functions"] == ["street_a"]

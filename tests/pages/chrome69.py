@@ -67,7 +67,8 @@ def _serve() -> None:
                 errors.append(f"{source}:{line} {text}")
 
     app = QtWidgets.QApplication(["chrome69", "--no-sandbox", "--disable-gpu", "--no-proxy-server"])
-    view, profile = QtWebEngineWidgets.QWebEngineView(), QtWebEngineWidgets.QWebEngineProfile()
+    view = QtWebEngineWidgets.QWebEngineView()
+    profile = QtWebEngineWidgets.QWebEngineProfile()
     view.setPage(page := Page(profile, view))
     page.settings().setAttribute(page.settings().ShowScrollBars, False)
     view.show()

@@ -40,8 +40,10 @@ class Phone:
     """A phone: a browser with a profile that outlives it."""
 
     def __init__(self, playwright: Playwright, profile: Path, launch: dict[str, Any], url: str) -> None:
-        self.profile, self.url = profile, url
-        self.playwright, self.launch = playwright, launch
+        self.profile = profile
+        self.url = url
+        self.playwright = playwright
+        self.launch = launch
         self.context = self._open()
 
     def _open(self) -> BrowserContext:
@@ -105,7 +107,8 @@ def drafts(page: Page) -> int:
 
 def until(page: Page, question: str, wanted: Any) -> None:
     """Ask the phone's store until it says so, also while the page leaves for the diary it could not open before."""
-    said, deadline = None, time.monotonic() + 30
+    said = None
+    deadline = time.monotonic() + 30
     while said != wanted and time.monotonic() < deadline:
         with suppress(Error):
             said = page.evaluate(question, owner(page))

@@ -30,7 +30,9 @@ NUMBERS: dict[str, str] = {}
 
 @world
 def clubs_and_lessons() -> None:
-    now, place, today = timezone.now(), Place.objects.get(path="BG/GH/"), timezone.localdate()
+    now = timezone.now()
+    place = Place.objects.get(path="BG/GH/")
+    today = timezone.localdate()
     how: dict[str, Any] = {"by": ONE, "now": now}
     leader = Person.objects.create(name="周雅琴", name_key="周雅琴", place=place, place_path=place.path, added_at=now)
     search.index_person(leader)

@@ -31,10 +31,12 @@ HELPER = "李志强"
 @world
 def helped() -> None:
     """王桂芳 is helped by 李志强, 孙阿婆 is too or by 钱师傅; 周阿婆 is proposed, 赵阿公 waits for both to say yes."""
-    now, place = timezone.now(), Place.objects.get(path="BG/GH/3/201/")
+    now = timezone.now()
+    place = Place.objects.get(path="BG/GH/3/201/")
     today = to_local_date(now)
     until = today + timedelta(days=90)
-    wang, li = Person.objects.get(name="王桂芳"), Person.objects.get(name=HELPER)
+    wang = Person.objects.get(name="王桂芳")
+    li = Person.objects.get(name=HELPER)
     worker = Viewer(
         ref=f"login:{Login.objects.get(username='gh-worker').uuid}",
         grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["worker"].verbs),
@@ -85,7 +87,8 @@ def helped() -> None:
 @world
 def named() -> None:
     """Somebody is there for every door of 桂花新村, and was asked to get in touch; one door was opened at night."""
-    now, place = timezone.now(), Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    place = Place.objects.get(path="BG/GH/")
     contact = contacts.appoint_contact(
         place=place, role="worker", name="小桂", phone="000-12345678", hours="周一到周五", by=SYSTEM, now=now
     )

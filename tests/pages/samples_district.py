@@ -23,15 +23,19 @@ from tests.pages.samples_voice import as_office
 def keep(street: MockStreet) -> None:
     now = timezone.now()
     months = [month.text for month in Period.ending_this_month(now, 2).months]
-    query, parts = {"entry": "5", "last": months[1], "month": months[0]}, ("status", "history", "figures", "distances")
+    query = {"entry": "5", "last": months[1], "month": months[0]}
+    parts = ("status", "history", "figures", "distances")
     answers = {part: street.answer(part, query) for part in (*parts, "methods")}
     polling.store_poll_result(Street.objects.get(name=street.name), PollResult(**answers), now)
 
 
 @world
 def streets() -> None:
-    now, first, second = timezone.now(), MockStreet("青石街道"), MockStreet("柳岸街道")
-    first.counts, first.files = {"opened": 40, "judged": 30, "solved": 21}, [card_file()]
+    now = timezone.now()
+    first = MockStreet("青石街道")
+    second = MockStreet("柳岸街道")
+    first.counts = {"opened": 40, "judged": 30, "solved": 21}
+    first.files = [card_file()]
     for one in (first, second):
         Street.objects.create(identity=one.entries[0], name=one.name, address="https://street.example", added_at=now)
         keep(one)

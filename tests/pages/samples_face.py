@@ -21,7 +21,9 @@ from tests.pages.samples_voice import as_office, as_worker
 
 @world
 def a_sign_that_is_wrong() -> None:
-    home, now, at = Place.objects.get(path="BG/GH/"), timezone.now(), street_map.at(700)
+    home = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    at = street_map.at(700)
     spot = SignPosition(at["lon_e7"], at["lat_e7"], 90)
     planned = street_signs.plan_street_sign(
         place=home, kind="post", name="三幢门口", spot=spot, needs=["market", "clinic"], by=SYSTEM, now=now

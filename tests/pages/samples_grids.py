@@ -32,7 +32,8 @@ def with_grid() -> dict[str, Any]:
 
 def make_round(kind: str) -> Callable[[], dict[str, Any]]:
     def make() -> dict[str, Any]:
-        now, people = timezone.now(), list(Person.objects.filter(name__in=["王桂芳", "李志强"]))
+        now = timezone.now()
+        people = list(Person.objects.filter(name__in=["王桂芳", "李志强"]))
         if not Round.objects.filter(kind=kind).exists():
             terms = {"title": "寒潮探访", "due_on": to_local_date(now)}
             (made,) = rounds.create_visiting_rounds(kind=kind, people=people, by=SYSTEM, now=now, **terms)

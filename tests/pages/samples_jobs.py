@@ -16,7 +16,8 @@ def a_job(state: str, **more: Any) -> Any:
     """A job of the worker in that state; its kind is one that nobody knows any more, whose bare name is its title."""
 
     def arguments() -> dict[str, Any]:
-        by, now = Viewer(ref=f"login:{_worker().uuid}"), timezone.now()
+        by = Viewer(ref=f"login:{_worker().uuid}")
+        now = timezone.now()
         job = Job.objects.create(kind="people.list", asked_by=by.ref, asked_at=now, due_at=now, state=state, **more)
         return {"uuid": job.uuid}
 

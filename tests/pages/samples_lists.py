@@ -46,7 +46,8 @@ def an_import(*, undone: bool = False) -> Any:
 
     def arguments() -> dict[str, Any]:
         uuid = an_upload("姓名,门牌\n钱多多,3-203\n孙小小,99-1\n")()["uuid"]
-        now, owner = timezone.now(), Login.objects.get(username="gh-colleague")
+        now = timezone.now()
+        owner = Login.objects.get(username="gh-colleague")
         by = get_viewer_by_ref(f"login:{owner.uuid}", today=to_local_date(now))
         staged = staging.find_staged_upload(UUID(uuid), owner=by.ref, now=now)
         assert staged

@@ -68,7 +68,8 @@ def three_meetings() -> None:
 @world
 def a_council_to_be_called() -> None:
     now = timezone.now()
-    place, committee = Place.objects.get(path="BG/GH/"), Group.objects.get(key="GH:committee")
+    place = Place.objects.get(path="BG/GH/")
+    committee = Group.objects.get(key="GH:committee")
     opened = create_meeting(procedure="council", title="北门的灯", place=place, convenor=committee, by=SYSTEM, now=now)
     number = NUMBERS["council"] = opened.thread.number
     add_agenda_item(number=number, title="装几盏", by=SYSTEM, now=now)

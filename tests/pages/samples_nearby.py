@@ -30,7 +30,8 @@ from tests.pages.samples_voice import as_office, as_worker
 
 @world
 def ways_and_facilities() -> None:
-    home, now = Place.objects.get(path="BG/GH/"), timezone.now()
+    home = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
     street_map.build(home)
     ways = Survey.objects.latest("pk").data
     MapFile.objects.create(place_path="BG/", name="OpenStreetMap，map.osm", state="ready", data=ways, added_at=now)
@@ -68,7 +69,8 @@ def ways_and_facilities() -> None:
 
 @world
 def a_study() -> None:
-    place, now = Place.objects.get(path="BG/GH/"), timezone.now()
+    place = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
     household = Household.objects.create(door=Place.objects.get(path="BG/GH/3/"))
     for number in range(200):
         Person.objects.create(

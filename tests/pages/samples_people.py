@@ -56,7 +56,8 @@ def merged() -> dict[str, Any]:
 
 def entrusted() -> dict[str, Any]:
     """A neighbour acts for her."""
-    principal, proxy = Person.objects.get(uuid=merged()["uuid"]), Person.objects.get(name="王桂芳")
+    principal = Person.objects.get(uuid=merged()["uuid"])
+    proxy = Person.objects.get(name="王桂芳")
     row = principal.delegations_given.first() or create_delegation(
         principal=principal, delegate=proxy, purposes=["photo"], starts_on=NOON.date(), by=SYSTEM, now=NOON
     )

@@ -31,7 +31,8 @@ LIGHT = "楼道灯亮了，王奶奶晚上敢下楼了"
 @world
 def written() -> None:
     """One of each: a draft sent back, one to look at, one that waits for its day, published, put right, withdrawn."""
-    now, place = timezone.now(), Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    place = Place.objects.get(path="BG/GH/")
     month = (str(to_local_date(now) - timedelta(days=30)), str(to_local_date(now)))
     whole = (
         Paragraph("三幢二单元的灯坏了两个月，昨天下午换好了。"),
@@ -89,7 +90,8 @@ def written() -> None:
 def praised() -> None:
     """A praise that waits for her yes."""
     now = timezone.now()
-    good, her = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),)), Person.objects.get(name="王桂芳")
+    good = ArticleContent("扫了一冬的雪", (Paragraph("天不亮就下楼。"),))
+    her = Person.objects.get(name="王桂芳")
     praise.create_praise_article(voice=NUMBERS["running"], person=her, said=good, by=WRITER, now=now)
 
 

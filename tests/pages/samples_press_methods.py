@@ -29,7 +29,8 @@ NUMBERS: dict[str, str] = {}
 
 @world
 def cards() -> None:
-    now, by = timezone.now(), Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
+    now = timezone.now()
+    by = Viewer(ref="login:press", grants=(Grant("press.write"), Grant("press.publish")))
     gh, yx = (Place.objects.get(path=path) for path in ("BG/GH/", "BG/YX/"))
     first = working_methods.create_working_method(card=CARD, place=gh, by=by, now=now).thread.number
     working_methods.publish_working_method(number=first, by=by, now=now)

@@ -31,8 +31,10 @@ ROOMS: dict[str, str] = {}
 @world
 def three_rooms() -> None:
     now = timezone.now()
-    then, start = now - timedelta(days=8), now - timedelta(hours=1)
-    place, committee = Place.objects.get(path="BG/GH/"), Group.objects.get(key="GH:committee")
+    then = now - timedelta(days=8)
+    start = now - timedelta(hours=1)
+    place = Place.objects.get(path="BG/GH/")
+    committee = Group.objects.get(key="GH:committee")
     people = [add_person(name=name, place=place, by=SYSTEM, now=then) for name in ("陆春梅", "沈国强", "顾秀英")]
     for which in ("before", "voting", "few"):
         how: dict[str, Any] = {"by": SYSTEM, "now": then}

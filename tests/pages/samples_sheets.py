@@ -43,7 +43,8 @@ def a_fill(data: bytes, title: str) -> Callable[[], dict[str, Any]]:
 
 def a_collection() -> dict[str, Any]:
     if not Collection.objects.exists():
-        by, now = _find_viewer("office-1", as_office), timezone.now()
+        by = _find_viewer("office-1", as_office)
+        now = timezone.now()
         fill = _start(COUNTS, "人口统计表", "BG/", by)
         opened = open_stored_form_file(fill, by, now)
         assert opened

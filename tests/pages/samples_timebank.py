@@ -31,7 +31,8 @@ def _keeper(name: str) -> Viewer:
 @world
 def helps() -> None:
     """Everything between two neighbours: asked, planned, given, to approve, credited, and held because of a circle."""
-    wang, li = Person.objects.get(name="王桂芳"), Person.objects.get(name="李志强")
+    wang = Person.objects.get(name="王桂芳")
+    li = Person.objects.get(name="李志强")
     one, two, three = (_keeper(name) for name in "abc")
     now = timezone.now()
 
@@ -71,7 +72,8 @@ def asked() -> Mapping[str, Any]:
 
 @world
 def a_team() -> None:
-    gh, now = Place.objects.get(path="BG/GH/"), timezone.now()
+    gh = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
     row = groups.create_group(key="GH:team", kind="team", name="桂花义工队", place=gh, by=SYSTEM, now=now)
     groups.add_group_member(group=row, person=Person.objects.get(name="王桂芳"), by=SYSTEM, now=now)
 

@@ -20,12 +20,14 @@ from tests.apps.culture.activity_setup import NAMES, Class, neighbours, room
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
-COURSE, FESTIVAL = "学用智能手机", "桂花睦邻节"
+COURSE = "学用智能手机"
+FESTIVAL = "桂花睦邻节"
 
 
 @world
 def activities() -> None:
-    gh, now = Place.objects.get(path="BG/GH/"), timezone.now()
+    gh = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
     people = neighbours(gh, 5)
     words = ActivityDescription(COURSE, "带上自己的手机和老花镜。")
     course = Class(gh, day=-4, seats=3, kept=1, dates=4, helpers=2, leader=people[0], words=words)

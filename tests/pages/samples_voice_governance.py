@@ -20,7 +20,9 @@ from tests.pages.samples_voice import as_office
 
 @world
 def self_government() -> None:
-    place, now, today = Place.objects.get(path="BG/GH/"), timezone.now(), timezone.localdate()
+    place = Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    today = timezone.localdate()
     first, *_others = (person(f"联{name}", place) for name in "甲乙丙丁戊己庚辛壬癸子")
     demands.start_meeting_demand(place=place, body="assembly", topic="加装电梯", person=first, by=SYSTEM, now=now)
     mandates.record_mandate(
@@ -50,7 +52,8 @@ def appraisal(**more):
     return lambda: {"number": Review.objects.earliest("pk").meeting.thread.number, **more}
 
 
-community, office = partial(dict, code="GH"), partial(page, sign_in=as_office, desk=True)
+community = partial(dict, code="GH")
+office = partial(page, sign_in=as_office, desk=True)
 page("governance:overview")
 page("governance:community", community)
 page("governance:demand", number_of(Demand))

@@ -20,7 +20,8 @@ from tests.apps.election.election_setup import Poll
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office
 
-PREPARING, COUNTING = "GH:committee", "YX:branch"
+PREPARING = "GH:committee"
+COUNTING = "YX:branch"
 VOTER = "宣小民"
 
 

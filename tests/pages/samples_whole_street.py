@@ -17,7 +17,8 @@ from tests.pages.samples import not_a_page, page, world
 
 @world
 def distances() -> None:
-    now, home = timezone.now(), Place.objects.get(path="BG/GH/")
+    now = timezone.now()
+    home = Place.objects.get(path="BG/GH/")
     for given in "甲乙丙丁戊己庚辛壬癸":
         add_person(name=f"老住户{given}", place=home, birth_year=1948, by=SYSTEM, now=now - timedelta(days=70))
     mapped = Place.objects.get(path="BG/GH/3/")

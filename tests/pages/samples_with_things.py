@@ -35,7 +35,8 @@ def stations() -> None:
         )
         for code, name in (("GH", "桂花图书室"), ("YX", "银杏书屋"))
     )
-    wang, li = _person(), Person.objects.get(name="李志强")
+    wang = _person()
+    li = Person.objects.get(name="李志强")
     book, other, _third, ladder = (
         cataloguing.add_catalogue_item(facts=facts, station=here, **how)
         for facts in (

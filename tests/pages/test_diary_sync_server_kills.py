@@ -41,7 +41,8 @@ def press(page: Page) -> None:
 
 def killed(times: int, playwright: Playwright, launch: dict[str, Any], home: Path) -> None:
     street.build()
-    port, seen = free_port(), [0]
+    port = free_port()
+    seen = [0]
     phone = Phone(playwright, home / "profile", launch, f"http://127.0.0.1:{port}")
     try:
         for turn in range(times):

@@ -60,7 +60,8 @@ def devices(browser: Browser) -> Iterator[list[Page]]:
 
 def test_the_evening(live_server: LiveServer, devices: list[Page]) -> None:
     world = build()
-    poll, url = Poll(world.committee).representatives(7, 7).seven(), live_server.url
+    poll = Poll(world.committee).representatives(7, 7).seven()
+    url = live_server.url
     keeper, first, second, judge = devices
     jar = signed_in("office-1", "office", world.street).cookies.items()
     keeper.context.add_cookies([{"name": key, "value": one.value, "url": url} for key, one in jar])

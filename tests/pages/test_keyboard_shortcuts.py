@@ -50,7 +50,8 @@ def test_single_keys_can_be_turned_off_and_stay_so(window: Page) -> None:
 
 def test_enter_saves_and_shift_enter_breaks_the_line(window: Page) -> None:
     window.evaluate(TEXT)
-    text, form = window.locator("#planted"), window.locator("form.line")
+    text = window.locator("#planted")
+    form = window.locator("form.line")
     text.fill("灯")
     text.press("Shift+Enter")
     expect(text).to_have_value("灯\n")

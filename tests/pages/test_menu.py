@@ -46,7 +46,8 @@ def test_with_a_mouse_the_frame_keeps_its_measures_and_menus_close(server: LiveS
         check_page(page, server.url + "/gallery/?density=desk", "m", desk=True)
         assert page.locator(".timeline time").first.evaluate("(one) => getComputedStyle(one).fontSize") == "14px"
 
-        account, way_out = page.locator(".me > summary"), page.get_by_role("button", name="退出登录")
+        account = page.locator(".me > summary")
+        way_out = page.get_by_role("button", name="退出登录")
         account.click()
         expect(way_out).to_be_visible()
         page.keyboard.press("Escape")

@@ -116,7 +116,8 @@ PLANT = """([html, style]) => {
   document.querySelector("main").insertAdjacentHTML("beforeend", `<div id="planted">${html}</div>`);
   Object.assign(document.querySelector("#planted > :last-child").style, style);
 }"""
-LINK, WORDS = '<a class="button" href="/">字</a>', "<p>看不清的字</p>"
+LINK = '<a class="button" href="/">字</a>'
+WORDS = "<p>看不清的字</p>"
 
 
 @pytest.mark.browser

@@ -16,7 +16,8 @@ from mulin.core.records.models import Attachment
 
 def upright_photo() -> bytes:
     """As a phone stores it: on its side, with a note to turn it."""
-    exif, file = Image.Exif(), io.BytesIO()
+    exif = Image.Exif()
+    file = io.BytesIO()
     exif[ExifTags.Base.Orientation] = 6
     Image.effect_noise((4000, 1000), 20).resize((4000, 3000)).save(file, "JPEG", quality=92, exif=exif)
     return file.getvalue()
@@ -26,7 +27,8 @@ def upright_photo() -> bytes:
 def test_a_photo_over_the_limit_arrives_small_and_upright(
     server: LiveServer, windows: Callable[..., Page], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    photo, window = upright_photo(), windows(server, "m")
+    photo = upright_photo()
+    window = windows(server, "m")
     monkeypatch.setattr(attachments, "BYTES", len(photo) // 2)
     window.goto(server.url + "/say/")
     window.locator("#id_community").select_option(index=1)

@@ -60,7 +60,8 @@ def speak(page: Page) -> None:
 
 
 def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
-    world, phone = street.build(), phones()
+    world = street.build()
+    phone = phones()
     her = phone.page()
     her.goto(f"{phone.url}/say/")
     her.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
@@ -130,7 +131,8 @@ def test_silence_and_a_microphone_that_never_opens(phones: Phones) -> None:
 
 
 def test_it_stops_at_a_minute_and_sends_where_a_file_input_cannot_be_filled(phones: Phones) -> None:
-    world, phone = street.build(), phones()
+    world = street.build()
+    phone = phones()
     page = phone.page()
     page.add_init_script("window.DataTransfer = undefined")
     page.goto(f"{phone.url}/say/")

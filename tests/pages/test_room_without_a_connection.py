@@ -202,7 +202,8 @@ def test_a_result_stays_with_its_item_when_a_colleague_was_quicker(laptop: Lapto
 
 
 def test_an_item_that_a_colleague_removed_leaves_the_open_page(laptop: Laptop) -> None:
-    page, evening = laptop.open(), laptop.evening
+    page = laptop.open()
+    evening = laptop.evening
     evening.keeper.post(f"/desk/meetings/{evening.number}/items/1/", {"reason": "写错了"})
     typed(page, "coming", NAMES[0])  # brings the colleague's entry without waiting for the next poll
     expect(page.locator(".room__item > summary h2")).to_have_text(["1 第2件事"])

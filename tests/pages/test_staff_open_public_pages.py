@@ -32,7 +32,8 @@ def test_every_sampled_page_that_a_passer_by_opens(sampled: Callable[[], None]) 
 def test_no_policy_hides_from_staff_what_it_shows_a_passer_by(sampled: Callable[[], None]) -> None:
     sampled()
     staff = [viewer(role, Place.objects.get(path=path)) for role, path in STAFF]
-    public, hidden = 0, []
+    public = 0
+    hidden = []
     for model, purpose in product(gate.get_registered_policies(), ("read", "list", "search")):
         rows = model.objects.all()  # type: ignore[attr-defined]
         if shown := set(gate.filter_visible(rows, gate.ANONYMOUS, purpose)):

@@ -23,7 +23,8 @@ class Keys:
     """A keyboard that counts; there is no mouse."""
 
     def __init__(self, page: Page) -> None:
-        self.page, self.pressed = page, 0
+        self.page = page
+        self.pressed = 0
 
     def press(self, *keys: str) -> None:
         for key in keys:

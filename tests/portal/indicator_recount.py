@@ -28,7 +28,8 @@ class Recount:
     """`sums[key, place]` is (good, n), and for a median (median, n)."""
 
     def __init__(self, month: date) -> None:
-        self.first, self.last = month, (month + 32 * DAY).replace(day=1) - DAY
+        self.first = month
+        self.last = (month + 32 * DAY).replace(day=1) - DAY
         self.values = defaultdict(list)
         self.people = {one.pk: one for one in Person.objects.all()}
         self.doors = [one.path for one in Place.objects.all() if one.kind == "door"]
@@ -78,7 +79,8 @@ class Recount:
             for one in Assessment.objects.order_by("pk")
             if one.assessed_on <= self.last and not self.by_the_end(one.ended_at) and self.here(one.person_id)
         }
-        helped, visits = {one.person_id for one in going}, defaultdict(dict)
+        helped = {one.person_id for one in going}
+        visits = defaultdict(dict)
         for person, one in needs.items():
             if one.risk > 2:
                 self.add("helped", self.people[person].place_path, person in helped)
@@ -94,7 +96,8 @@ class Recount:
         for person in helped:
             every = needs[person].every if person in needs else 7
             began = min(to_local_date(one.began_at) for one in pairs if one.person_id == person)
-            due, seen = began + min(every, 7) * DAY, visits[person]
+            due = began + min(every, 7) * DAY
+            seen = visits[person]
             if due > self.last and not seen:
                 continue
             late = not any(seen.values())
@@ -129,7 +132,8 @@ class Recount:
         points = np.array(list({(one.room.lon_e7, one.room.lat_e7) for one in held if one.came and one.room}))
         seconds = np.full((len(known.buildings), 1), -1)
         if len(points):
-            cost, rooms = reach.costs(known.net, reach.walkers()["old"]), reach.snap(known.net, *points.T)
+            cost = reach.costs(known.net, reach.walkers()["old"])
+            rooms = reach.snap(known.net, *points.T)
             seconds = reach.many_to_many(cost, known.doors, rooms, 600).dense()
         for door in self.doors:
             at = known.number.get("/".join(door.split("/")[:-2]) + "/")

@@ -61,7 +61,9 @@ def test_from_announcing_to_the_posted_draw(take_sign_ups: Any, presses: int, ti
     taking = take_sign_ups(worker, course.number, people)
     assert [row.person for row in course.sign_ups.filter(state="entered").order_by("pk")] == people
 
-    closing, night, morning = at(2, 17), at(3, 0.1), at(3, 9)
+    closing = at(2, 17)
+    night = at(3, 0.1)
+    morning = at(3, 9)
     lottery.advance_due_lotteries(now=closing)
     record_missing_daily_checksums(to_local_date(night), now=night)
     lottery.advance_due_lotteries(now=night)

@@ -48,7 +48,8 @@ from tests.portal import indicator_recount
 from tests.queries import no_query_per_row
 from tests.world import NOON, World, build, later
 
-MARCH, APRIL = date(2026, 3, 1), date(2026, 4, 1)
+MARCH = date(2026, 3, 1)
+APRIL = date(2026, 4, 1)
 
 
 @pytest.fixture
@@ -297,11 +298,9 @@ def test_nothing_is_said_before_the_first_month_and_silence_is_no_share(world: W
 
 
 def test_a_few_are_not_told_nor_given_away_by_a_difference(world: World, probe) -> None:
-    third, village, hamlet = (
-        community(world, "SL"),
-        community(world, "ZW", "village"),
-        community(world, "CP", "village"),
-    )
+    third = community(world, "SL")
+    village = community(world, "ZW", "village")
+    hamlet = community(world, "CP", "village")
     Place.objects.create(kind="compound", code="A", path="BG/SL/A/", parent_id=world.gh.pk, estate="old")
     probe(
         {"BG/GH/": (20, 40), "BG/YX/": (3, 30), f"{third}A/": (9, 45), third: (1, 5), village: (4, 9), hamlet: (6, 12)}

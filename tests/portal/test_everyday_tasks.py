@@ -32,7 +32,9 @@ class Walk:
     """Somebody who starts at 待办 and counts her presses. A closed menu costs one; typing costs none."""
 
     def __init__(self, browser: Client, screen: str = DESK) -> None:
-        self.browser, self.screen, self.presses = browser, screen, 0
+        self.browser = browser
+        self.screen = screen
+        self.presses = 0
         self._load(browser.get("/desk/"))
 
     def _load(self, answer: Any) -> None:

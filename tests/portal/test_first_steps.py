@@ -26,7 +26,8 @@ pytestmark = pytest.mark.django_db
 
 def arrive(role: str) -> Client:
     """Somebody of that role in a street with one community and nothing else."""
-    client, system = Client(), {"by": SYSTEM, "now": timezone.now()}
+    client = Client()
+    system = {"by": SYSTEM, "now": timezone.now()}
     street = add_place(parent=None, kind="street", code="BG", name="百果街道", **system)
     community = add_place(parent=street, kind="community", code="GH", name="桂花社区", **system)
     if role in ROLES:
@@ -57,12 +58,16 @@ def list_pages() -> Iterator[str]:
 )
 @pytest.mark.once
 def test_every_empty_page_has_a_purpose_and_a_first_step(role: str) -> None:
-    client, faults, offered, empty = arrive(role), [], set(), 0
+    client = arrive(role)
+    faults = []
+    offered = set()
+    empty = 0
     for url in list_pages():
         answer = client.get(url)
         if answer.status_code != 200 or 'class="empty"' not in answer.content.decode(errors="replace"):
             continue
-        page, empty = lxml.html.fromstring(answer.content.decode()), empty + 1
+        page = lxml.html.fromstring(answer.content.decode())
+        empty = empty + 1
         purpose, step = (page.xpath(f"string(//*[@data-{part}])") for part in ("purpose", "step"))
         if url != "/gallery/" and not (purpose and step and "由来做" not in step):
             faults.append(answer.resolver_match.view_name)

@@ -62,7 +62,8 @@ def town() -> Town:
 
 
 def report(town: Town, key: str, words: str) -> None:
-    person, by = town.roll[key], get_viewer("secretary-gh")
+    person = town.roll[key]
+    by = get_viewer("secretary-gh")
     intake.record_voice(
         speaker=Speaker(person=person), place=person.place, channel="counter", words=words, by=by, now=timezone.now()
     )
@@ -150,7 +151,8 @@ def test_lists_have_the_filter_the_column_and_the_counts(town: Town) -> None:
 
 def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
     report(town, "jiang", "楼道的灯不亮")
-    number, by = Voice.objects.get().thread.number, get_viewer("secretary-gh")
+    number = Voice.objects.get().thread.number
+    by = get_viewer("secretary-gh")
     words = {"title": "楼道灯不亮", "description": "二楼到三楼", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, by=by, now=timezone.now(), **words)
     assert read_counts(town.secretary.get(reverse("reports:community")).text) == ["第1网格 0", "第2网格 1"]
@@ -191,14 +193,16 @@ def test_when_she_has_left_nothing_waits_for_her_and_the_secretary_is_asked(town
 def test_her_stand_in_gets_the_grids_tasks(town: Town) -> None:
     report(town, "jiang", "灯不亮")
     client("worker", town.world.yx)
-    today, hers = to_local_date(timezone.now()), RoleGrant.objects.get(login__username="worker-gh")
+    today = to_local_date(timezone.now())
+    hers = RoleGrant.objects.get(login__username="worker-gh")
     other = Login.objects.get(username="worker-yx")
     RoleGrant.objects.create(login=other, role="worker", place=town.world.gh, starts_on=today, stands_for=hers)
     assert list_hands("worker-yx") == [("灯不亮", "worker", True)]
 
 
 def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
-    now, jiang = timezone.now(), town.roll["jiang"]
+    now = timezone.now()
+    jiang = town.roll["jiang"]
     appoint_contact(place=town.world.gh, role="grid", name="老陈", phone="000-0000-0009", by=SYSTEM, now=now)
     page = Client().get("/near-you/?community=GH").text
     assert all(words in page for words in ("白小雨", "第2网格", "桂花新村 3幢", "000-0000-0022"))
@@ -217,7 +221,9 @@ def test_residents_see_her_and_can_ask_her_to_ring(town: Town) -> None:
 
 
 def test_a_worker_with_two_grids_has_each_grids_requests_kept_apart(town: Town) -> None:
-    now, lu, jiang = timezone.now(), town.roll["lu"], town.roll["jiang"]
+    now = timezone.now()
+    lu = town.roll["lu"]
+    jiang = town.roll["jiang"]
     Grid.objects.filter(pk=town.first.pk).update(worker=get_viewer("worker-gh").ref, phone="000-0000-0022")
     asked = []
     for grid, person in ((town.first, lu), (town.second, jiang)):

@@ -59,7 +59,8 @@ def record_report(world: World) -> intake.Receipt:
 
 def test_the_reply_to_a_report_has_its_number_and_nothing_of_hers_even_for_her_worker(world: World) -> None:
     slip = record_report(world)
-    number, worker = slip.voice.thread.number, signed_in("gh-worker", "worker", world.gh)
+    number = slip.voice.thread.number
+    worker = signed_in("gh-worker", "worker", world.gh)
     assert read_page(f"/desk/voice/{number}/", worker).xpath(f"//a[@href='/post/{number}/']")
     (text,) = read_posts(number, worker)
     lines = text.splitlines()

@@ -17,7 +17,8 @@ pytestmark = pytest.mark.django_db
 
 
 def test_numbers_are_linked_on_every_kind_of_page(settings: Any, rf: RequestFactory) -> None:
-    settings.MULIN_ICP, settings.MULIN_POLICE = "苏ICP备00000000号-1", "苏公网安备 ３２000000000001号"
+    settings.MULIN_ICP = "苏ICP备00000000号-1"
+    settings.MULIN_POLICE = "苏公网安备 ３２000000000001号"
     client = signed_in("gh-worker", "worker", build().gh)
     answers = [client.get(path) for path in ("/", "/desk/", "/not-there/")]
     for answer in (*answers, errors.handle_server_error(rf.get("/"))):

@@ -56,7 +56,8 @@ def test_questionnaires_are_typed_in_until_somebody_closes_the_survey(world: Wor
 def test_a_judgement_written_in_time_counts_after_the_window(
     world: World, *, solved: bool, phase: str, result: str
 ) -> None:
-    street, number = Street(world), heard(world).voice.thread.number
+    street = Street(world)
+    number = heard(world).voice.thread.number
     opened(world, number, now=NOON)
     street.promised(number, later(hours=1))
     street.done(number, later(days=1))

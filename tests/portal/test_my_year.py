@@ -20,7 +20,8 @@ def test_her_year_is_what_was_written_down_about_her_and_about_nobody_else() -> 
     claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
-    hers, today = build_resident_yearly_summary(world.li, later(days=5).date()), date(2026, 3, 7)
+    hers = build_resident_yearly_summary(world.li, later(days=5).date())
+    today = date(2026, 3, 7)
     assert hers["service"] == [("上门看望", 1, 120)]
     assert [row.group for row in hers["groups"]] == [team]
     other = build_resident_yearly_summary(world.wang, today)

@@ -59,7 +59,8 @@ def test_every_door_leads_somewhere(entry: context_processors._NavEntry) -> None
 
 
 def test_door_without_a_page_is_not_shown() -> None:
-    known, unknown = context_processors._NavEntry("gallery", "样本"), context_processors._NavEntry("no:such", "没有")
+    known = context_processors._NavEntry("gallery", "样本")
+    unknown = context_processors._NavEntry("no:such", "没有")
     assert [link.title for link in context_processors.build_nav_links((known, unknown), "/")] == ["样本"]
 
 

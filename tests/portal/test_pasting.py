@@ -38,7 +38,8 @@ PEOPLE = [
 
 @pytest.fixture
 def world(db: None) -> World:
-    town, now = build(), timezone.now()
+    town = build()
+    now = timezone.now()
     for code in "56":
         house = {"name": f"{code} 幢", "name_key": f"{code}幢", "path": f"{town.gh.path}{code}/"}
         Place.objects.create(kind="building", code=code, parent=town.gh, **house)
@@ -61,7 +62,8 @@ class Preview:
     """The page after the first press, as a browser would send it again."""
 
     def __init__(self, client: Client, url: str, text: str, **more: str) -> None:
-        self.client, self.url = client, url
+        self.client = client
+        self.url = url
         answer = client.post(url, {"text": text, **more})
         assert answer.status_code == 200, answer.content.decode()
         self.form = lxml.html.fromstring(answer.content.decode()).xpath("//main//form[@method='post']")[0]
@@ -202,7 +204,8 @@ def test_a_line_that_was_left_out_stays_out_of_that_list_until_the_worker_takes_
 
 
 def test_who_adds_a_line_to_excuse_herself_can_be_taken_off(world: World, worker: Client) -> None:
-    course, text = Class(world.gh), "1. 何秀英\n2. 罗建国"
+    course = Class(world.gh)
+    text = "1. 何秀英\n2. 罗建国"
     Preview(worker, paste_url(course), text).send()
     preview = Preview(worker, paste_url(course), f"{text}\n3. 何秀英 5-302 请假")
     (tick,) = preview.form.xpath(".//input[starts-with(@name, 'remove')]/@name")
@@ -243,7 +246,8 @@ def open_meeting(world: World, procedure: str) -> Meeting:
 
 def test_a_talk_takes_a_list_and_an_assembly_without_a_roll_does_not(world: World) -> None:
     worker = signed_in("gh-worker", "secretary", world.gh)
-    talk, assembly = open_meeting(world, "talk"), open_meeting(world, "assembly")
+    talk = open_meeting(world, "talk")
+    assembly = open_meeting(world, "assembly")
     Preview(worker, f"/desk/meetings/{talk.thread.number}/roll/paste/", "1. 高明+1\n2. 孙小梅").send(
         rest_as_guests="on"
     )

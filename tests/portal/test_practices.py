@@ -188,6 +188,7 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
 
 
 def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:
-    last, today = date(2025, 2, 10), date(2027, 5, 20)
+    last = date(2025, 2, 10)
+    today = date(2027, 5, 20)
     assert compute_next_meeting_deadline(last, 3, today) == date(2025, 6, 30)
     assert compute_next_meeting_deadline(last, 3, today, since=today) == date(2027, 6, 30)

@@ -104,8 +104,10 @@ def test_she_reads_her_helper_and_he_what_became_of_his_visit(world: World, monk
 
 
 def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> None:
-    first, second = matter(world, "楼道灯"), matter(world, "三楼的灯")
-    her, address = by_card(world.wang), reverse("voice:thread", args=[second])
+    first = matter(world, "楼道灯")
+    second = matter(world, "三楼的灯")
+    her = by_card(world.wang)
+    address = reverse("voice:thread", args=[second])
     assert Client().post(address, {"do": "follow"}).status_code == 404
     assert [her.post(address, {"do": "follow"}).status_code for _press in range(2)] == [302, 302]
     matter_merging.merge_matters(number=second, into=first, reason="同一盏", by=world.worker, now=NOON)
@@ -118,7 +120,8 @@ def test_a_follower_is_told_through_a_merge_until_she_stops(world: World) -> Non
 
 
 def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
-    number, desk = matter(world, "楼道灯"), signed_in("gh-worker", "worker", world.gh)
+    number = matter(world, "楼道灯")
+    desk = signed_in("gh-worker", "worker", world.gh)
     address = reverse("voice:thread", args=[number])
     assert desk.post(address, {"do": "follow", "who": "没有这个人"}).status_code == 422
     assert desk.post(address, {"do": "follow", "who": "王桂芳 3-201"}).status_code == 302
@@ -133,7 +136,8 @@ def test_a_worker_follows_for_her_and_erasure_ends_it(world: World) -> None:
 
 
 def test_the_desk_sees_who_comes_and_what_was_sent_and_a_new_day_asks_again(world: World) -> None:
-    number, her = meeting(world, "停车怎么停"), by_card(world.wang)
+    number = meeting(world, "停车怎么停")
+    her = by_card(world.wang)
     address = reverse("deliberation:meeting", args=[number])
     her.post(address, {"do": "follow"})
     said = {"words": "先说电动车", "kind": "idea", "key": "k" * 32}
@@ -156,7 +160,8 @@ def test_help_wanted_names_nobody_and_the_offer_goes_where_it_is_wanted(world: W
     helping.request_or_offer_help(
         person=world.wang, service="clinic", words="看白内障", is_offer=False, by=world.worker, now=NOON
     )
-    far, address = by_card(person(world, "邻村的", community="YX")), reverse("timebank:skills")
+    far = by_card(person(world, "邻村的", community="YX"))
+    address = reverse("timebank:skills")
     listed = read(far, "timebank:skills")
     assert 'value="BG/GH/clinic"' in listed
     assert "王桂芳" not in listed

@@ -58,7 +58,8 @@ def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well",
 
 
 def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> DiaryEntry:
-    moment, ref = timezone.now() - timedelta(days=days_ago), f"login:{Login.objects.get(username=author).uuid}"
+    moment = timezone.now() - timedelta(days=days_ago)
+    ref = f"login:{Login.objects.get(username=author).uuid}"
     return DiaryEntry.objects.create(
         author=ref, text=text, place=at, heard_at=moment, written_at=moment, received_at=moment
     )
@@ -105,7 +106,8 @@ def test_a_visit_at_which_nobody_was_met_does_not_count(town: Street, worker: Cl
 
 
 def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) -> None:
-    wang, colleague = add("王桂芳", town.door), client("secretary", town.gh)
+    wang = add("王桂芳", town.door)
+    colleague = client("secretary", town.gh)
     note(town.door, "女儿春节不回来", days_ago=1)
     note(town.three, "楼道里碰到", days_ago=3).people.add(wang)
     mine, theirs = (browser.get(f"/desk/people/{wang.uuid}/").text for browser in (worker, colleague))
@@ -117,7 +119,9 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
 
 
 def test_care_is_only_for_those_who_do_care_work(town: Street, worker: Client) -> None:
-    wang, steward, today = add("王桂芳", town.door), client("steward", town.street), to_local_date(timezone.now())
+    wang = add("王桂芳", town.door)
+    steward = client("steward", town.street)
+    today = to_local_date(timezone.now())
     visit(town, wang, 6)
     terms = {"assessed_on": today, "expires_on": today + timedelta(days=9)}
     Assessment.objects.create(person=wang, needs="company", tips="ears", risk=1, every=7, **terms)

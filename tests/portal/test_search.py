@@ -92,7 +92,8 @@ def test_a_kind_has_pages_of_its_own_and_nothing_twice(town: world.World, worker
     few = look(worker, "井盖")
     assert len(re.findall(r"<mark>井盖</mark>", few)) == RESULTS_PER_SECTION
     assert "kind=voices" in few
-    first, second = look(worker, "井盖", kind="voices"), look(worker, "井盖", kind="voices", page=2)
+    first = look(worker, "井盖", kind="voices")
+    second = look(worker, "井盖", kind="voices", page=2)
     numbers = [re.findall(r"/desk/voice/([^/]+)/", page) for page in (first, second)]
     assert numbers[0] + numbers[1] == said[::-1]
     assert len(numbers[0]) == RESULTS_PER_PAGE
@@ -125,7 +126,8 @@ def test_nobody_finds_what_she_may_not_see(town: world.World, worker: Client) ->
 
 
 def test_the_public_list_is_narrowed_by_words_and_numbers(town: world.World) -> None:
-    one, two = open_one(town, say(town, "甲"), "井盖要修"), open_one(town, say(town, "乙"), "路灯要修")
+    one = open_one(town, say(town, "甲"), "井盖要修")
+    two = open_one(town, say(town, "乙"), "路灯要修")
 
     def listed(words: str) -> list[str]:
         page = Client().get("/matters/", {"q": words}).content.decode()
@@ -238,7 +240,8 @@ def test_a_firm_is_found_with_its_matters(town: world.World, worker: Client, typ
 
 def test_staff_reach_the_public_page_of_another_communitys_matter(town: world.World) -> None:
     number = open_one(town, say(town, "上楼太累"), "加装电梯").thread.number
-    elsewhere, public = signed_in("yx-worker", "worker", town.yx), Client().get("/search/", {"q": number})["Location"]
+    elsewhere = signed_in("yx-worker", "worker", town.yx)
+    public = Client().get("/search/", {"q": number})["Location"]
     assert elsewhere.get("/search/", {"q": number})["Location"] == public
     assert f'href="{public}"' in look(elsewhere, "电梯")
     assert elsewhere.get(public).status_code == 200

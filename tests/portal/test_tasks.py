@@ -38,7 +38,8 @@ def test_a_pile_shows_its_earliest_task_and_leads_to_the_rest() -> None:
         unit_actions.make_commitment(
             number=number, what=what, due=date(2026, 3, day), by=world.unit, now=later(hours=2)
         )
-    worker, rest = signed_in("gh-worker", "worker", world.gh), "/desk/tasks/?kind=voice.promise_due"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    rest = "/desk/tasks/?kind=voice.promise_due"
     today = worker.get("/desk/").text
     assert today.index(rest) < today.index("3 项") < today.index("换&lt;灯&gt;")
     assert "刷墙" not in today
@@ -88,8 +89,10 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
     unit_actions.make_commitment(number=number, what="刷墙", due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
-    worker, caller = signed_in("gh-worker", "worker", world.gh), signed_in("callback", "callback", world.street)
-    other, task = signed_in("office-1", "office", world.street), f"voice.promise_due {number}"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    caller = signed_in("callback", "callback", world.street)
+    other = signed_in("office-1", "office", world.street)
+    task = f"voice.promise_due {number}"
 
     def hand() -> Assignee:
         (item,) = worker.get("/desk/tasks/?kind=voice.promise_due").context["page"]
@@ -139,7 +142,8 @@ def test_a_kind_that_still_names_a_sign_is_listed() -> None:
 
 def test_today_sends_as_many_queries_for_nine_tasks_as_for_one() -> None:
     world = build()
-    worker, counts = signed_in("gh-worker", "worker", world.gh), []
+    worker = signed_in("gh-worker", "worker", world.gh)
+    counts = []
     for more in (1, 8):
         for _ in range(more):
             number = heard(world).voice.thread.number

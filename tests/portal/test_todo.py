@@ -82,7 +82,8 @@ def test_staff_read_the_source_in_their_words_and_the_export_keeps_its_own(world
 
 def test_claiming_a_pile_leaves_a_colleague_what_she_has(world: World, worker: Client) -> None:
     numbers = [heard(world).voice.thread.number for _ in range(3)]
-    one, other = signed_in("gh-colleague", "worker", world.gh), signed_in("office-1", "office", world.street)
+    one = signed_in("gh-colleague", "worker", world.gh)
+    other = signed_in("office-1", "office", world.street)
     assert read_rows(one, "?view=mine") == []
     other.post("/desk/tasks/", {"take": f"voice.waiting {numbers[0]}"})
     one.post("/desk/tasks/", {"do": "take", "id": [f"voice.waiting {number}" for number in numbers[1:]]})

@@ -56,7 +56,8 @@ def test_hours_leave_the_wrong_card_and_wait_for_approval_anew(world: World, oth
 
 
 def test_the_page_of_a_help_asks_which_of_two(world: World, other: Person) -> None:
-    row, worker = confirmed(world), signed_in("gh-worker", "worker", world.gh)
+    row = confirmed(world)
+    worker = signed_in("gh-worker", "worker", world.gh)
     sent = {"helper": "王桂芳", "served": "李志强", "do": "people"}
     page = worker.post(f"/desk/hours/{row.uuid}/", sent).content.decode()
     assert page.count('type="radio" name="helper_is"') == 2

@@ -41,7 +41,8 @@ class Town:
 
 def settle() -> Town:
     """Build the small street and let two people be heard; a unit works on one of their matters."""
-    world, now = build(), timezone.now() - timedelta(days=3)
+    world = build()
+    now = timezone.now() - timedelta(days=3)
     grant_role(Login.objects.get(username="gh-worker"), role="worker", place=world.gh, by=SYSTEM, now=now)
     heard = [
         intake.record_voice(

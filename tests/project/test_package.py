@@ -136,7 +136,8 @@ def answers_with_pages_paper_and_styles(command: list[str], env: dict[str, str],
 @pytest.mark.django_db(transaction=True)
 def test_the_installed_server_answers_with_pages_paper_and_styles(mulin: Path, tmp_path: Path) -> None:
     settle()
-    port, env = free_port(), environment(tmp_path) | ENVIRONMENT | PRODUCTION
+    port = free_port()
+    env = environment(tmp_path) | ENVIRONMENT | PRODUCTION
     command = [str(mulin), "serve", "--bind", f"127.0.0.1:{port}", "--workers", "1"]
     answers_with_pages_paper_and_styles(command, env, port, tmp_path)
 

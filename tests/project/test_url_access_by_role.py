@@ -23,7 +23,8 @@ from tests.world import World, build
 
 pytestmark = pytest.mark.once  # whom a page admits is asked of no database
 CANARY = "只有社区能看的原话甲乙丙"
-NAME, PHONE = "王桂芳", "00000001001"
+NAME = "王桂芳"
+PHONE = "00000001001"
 NOBODYS = "c0ffee00-0000-4000-8000-000000000000"  # a uuid under which there is nothing
 
 

@@ -98,7 +98,8 @@ class Page:
     def forms(self) -> Iterator[Form]:
         """Its forms."""
         for form in self.tree.iter("form"):
-            target, method = urljoin(self.path, form.get("action", "")), form.get("method", "get")
+            target = urljoin(self.path, form.get("action", ""))
+            method = form.get("method", "get")
             action = target if method == "post" else urlsplit(target).path
             yield Form(self.path, action, method, "multipart" in form.get("enctype", ""), self.cookies, _fields(form))
 
@@ -155,7 +156,8 @@ class Ground:
         sessions: dict[object, Cookies] = {}  # each visitor signs in once, and again when a sample ended her session
         opened: dict[str, dict[str, Any]] = {}
         for sample in samples.PAGES:
-            path, steps = sample.url(), (sample.sign_in, sample.prepare)
+            path = sample.url()
+            steps = (sample.sign_in, sample.prepare)
             if sample.prepare or not _is_signed_in(sessions.get(steps, {}).get(settings.SESSION_COOKIE_NAME)):
                 sessions[steps] = sample.cookies()
                 if key := sessions[steps].get(settings.SESSION_COOKIE_NAME):
@@ -195,7 +197,8 @@ class Ground:
     @cached_property
     def accepted(self) -> list[Form]:
         """The forms that take what somebody sends who means well and has her token. Each is sent once, and undone."""
-        token, found = browser({}).get("/say/").cookies["csrf"].value, []
+        token = browser({}).get("/say/").cookies["csrf"].value
+        found = []
         for form in self.posts():
             with self.undone():
                 client = browser({**form.cookies, "csrf": token}, enforce_csrf_checks=True)

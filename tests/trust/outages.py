@@ -45,7 +45,8 @@ class Commits:
 @contextmanager
 def lose_commit(nth: int, *, stored: bool) -> Iterator[Commits]:
     """Hang up on the nth COMMIT: after the server has carried it out, or before it arrives."""
-    real, commits = connections["default"], Commits()
+    real = connections["default"]
+    commits = Commits()
     whole = real.commit
 
     def commit() -> None:

@@ -126,14 +126,16 @@ def test_every_form_with_a_token_is_done_once(ground: Ground, presses: tuple[int
     """Equal requests in parallel, for each accepted form that has one: no new row twice, the register whole."""
     forms = [form for form in ground.accepted if once_only(form)]
     assert len(forms) > 25
-    done, writes = 0, last_writes()
+    done = 0
+    writes = last_writes()
     before = rows(dict(writes))
     with threads(PRESSES) as pool:
         for form, times in zip(forms, cycle(presses)):
             sent = filled(form)
             answers = together(pool, lambda _number, form=form, sent=sent: send(form, rewound(sent)).status_code, times)
             assert all(isinstance(code, int) and code < 500 for code in answers), f"{form} {answers}"
-            earlier, writes = writes, last_writes()
+            earlier = writes
+            writes = last_writes()
             after = rows(dict(writes - earlier))
             assert not doubled(before, after), form
             before |= after

@@ -47,8 +47,12 @@ class Neighbours:
     """People who speak one after another, in three threads, until told to stop."""
 
     def __init__(self, port: int, community: str, *, pause: float = 0.05, outages: bool = False) -> None:
-        self.pause, self.borne = pause, (OSError, HTTPException) if outages else ()  # when the server is killed too
-        self.port, self.community, self.answers = port, community, list[Answer]()
+        # when the server is killed too
+        self.pause = pause
+        self.borne = (OSError, HTTPException) if outages else ()
+        self.port = port
+        self.community = community
+        self.answers = list[Answer]()
         self.stop = threading.Event()
         self.threads = [threading.Thread(target=self._speak, args=(net,)) for net in (1, 2, 3)]
         for thread in self.threads:
@@ -72,7 +76,8 @@ class Neighbours:
 
     def wait_for_another(self) -> None:
         """Until one more of them was heard."""
-        before, until = len(self.heard()), time.monotonic() + 240
+        before = len(self.heard())
+        until = time.monotonic() + 240
         while len(self.heard()) == before:
             assert time.monotonic() < until, "nobody is heard any more"
             time.sleep(0.02)

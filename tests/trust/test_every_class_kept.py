@@ -32,7 +32,8 @@ def due(kept: RetentionCategory, now: datetime, **more: int) -> set[Row]:
 
 def first_day(kept: RetentionCategory, now: datetime) -> datetime | None:
     """When the oldest of it is due."""
-    early, late = -YEARS.days, YEARS.days
+    early = -YEARS.days
+    late = YEARS.days
     if not due(kept, now + YEARS):
         return None
     while early < late:
@@ -52,7 +53,8 @@ def _values(model: type[Model]) -> Any:
 
 
 def test_what_is_due_goes_and_nothing_else(ground: Ground) -> None:
-    now, seen = timezone.now(), []
+    now = timezone.now()
+    seen = []
     seal_pending_access_log(now=now + timedelta(hours=2))
     for kept in retention.list_data_categories():
         day = first_day(kept, now)

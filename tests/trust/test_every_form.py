@@ -149,7 +149,8 @@ def test_addresses_that_no_page_offers(ground: Ground) -> None:
     names = sorted({name for form in ground.posts() for name in filled_in(form)})
     offered = {route_of(form.action) for form in ground.posts()}
     someone = SimpleNamespace(wang=Person.objects.get(name="王桂芳"), property=Group.objects.get(key="GH:property"))
-    found, visitors = [], [(one, browser(one).get("/").wsgi_request.viewer) for one in ground.visitors()]
+    found = []
+    visitors = [(one, browser(one).get("/").wsgi_request.viewer) for one in ground.visitors()]
     for number, (route, pattern) in enumerate(ALL):
         rule = admission(pattern)
         if rule and "POST" in rule.methods and route not in offered:
@@ -180,7 +181,8 @@ def questions(ground: Ground) -> Iterator[tuple[str, Cookies]]:
 
 @pytest.mark.usefixtures("_unset_paper")
 def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
-    found, tried = [], 0
+    found = []
+    tried = 0
     for path, cookies in questions(ground):
         tried += 1
         try:

@@ -52,7 +52,8 @@ class Inline(HTMLParser):
 
 def faults(answer: HttpResponse) -> list[str]:
     """Everything an answer lacks that a browser needs to protect its visitor."""
-    headers, found = answer.headers, []
+    headers = answer.headers
+    found = []
     if headers.get("X-Content-Type-Options") != "nosniff":
         found.append("no nosniff")
     if not is_html(answer):

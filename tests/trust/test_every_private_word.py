@@ -120,7 +120,8 @@ def _beside(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - one for each m
 
 def may_read(row: Any, viewer: Viewer) -> bool:
     """Whether a private word of that row may stand on a page for the viewer."""
-    label, model = row._meta.label, type(row)
+    label = row._meta.label
+    model = type(row)
     if label == "records.Sealed":
         return any(may_read(owner, viewer) for owner in _sealed_by(row))
     if (
@@ -153,7 +154,8 @@ def plant() -> dict[bytes, tuple[Model, str]]:
         model = apps.get_model(label)
         for row in model._default_manager.filter(ONLY.get(label, Q())):
             for column in columns:
-                sign, text = f"88123{len(planted):06}", getattr(row, column)
+                sign = f"88123{len(planted):06}"
+                text = getattr(row, column)
                 new = f'{text[:-2]}{sign}"}}' if text.endswith('"}') else sign  # some are the fields of a form
                 model._default_manager.filter(pk=row.pk).update(**{column: new})
                 planted[sign.encode()] = (row, column)
@@ -256,7 +258,8 @@ def _less_repeated(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 @pytest.mark.usefixtures("_unset_paper", "_less_repeated")
 def test_no_page_shows_a_private_word_to_whom_the_gate_hides_its_row(ground: Ground) -> None:
     paths = [path for path in dict.fromkeys(everywhere(ground)) if shape(path)]
-    asking, typed = visitors(), typing()
+    asking = visitors()
+    typed = typing()
     planted = plant()
     cache.clear()
     before = checksums()

@@ -257,7 +257,8 @@ def test_the_worker_and_the_tick_go_on_after_an_outage(
 ) -> None:
     counting_job.know()
     counting_job.ask(3)
-    trouble, rests = outage(), count(1)
+    trouble = outage()
+    rests = count(1)
 
     class Rests(threading.Event):
         """The worker's first rest ends the outage, its second the test."""

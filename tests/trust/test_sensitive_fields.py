@@ -37,7 +37,9 @@ from tests.project.homes import new_home, settle
 from tests.project.test_url_access_by_role import ALL
 from tests.sample_residents import build_roll
 
-DETAIL, ETHNICITY, HANDED = "甲子二级", "珞巴族", "乙丑补贴"
+DETAIL = "甲子二级"
+ETHNICITY = "珞巴族"
+HANDED = "乙丑补贴"
 WRONG_ROLES = ("steward", "accountant", "election", "callback", "deputy")
 QUERIES = ("", "?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
 
@@ -69,10 +71,12 @@ def list_addresses(*keys: object) -> Iterator[str]:
 @pytest.mark.full
 @pytest.mark.once
 def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch) -> None:
-    world, now = worlds.build(), timezone.now()
+    world = worlds.build()
+    now = timezone.now()
     roll = build_roll(world)
     wu = update_personal_details(person=roll["wu"], values={"ethnicity": ETHNICITY}, by=SYSTEM, now=now)
-    number, mark = roll.numbers["wu"], wu.marks.get(kind="disabled")
+    number = roll.numbers["wu"]
+    mark = wu.marks.get(kind="disabled")
     Mark.objects.filter(pk=mark.pk).update(value=DETAIL, check_due_on=now.date() - timedelta(days=1))
     log_data_handover([wu], recipient="区残联", purpose=HANDED, columns=["姓名"], viewer=world.worker, now=now)
     paper: list[str] = []
@@ -136,9 +140,13 @@ def test_no_number_stands_in_clear_in_the_database_a_file_the_log_or_a_backup(
     transactional_db: None, tmp_path: Path, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    world, now = worlds.build(), timezone.now()
-    roll, worker = build_roll(world), client("worker", world.gh)
-    typed, listed, returned = "990101193211020015", "99010119350308028X", "990101195001010018"
+    world = worlds.build()
+    now = timezone.now()
+    roll = build_roll(world)
+    worker = client("worker", world.gh)
+    typed = "990101193211020015"
+    listed = "99010119350308028X"
+    returned = "990101195001010018"
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/", {"number": typed}, follow=True)
     worker.post(f"/desk/people/{roll['jiang'].uuid}/number/show/")
     twin = actions.add_person(name="蒋宝林", place=world.door, by=SYSTEM, now=now)
@@ -177,7 +185,9 @@ print(numbers, Mark.objects.count())
 def test_a_restore_brings_numbers_and_marks_back_but_not_those_deleted_since(
     transactional_db: None, tmp_path: Path
 ) -> None:
-    roll, shelf, now = build_roll(settle().world), BackupFolder(tmp_path / "backups"), timezone.now()
+    roll = build_roll(settle().world)
+    shelf = BackupFolder(tmp_path / "backups")
+    now = timezone.now()
     old = creation.create_backup_set(shelf, BackupRetention(), now=now - timedelta(hours=1))
     remove_identity_number(person=roll["gu"], by=SYSTEM, now=now)
     delete_resident_mark(mark=roll["lu"].marks.get(), by=SYSTEM, now=now)

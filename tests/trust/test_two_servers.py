@@ -19,7 +19,8 @@ from tests.trust.servers import Answer, Visit, server
 from tests.world import build
 
 PASSWORD = "院子里有三棵银杏树"
-WRONG, LOCKED = "登录名或密码不对", "试的次数太多了"
+WRONG = "登录名或密码不对"
+LOCKED = "试的次数太多了"
 
 
 @pytest.fixture(scope="module")
@@ -35,7 +36,8 @@ def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(servers: tup
     build()
     far = timezone.now() + timedelta(days=1)
     Login.objects.filter(username="unit-water").update(password=make_password(PASSWORD), first_until=far)
-    (one, two), said = servers, []
+    (one, two) = servers
+    said = []
 
     def guess(number: int) -> None:
         visit = Visit((one, two)[number % 2].port)
@@ -61,7 +63,8 @@ def test_the_eleventh_wrong_password_is_locked_wherever_it_is_typed(servers: tup
 def test_forty_say_the_same_at_the_same_moment(servers: tuple[Visit, Visit]) -> None:
     """Forty phones send the same words at once, half of them to each server: forty voices, each with its own number."""
     community = str(build().gh.pk)
-    (one, two), said = servers, list[Answer]()
+    (one, two) = servers
+    said = list[Answer]()
     start = threading.Barrier(40)
 
     def speak(number: int) -> None:

@@ -18,10 +18,12 @@ CONNECTIONS = "SELECT count(*) FROM pg_stat_activity WHERE usename LIKE 'street%
 
 def measure_streets(number: int) -> None:
     with start_cluster() as running:
-        server, processes = running.cluster.servers[0], running.processes
+        server = running.cluster.servers[0]
+        processes = running.processes
         # A street that starts by day catches up on its night. Its drill would slow down the adding of the next one.
         running.settings["MULIN_BACKUP"] = "off"
-        streets, seconds = [], []
+        streets = []
+        seconds = []
         for at in range(number):
             began = time.monotonic()
             street = running.add_street(server, at)

@@ -114,7 +114,8 @@ class Loopback:
             command = [sys.executable, "-m", "moto.server", "--host", HOST, "--port", str(STORE_PORTS["s3"])]
             self.processes.start("store", command, self.env)
             return
-        folder, store = self.folder / "store", self.cluster.store
+        folder = self.folder / "store"
+        store = self.cluster.store
         folder.mkdir(mode=0o700)
         key = {"accessKey": store["STORE_ACCESS_KEY"], "secretKey": store["STORE_SECRET_KEY"]}
         identity = {"name": "mulin", "credentials": [key], "actions": ["Admin", "Read", "Write", "List"]}
@@ -173,7 +174,8 @@ def start_cluster() -> Iterator[Loopback]:
     ours = (config.ETCD_CLIENT, config.ETCD_PEER, config.POSTGRES, config.PATRONI)
     check_ports([port + shift for port in ours for shift in SHIFTS])
     check_ports([FRONT, *(port + more for port in STORE_PORTS.values() for more in (0, 10))])
-    mask, folder = os.umask(0o022), Path(tempfile.mkdtemp(prefix="mulin-cluster-"))
+    mask = os.umask(0o022)
+    folder = Path(tempfile.mkdtemp(prefix="mulin-cluster-"))
     folder.chmod(0o711)  # for the user postgres
     (folder / "logs").mkdir()
     machines = tuple(Machine(f"machine{n}", HOST, shift, f"{folder}/machine{n}") for n, shift in enumerate(SHIFTS, 1))

@@ -16,7 +16,9 @@ from PIL import Image
 from tools.cluster.counting import Receipt
 
 MOST = 250  # reports of one resident; an address may send 300 a day
-PAUSE, PATIENCE = 0.1, 1.0  # seconds after a receipt, and before another try
+# seconds after a receipt, and before another try
+PAUSE = 0.1
+PATIENCE = 1.0
 HIDDEN = re.compile(r'<input type="hidden" name="([^"]*)" value="([^"]*)"')
 BOUNDARY = "mulin-trial-boundary"
 
@@ -37,7 +39,10 @@ def take_photo() -> bytes:
 class Resident(threading.Thread):
     def __init__(self, number: int, *, front: str, community: str, stop: threading.Event) -> None:
         super().__init__(daemon=True)
-        self.number, self.front, self.community, self.stop = number, front, community, stop
+        self.number = number
+        self.front = front
+        self.community = community
+        self.stop = stop
         self.cookies: dict[str, str] = {}
         self.receipts: list[Receipt] = []
         self.answers: Counter[int] = Counter()

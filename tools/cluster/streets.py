@@ -105,7 +105,8 @@ def create_roles(cluster: Cluster, admin: psycopg.Connection, street: Street) ->
     database = sql.Identifier(DATABASE)
     if not admin.execute("SELECT 1 FROM pg_database WHERE datname = %s", [DATABASE]).fetchone():
         admin.execute(sql.SQL("CREATE DATABASE {} TEMPLATE template0").format(database))
-    owner, role = sql.Identifier(street.owner), sql.Identifier(street.role)
+    owner = sql.Identifier(street.owner)
+    role = sql.Identifier(street.role)
     with admin.transaction():
         for name, rights in ((street.owner, "NOCREATEDB"), (street.role, "CREATEDB")):  # the nightly drill makes one
             verifier = admin.pgconn.encrypt_password(cluster.derive(f"role {name}").encode(), name.encode()).decode()
@@ -247,7 +248,8 @@ def connect_district(cluster: Cluster, machine: Machine) -> Iterator[str]:
     """Give the district, if there is one, a key of each street that it does not read yet; yields what it says."""
     with _take_turn(cluster) as admin:
         here = [one for one in list_streets(admin) if machine.path(f"/etc/mulin/{one.key}.env").exists()]
-        district, faults = next((one for one in here if one.is_district), None), []
+        district = next((one for one in here if one.is_district), None)
+        faults = []
         for street in here:
             if district is None or street.is_district or street.reports:
                 continue

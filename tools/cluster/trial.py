@@ -18,7 +18,9 @@ from tools.cluster.residents import Resident
 
 RESIDENTS = 4
 EACH_PHASE = 40  # receipts before the first kill, and after each
-NOTICED, ALONE = 5, 12  # seconds in which Caddy must notice a lost server, and for which the other then serves alone
+# seconds in which Caddy must notice a lost server, and for which the other then serves alone
+NOTICED = 5
+ALONE = 12
 COMMUNITY = """
 from mulin.operations.django_setup import prepare; prepare()
 from django.utils import timezone
@@ -99,7 +101,8 @@ def run_trial() -> None:
         for server in servers:
             street = running.add_street(server, 0)
         community = streets.run([sys.executable, "-c", COMMUNITY], streets.build_environment(first, street)).strip()
-        front, stop = f"{HOST}:{FRONT}", threading.Event()
+        front = f"{HOST}:{FRONT}"
+        stop = threading.Event()
         residents = [Resident(number, front=front, community=community, stop=stop) for number in range(RESIDENTS)]
         say(f"{RESIDENTS} residents send reports with photos")
         try:
@@ -114,7 +117,8 @@ def run_trial() -> None:
         running.wait_for_standby()
         say(f"the old primary is back as synchronous standby; load {os.getloadavg()[0]:.1f} on {os.cpu_count()} cores")
         report_answers(running, residents, street.key)
-        stored, verified = read_stored(running, residents), True
+        stored = read_stored(running, residents)
+        verified = True
         try:
             streets.run_mulin(second, street, "verify")
         except ClusterError as findings:

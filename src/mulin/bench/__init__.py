@@ -98,7 +98,8 @@ class Timing:
 
 def get_cpu_seconds() -> float:
     """Return the user and system CPU seconds of this process and its finished children."""
-    own, children = resource.getrusage(resource.RUSAGE_SELF), resource.getrusage(resource.RUSAGE_CHILDREN)
+    own = resource.getrusage(resource.RUSAGE_SELF)
+    children = resource.getrusage(resource.RUSAGE_CHILDREN)
     return own.ru_utime + own.ru_stime + children.ru_utime + children.ru_stime
 
 
@@ -108,7 +109,8 @@ def time_callables_in_alternation(rounds: int, **contestants: Callable[[], objec
     cpus: dict[str, list[float]] = {name: [] for name in contestants}
     for _ in range(rounds):
         for name, contestant in contestants.items():
-            wall, cpu = time.perf_counter(), get_cpu_seconds()
+            wall = time.perf_counter()
+            cpu = get_cpu_seconds()
             contestant()
             walls[name].append(time.perf_counter() - wall)
             cpus[name].append(get_cpu_seconds() - cpu)

@@ -17,7 +17,8 @@ from mulin.bench.cluster import provide_database_url
 from mulin.bench.pages import town
 from mulin.bench.pages.town import FULL, QUICK, TownSize
 
-A_MINUTE, FOR_MB = 60.0, 150
+A_MINUTE = 60.0
+FOR_MB = 150
 TITLE = "Backup: a set of a whole sub-district, its restore with every check, and the nightly drill"
 
 

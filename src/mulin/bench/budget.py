@@ -11,7 +11,8 @@ from mulin.bench.pabulib import Poll, generate_budget_poll, load_budget_polls
 from mulin.engines import budget
 
 TITLE = "Budget: most ticks and Equal Shares with add1, beside pabutools and official results"
-PEER, ROUNDS = "pabutools", 3
+PEER = "pabutools"
+ROUNDS = 3
 RULES: dict[str, Callable[..., budget.Outcome]] = {
     "ticks": budget.most_ticks,
     "shares": partial(budget.equal_shares, step=1),
@@ -56,7 +57,10 @@ def _compute_pabutools_winners(rule: str, poll: Poll) -> set[str]:
 
 def _compare_with_pabutools(rule: str, found: list[Poll]) -> Iterator[Figure]:
     there = is_comparison_library_installed(PEER)
-    ours, theirs, differing, tied = [], [], [], []
+    ours = []
+    theirs = []
+    differing = []
+    tied = []
     for poll in found:
         runs: dict[str, Callable[[], object]] = {"ours": partial(RULES[rule], poll.costs, poll.ballots, poll.money)}
         outcome = RULES[rule](poll.costs, poll.ballots, poll.money)

@@ -19,8 +19,12 @@ from mulin.core.dates import add_months
 from mulin.operations.installing.schema_dump import migrate_database
 
 TITLE = "Collective assets: a sum shared among 5,000; 2,000 assets and 2,000 contracts read in; a village's board"
-MEMBERS, ROWS, SUMS = 5000, 2000, 200
-ASSETS, LEASES = 40, 30  # of the village whose board is measured
+MEMBERS = 5000
+ROWS = 2000
+SUMS = 200
+# of the village whose board is measured
+ASSETS = 40
+LEASES = 30
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -55,7 +59,8 @@ def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: dateti
     from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
 
     for code, data in files:
-        kind, sheet = lists.IMPORT_TYPES[code], read_spreadsheet(data)
+        kind = lists.IMPORT_TYPES[code]
+        sheet = read_spreadsheet(data)
         source = history.create_import_record(kind=code, name=code, data=data, by=SYSTEM, now=now)
         mapped = fields.guess_column_mapping(kind.fields, sheet.head)
         plan = lists.import_list(kind, sheet, mapped, by=SYSTEM, now=now, community=place, source=source)
@@ -99,7 +104,8 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
     from mulin.core.places.actions import add_place  # noqa: PLC0415
 
-    now, today = timezone.now(), timezone.localdate()
+    now = timezone.now()
+    today = timezone.localdate()
     acting: dict[str, Any] = {"by": SYSTEM, "now": now}
     street = add_place(kind="street", code="BG", name="百果街道", parent=None, **acting)
     large, usual = (
@@ -109,7 +115,9 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
         books.open_account_books(place=one, kind="collective", name=f"{one.name}合作社", **acting)
         for one in (large, usual)
     )
-    files, cpu, wall = _build_spreadsheets(rows, rows, today.year), time.process_time(), time.perf_counter()
+    files = _build_spreadsheets(rows, rows, today.year)
+    cpu = time.process_time()
+    wall = time.perf_counter()
     _import_spreadsheets(large, files, now)
     note = f"{rows:,} assets and {rows:,} contracts, XLSX; wall {time.perf_counter() - wall:.1f} s"
     yield Figure("read_in.cpu_s", time.process_time() - cpu, "s", target=5, note=note)
@@ -122,7 +130,8 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
         if due.day < add_months(today, -2)
     ]
     rent_payments.record_rent_payments(books=kept, payments=came, **acting)
-    client, url = Client(HTTP_HOST="localhost"), reverse("collective:board", args=[kept.thread.number])
+    client = Client(HTTP_HOST="localhost")
+    url = reverse("collective:board", args=[kept.thread.number])
 
     def fetch_public_finances_page() -> bytes:
         answer = client.get(url)
@@ -132,10 +141,8 @@ def bench_asset_import_and_public_page(rows: int) -> Iterator[Figure]:
     note = f"{ASSETS} assets, {LEASES} leases, {len(came)} rents"
     with measuring.disable_page_caches():
         fetch_public_finances_page()
-        queries_asked, anew = (
-            len(measuring.capture_sql_queries(fetch_public_finances_page)),
-            time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3,
-        )
+        queries_asked = len(measuring.capture_sql_queries(fetch_public_finances_page))
+        anew = time_callables_in_alternation(15, ours=fetch_public_finances_page)["ours"].cpu_s * 1e3
     yield Figure("board.queries", queries_asked, note=note)
     yield Figure("board.anew_ms", anew, "ms", 15, note="for the first who asks after a change")
     yield Figure(

@@ -62,7 +62,8 @@ def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, 
     # Loaded before the timers start, so that import time is not counted.
     preload_slow_libraries()
     measured = report.describe_run_environment(datetime.now(UTC), os.getloadavg())
-    wall, cpu = time.perf_counter(), bench.get_cpu_seconds()
+    wall = time.perf_counter()
+    cpu = bench.get_cpu_seconds()
     try:
         for figure in bench.load_benchmark(name).run(options):
             record_and_print_measurement(figure)
@@ -70,7 +71,8 @@ def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, 
         problem = str(missing)
         print(f"不能测量：{problem}")
     if figures:
-        wall, cpu = time.perf_counter() - wall, bench.get_cpu_seconds() - cpu
+        wall = time.perf_counter() - wall
+        cpu = bench.get_cpu_seconds() - cpu
         record_and_print_measurement(
             bench.Figure("run.cpu_s", round(cpu, 1), "s", note=f"the whole bench; wall {wall:.1f} s")
         )

@@ -21,7 +21,10 @@ from mulin.engines.sample.lottery import SCRIPT
 from mulin.operations.installing.schema_dump import migrate_database
 
 TITLE = "Culture: a draw of 10,000 checked by the printed script; a roll of 40 written; thirty phones watching a film"
-CODES, PLACES, WORDS, DAY = 10_000, 4000, "活到老学到老", "MGSW-HEM3-20E7"
+CODES = 10_000
+PLACES = 4000
+WORDS = "活到老学到老"
+DAY = "MGSW-HEM3-20E7"
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -57,7 +60,8 @@ def bench_lottery_script(rounds: int) -> Iterator[Figure]:
     ]
     lots = sample.draw_lots(tickets, PLACES, f"{WORDS}\n{DAY}")
     ours = [f"list {sample.list_hash(tickets)}", *(f"{one.code} {'in' if won else 'waits'}" for one, won in lots)]
-    spent, said = [], ""
+    spent = []
+    said = ""
     with tempfile.TemporaryDirectory(prefix="mulin-bench-") as folder:
         Path(folder, "draw.py").write_text(SCRIPT, "utf-8")
         Path(folder, "draw.txt").write_text(f"{WORDS}\n{DAY}\n{PLACES}\n{sample.list_text(tickets)}\n", "utf-8")

@@ -27,7 +27,9 @@ HEADS = (
 WIDTHS = (6, 10, 6, 22, 11, 6, 26, 14, 9, 22, 10)
 ALLOWANCE = '=IF(F{0}="","",IF(F{0}>=90,200,100))'
 SEXES = ("男", "女")
-FIRST, LAST, ROWS = 4, 7, 5000  # the ruled rows of the blank form, and the residents
+FIRST = 4  # the first ruled row of the blank form
+LAST = 7  # its last one
+ROWS = 5000  # residents
 Rows = list[dict[int, Value]]
 
 
@@ -47,7 +49,9 @@ def build_blank_form() -> bytes:
             sheet[f"{column}{number}"].border = Border(*[Side("thin")] * 4)
     for number in range(FIRST, LAST + 1):
         sheet[f"I{number}"] = ALLOWANCE.format(number)
-    sheet["A8"], sheet["I8"], sheet["A9"] = "合计", "=SUM(I4:I7)", "说明：出生年月写成1940.03的样子。"
+    sheet["A8"] = "合计"
+    sheet["I8"] = "=SUM(I4:I7)"
+    sheet["A9"] = "说明：出生年月写成1940.03的样子。"
     for area in ("A1:K1", "A2:K2", "A8:H8", "A9:K9"):
         sheet.merge_cells(area)
     sheet.add_data_validation(DataValidation("list", formula1=f'"{",".join(SEXES)}"', sqref="C4:C7"))
@@ -101,12 +105,15 @@ def fill_xlsx_form_with_openpyxl(form: bytes, rows: Rows) -> bytes:
 
 def run(options: Options) -> Iterator[Figure]:
     """Time filling a form with 5,000 rows against openpyxl, and the growth at 50,000 rows."""
-    form, rows, rounds = build_blank_form(), generate_resident_rows(10 * ROWS), 3 if options.quick else 7
+    form = build_blank_form()
+    rows = generate_resident_rows(10 * ROWS)
+    rounds = 3 if options.quick else 7
     ours = partial(fill_xlsx_form_with_mulin, form, rows[:ROWS])
     timed = time_callables_in_alternation(
         rounds, ours=ours, peer=partial(fill_xlsx_form_with_openpyxl, form, rows[:ROWS])
     )
-    own, peer = timed["ours"].cpu_s, timed["peer"].cpu_s
+    own = timed["ours"].cpu_s
+    peer = timed["peer"].cpu_s
     note = (
         "CPU: layout, 5,000 ruled rows, formulas computed, the file read again; openpyxl only loads, writes and saves"
     )

@@ -25,7 +25,11 @@ from mulin.engines import ledger
 TITLE = "Ledger: single posts, batches, the hot pool, eight writers on SQLite, crashes under load"
 
 POLICIES = (ledger.Policy("bench", date(2020, 1, 1), relatives=frozenset({"parent"})),)
-ACCOUNTS, FIRST, POOL, AT, BATCH = 2_000, 1_000, 3, 1_780_000_000, 1_000
+ACCOUNTS = 2_000
+FIRST = 1_000
+POOL = 3
+AT = 1_780_000_000
+BATCH = 1_000
 
 # The peers: a transfer, two legs, two balances, written the way a Django tutorial would, and the same in one function.
 PEER_TABLES = """
@@ -86,12 +90,14 @@ def _bench_ledger_transfer_throughput(server: TemporaryPostgres, rounds: int, se
             rates[name].append(told.rate)
             work[name].append(told.cpu_us)
         rates["pgbench"].append(server.run_pgbench(PGBENCH, seconds))
-    per, orm = {name: statistics.median(values) for name, values in rates.items()}, "Django ORM, 4 processes"
+    per = {name: statistics.median(values) for name, values in rates.items()}
+    orm = "Django ORM, 4 processes"
     notes = {"function": "one bare function through Django, no chain, no rules: what a single post could reach"}
     for name, peer in (("post", "orm"), ("function", "orm"), ("batch", "orm"), ("hot", "hot_orm")):
         yield Figure(f"{name}.per_s", per[name], "1/s", rounds, orm, per[peer])
         yield Figure(f"{name}.ratio_orm", per[name] / per[peer], "x", rounds, note=notes.get(name, ""))
-        mine, theirs = statistics.median(work[name]), statistics.median(work[peer])
+        mine = statistics.median(work[name])
+        theirs = statistics.median(work[peer])
         yield Figure(f"{name}.cpu_us", mine, "us", rounds, orm, theirs, note="a transfer, writer and server together")
     yield Figure("pgbench.per_s", per["pgbench"], "1/s", rounds, note="8 clients, one function, no chain, no rules")
     yield Figure("batch.ratio_pgbench", per["batch"] / per["pgbench"], "x", rounds, target=0.4, at_most=False)
@@ -132,7 +138,8 @@ def _bench_crash_recovery(server: TemporaryPostgres, folder: Path, crashes: int)
         answered = {key for word, key in asked if word == "done"}
         open_keys = [key for word, key in asked if word == "ask" and key not in answered]
         lost += len(answered - store.find(sorted(answered)).keys())
-        acknowledged, unanswered = acknowledged + len(answered), unanswered + len(open_keys)
+        acknowledged = acknowledged + len(answered)
+        unanswered = unanswered + len(open_keys)
         # Retried twice on purpose: the second retry must not post anything again.
         for _ in range(2):
             ledger.post(store, [_build_ledger_transfer_command(key) for key in open_keys])
@@ -150,7 +157,8 @@ def _build_ledger_transfer_command(key: str, src: int | None = None) -> ledger.C
     """Build a transfer whose accounts follow from its key, so that a retry is the same command."""
     first, step = divmod(zlib.crc32(key.encode()), ACCOUNTS - 1)
     one = first % ACCOUNTS
-    one, two = FIRST + one, FIRST + (one + step + 1) % ACCOUNTS
+    two = FIRST + (one + step + 1) % ACCOUNTS
+    one = FIRST + one
     kind = "gift" if src is None else "grant"
     return ledger.Command(
         key, kind, one if src is None else src, two, 5, at=AT, made_by="w1", approved_by="w2", relation="parent"
@@ -308,9 +316,11 @@ def _make_transfer_function_for_mode(mode: str, where: str) -> Any:
     size = BATCH if mode in {"batch", "hot", "sqlite_batch"} else 1
     store: ledger.Store
     if mode.startswith("sqlite"):
-        store, queue = ledger.SqliteStore(_connect_sqlite(Path(where)), POLICIES), ledger.Turnstile(Path(where))
+        store = ledger.SqliteStore(_connect_sqlite(Path(where)), POLICIES)
+        queue = ledger.Turnstile(Path(where))
     else:
-        store, queue = ledger.PostgresStore(_connect_django_to_bench_postgres(where).connection, POLICIES), None
+        store = ledger.PostgresStore(_connect_django_to_bench_postgres(where).connection, POLICIES)
+        queue = None
 
     def post_transfer_batch(key: str) -> int:
         commands = [_build_ledger_transfer_command(f"{key}-{n}" if size > 1 else key, src) for n in range(size)]
@@ -341,15 +351,19 @@ def main(mode: str, where: str, name: str, seconds: float, notes: str) -> None:
     print("ready", flush=True)
     sys.stdin.readline()
     done = errors = count = 0
-    worst, start, cpu = 0.0, time.perf_counter(), _get_writer_cpu_seconds(mode)
+    worst = 0.0
+    start = time.perf_counter()
+    cpu = _get_writer_cpu_seconds(mode)
     while (now := time.perf_counter()) - start < seconds:
-        key, count = f"{name}-{count}", count + 1
+        key = f"{name}-{count}"
+        count = count + 1
         # The key is logged before and after each post, so the crash test can tell which were acknowledged.
         out.write(f"ask {key}\n")
         try:
             posted = post(key)
         except sqlite3.Error:
-            posted, errors = 0, errors + 1
+            posted = 0
+            errors = errors + 1
         done += posted
         worst = max(worst, time.perf_counter() - now)
         if posted:

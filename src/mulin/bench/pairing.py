@@ -26,7 +26,9 @@ from mulin.engines.pairing.problem import Ints
 
 TITLE = "Pairing: 50,000 helpers with 20,000 households, proven; a helper leaves"
 
-FULL, QUICK, NEAREST_HELPERS = (50_000, 20_000), (12_000, 5_000), 50
+FULL = (50_000, 20_000)
+QUICK = (12_000, 5_000)
+NEAREST_HELPERS = 50
 
 
 def run(options: Options) -> Iterator[Figure]:
@@ -52,9 +54,13 @@ def _generate_pairing_problem(seed: int, helpers: int, households: int) -> tuple
     distance, col = KDTree(where).query(asking, k=NEAREST_HELPERS, distance_upper_bound=1_800)
     row = np.repeat(np.arange(households), NEAREST_HELPERS)
     far = ~np.isfinite(distance.ravel())
-    rows, cols, walk = row[~far], col.ravel()[~far], distance.ravel()[~far]
+    rows = row[~far]
+    cols = col.ravel()[~far]
+    walk = distance.ravel()[~far]
     allowed = draw.random(len(rows)) < 0.84  # bans, sex, times that do not suit
-    rows, cols, walk = rows[allowed], cols[allowed], walk[allowed]
+    rows = rows[allowed]
+    cols = cols[allowed]
+    walk = walk[allowed]
     extra = 300 * (draw.random(len(rows)) < 0.25) + 120 * (draw.random(len(rows)) < 0.2)  # a skill, a dialect
     problem = pairing.Problem(
         [f"h{n}" for n in range(helpers)],
@@ -103,10 +109,13 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
     """Return the optimal objective from OR-Tools' minimum-cost flow, including building the model."""
     from ortools.graph.python import min_cost_flow  # noqa: PLC0415 - an optional peer
 
-    households, helpers = len(problem.households), len(problem.helpers)
+    households = len(problem.households)
+    helpers = len(problem.helpers)
     sink = households + helpers
-    nobody, everybody = np.arange(households), np.arange(helpers)
-    tails, heads = [problem.rows, nobody], [households + problem.cols, np.full(households, sink)]
+    nobody = np.arange(households)
+    everybody = np.arange(helpers)
+    tails = [problem.rows, nobody]
+    heads = [households + problem.cols, np.full(households, sink)]
     costs: list[NDArray[np.int64]] = [problem.cost, problem.risk * problem.unmet]
     for slot, load in enumerate(problem.load_cost):
         able = everybody[problem.capacity > slot]
@@ -114,7 +123,9 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
         heads.append(np.full(len(able), sink))
         costs.append(np.full(len(able), load))
     net = min_cost_flow.SimpleMinCostFlow()
-    tail, head, cost = np.concatenate(tails), np.concatenate(heads), np.concatenate(costs)
+    tail = np.concatenate(tails)
+    head = np.concatenate(heads)
+    cost = np.concatenate(costs)
     net.add_arcs_with_capacity_and_unit_cost(tail, head, np.ones(len(tail), np.int64), cost)
     net.set_nodes_supplies(np.append(nobody, sink), np.append(np.ones(households, np.int64), -households))
     if net.solve() != net.OPTIMAL:
@@ -124,9 +135,12 @@ def _solve_with_ortools(problem: pairing.Problem) -> int:
 
 def _pair_households_greedily(problem: pairing.Problem, by: Ints) -> Ints:
     """Pair households in order of risk, each with the available helper for whom `by` is lowest."""
-    load, taken = problem.capacity.tolist(), []
+    load = problem.capacity.tolist()
+    taken = []
     order = np.lexsort((by, problem.rows))
-    edges, cols, start = order.tolist(), problem.cols[order].tolist(), problem.start.tolist()
+    edges = order.tolist()
+    cols = problem.cols[order].tolist()
+    start = problem.start.tolist()
     for row in np.argsort(-problem.risk, kind="stable").tolist():
         for place in range(start[row], start[row + 1]):
             if load[cols[place]]:
@@ -158,7 +172,8 @@ def _bench_helper_household_matching(
     )
     timing = time_callables_in_alternation(rounds, **contestants)
     plan, proof = kept[0]
-    mine, base = timing["ours"].cpu_s, timing["scipy"].cpu_s
+    mine = timing["ours"].cpu_s
+    base = timing["scipy"].cpu_s
     flow = timing["ortools"].cpu_s if "ortools" in timing else None
     main = prefix == "match."
     yield Figure(

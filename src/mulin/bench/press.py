@@ -104,7 +104,8 @@ def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
     ground = height * 7 // 10
     left = 0
     while left < width:
-        wide, high = chance.randrange(140, 260), chance.randrange(height // 4, height * 6 // 10)
+        wide = chance.randrange(140, 260)
+        high = chance.randrange(height // 4, height * 6 // 10)
         wall = tuple(chance.randrange(150, 225) for _ in range(3))
         draw.rectangle((left, ground - high, left + wide, ground), fill=wall)
         for x in range(left + 20, left + wide - 30, 48):
@@ -113,7 +114,8 @@ def draw_street_photo(seed: int, width: int = 1200, height: int = 800) -> bytes:
         left += wide + chance.randrange(10, 50)
     draw.rectangle((0, ground, width, height), fill=(158, 152, 140))
     for _ in range(7):
-        x, y = chance.randrange(40, width - 40), ground + chance.randrange(30, height // 5)
+        x = chance.randrange(40, width - 40)
+        y = ground + chance.randrange(30, height // 5)
         coat = tuple(chance.randrange(40, 200) for _ in range(3))
         draw.ellipse((x - 15, y - 105, x + 15, y - 75), fill=(222, 188, 160))
         draw.rounded_rectangle((x - 24, y - 74, x + 24, y), 14, fill=coat)
@@ -203,7 +205,8 @@ def _compare_with_weasyprint(layouts: list[Layout]) -> Figure:
     if not is_comparison_library_installed("weasyprint"):
         return Figure("typst.ratio_weasyprint", None, "x", peer="weasyprint", target=3, at_most=False)
     peer: Any = importlib.import_module("weasyprint")
-    ours, theirs = iter(layouts), iter(layouts)
+    ours = iter(layouts)
+    theirs = iter(layouts)
     times = time_callables_in_alternation(
         len(layouts),
         ours=lambda: render_issue_pdf(PAPER, next(ours)),

@@ -114,7 +114,8 @@ def _bench_nearest_facility(cost: reach.Costs, shops: dict[str, reach.Snap], rou
     times = time_callables_in_alternation(
         rounds, ours=lambda: reach.nearest(cost, shops, LIMIT_S), bare=run_plain_dijkstra
     )
-    ours, floor = times["ours"], times["bare"]
+    ours = times["ours"]
+    floor = times["bare"]
     yield Figure("nearest.ms", ours.wall_s * 1000, "ms", rounds, note="ten needs, every junction, 800 m")
     note = f"bare scipy calls {floor.wall_s * 1000:.1f} ms"
     yield Figure("nearest.ratio_scipy", ours.wall_s / floor.wall_s, "x", rounds, target=1.2, note=note)
@@ -132,7 +133,8 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
         return
     with contextlib.redirect_stdout(io.StringIO()), warnings.catch_warnings():
         warnings.simplefilter("ignore")
-        pandana, pandas = importlib.import_module("pandana"), importlib.import_module("pandas")
+        pandana = importlib.import_module("pandana")
+        pandas = importlib.import_module("pandas")
         net = cost.net
         xy = net.xy[net.node_point]
         plain = net.u != net.v
@@ -164,7 +166,8 @@ def _compare_with_pandana(cost: reach.Costs, shops: dict[str, reach.Snap], round
             metres = column[1].to_numpy()
             inside = (metres < 799) & (ms < reach.UNREACHED)
             off = max(off, float(np.abs(metres - ms / 1000)[inside].max()))
-    ours, peer_s = times["ours"].wall_s, times["peer"].wall_s
+    ours = times["ours"].wall_s
+    peer_s = times["peer"].wall_s
     note = f"pandana's nearest_pois {peer_s * 1000:.0f} ms"
     yield Figure("nearest.ratio_pandana", peer_s / ours, "x", rounds, target=20, at_most=False, note=note)
     yield Figure(
@@ -183,8 +186,11 @@ def _bench_incremental_walking_time_updates(
 ) -> Iterator[Figure]:
     answer = reach.nearest(cost, shops, LIMIT_S)
     rng = np.random.default_rng(2)
-    net, need = cost.net, next(iter(shops))
-    adding, removing, touched = list[float](), list[float](), list[int]()
+    net = cost.net
+    need = next(iter(shops))
+    adding = list[float]()
+    removing = list[float]()
+    touched = list[int]()
     answer.tree(0)
     model = shops[need].take([0])
     for _ in range(trials):
@@ -223,7 +229,9 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
     graph = nx.Graph()
     graph.add_nodes_from(range(net.size))
     # Lengths anew as floats, step by step, on the uncontracted ways.
-    a, b, raw = net.seg_a, net.seg_b, net.raw
+    a = net.seg_a
+    b = net.seg_b
+    raw = net.raw
     phi = np.radians((raw.lat7[a] + raw.lat7[b]) / 2e7)
     east = 111412.84 * np.cos(phi) - 93.5 * np.cos(3 * phi) + 0.118 * np.cos(5 * phi)
     north = 111132.92 - 559.82 * np.cos(2 * phi) + 1.175 * np.cos(4 * phi) - 0.0023 * np.cos(6 * phi)
@@ -236,7 +244,8 @@ def _compare_with_networkx(cost: reach.Costs, shops: dict[str, reach.Snap]) -> I
             known = graph.get_edge_data(one, two)
             graph.add_edge(one, two, m=min(length, known["m"]) if known else length)
     answer = reach.nearest(cost, shops, LIMIT_S)
-    worst, compared = 0.0, 0
+    worst = 0.0
+    compared = 0
     for nodes, ms in zip(_list_facility_junctions(cost, shops), answer.time_ms, strict=True):
         sources = {int(net.node_point[node]) for node in nodes if not cost.shut[node]}
         found = nx.multi_source_dijkstra_path_length(graph, sources, cutoff=LIMIT_S, weight="m")
@@ -264,17 +273,20 @@ def _bench_osm_reading(path: Path, rounds: int) -> Iterator[Figure]:
     if "peer" not in times:
         yield Figure("pbf.ratio_pyrosm", None, "x", peer="pyrosm", target=1.5, at_most=False)
         return
-    peer_s, note = times["peer"].wall_s, f"pyrosm {times['peer'].wall_s:.2f} s"
+    peer_s = times["peer"].wall_s
+    note = f"pyrosm {times['peer'].wall_s:.2f} s"
     yield Figure("pbf.ratio_pyrosm", peer_s / ours.wall_s, "x", rounds, target=1.5, at_most=False, note=note)
     yield Figure("pbf.cpu_ratio_pyrosm", times["peer"].cpu_s / ours.cpu_s, "x", rounds)
 
 
 def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     """Build a larger network from copies of the given one, each joined to the next by one street."""
-    net, raw = cost.net, cost.net.raw
+    net = cost.net
+    raw = cost.net.raw
     copies = max(1, target // net.size)
     rows = max(1, math.isqrt(copies))
-    wide, high = int(np.ptp(raw.lon7)) + 10_000, int(np.ptp(raw.lat7)) + 10_000
+    wide = int(np.ptp(raw.lon7)) + 10_000
+    high = int(np.ptp(raw.lat7)) + 10_000
     tile = np.arange(copies)
     lon7 = (net.raw.lon7[net.node_point][None, :] + (tile % rows * wide)[:, None]).ravel()
     lat7 = (net.raw.lat7[net.node_point][None, :] + (tile // rows * high)[:, None]).ravel()
@@ -283,7 +295,8 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
     u = np.concatenate([(net.u[None, :] + shift).ravel(), joint])
     v = np.concatenate([(net.v[None, :] + shift).ravel(), joint + net.size])
     length = np.concatenate([np.tile(net.edge_mm, copies), np.full(len(joint), 10_000)])
-    size, edges = copies * net.size, len(u)
+    size = copies * net.size
+    edges = len(u)
     grown = replace(
         raw,
         lon7=lon7,
@@ -308,7 +321,8 @@ def _enlarge_network_by_tiling(cost: reach.Costs, target: int) -> reach.Costs:
 
 
 def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Iterator[Figure]:
-    sizes, seconds = [], []
+    sizes = []
+    seconds = []
     for target in (cost.net.size, 250_000) if quick else (cost.net.size, 250_000, 1_000_000):
         big = _enlarge_network_by_tiling(cost, target)
         rng = np.random.default_rng(3)
@@ -318,7 +332,8 @@ def _bench_scaling_with_network_size(cost: reach.Costs, *, quick: bool) -> Itera
             chosen = rng.choice(len(big.net.u), total // NEEDS, replace=False)
             start = big.net.node_point[big.net.u[chosen]]
             zero = np.zeros(len(chosen), np.int64)
-            lon7, lat7 = big.net.raw.lon7[start], big.net.raw.lat7[start]
+            lon7 = big.net.raw.lon7[start]
+            lat7 = big.net.raw.lat7[start]
             shops[f"need {need}"] = reach.Snap(chosen, chosen, zero, zero, lon7, lat7, zero > 0, zero > 0)
         # Build the cached graphs now, so that they are not part of the timing.
         _ = big.to_goal, big.goal_graph

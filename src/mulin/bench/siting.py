@@ -139,14 +139,18 @@ def _solve_with_highs(cost: Ints, p: int) -> int:
     chosen = hstack([csr_array((1, n * m)), csr_array(np.ones((1, m)))])
     rows = csr_array(vstack([served, linked, chosen]))
     model = highspy.HighsLp()
-    model.num_col_, model.num_row_ = n * m + m, rows.shape[0]
+    model.num_col_ = n * m + m
+    model.num_row_ = rows.shape[0]
     model.col_cost_ = np.concatenate([cost.ravel(), np.zeros(m)]).astype(float)
-    model.col_lower_, model.col_upper_ = np.zeros(n * m + m), np.ones(n * m + m)
+    model.col_lower_ = np.zeros(n * m + m)
+    model.col_upper_ = np.ones(n * m + m)
     model.row_lower_ = np.concatenate([np.ones(n), np.full(n * m, -highspy.kHighsInf), [p]])
     model.row_upper_ = np.concatenate([np.ones(n), np.zeros(n * m), [p]])
     model.integrality_ = [highspy.HighsVarType.kContinuous] * (n * m) + [highspy.HighsVarType.kInteger] * m
     model.a_matrix_.format_ = highspy.MatrixFormat.kRowwise
-    model.a_matrix_.start_, model.a_matrix_.index_, model.a_matrix_.value_ = rows.indptr, rows.indices, rows.data
+    model.a_matrix_.start_ = rows.indptr
+    model.a_matrix_.index_ = rows.indices
+    model.a_matrix_.value_ = rows.data
     solver = highspy.Highs()
     solver.setOptionValue("output_flag", False)
     solver.setOptionValue("mip_rel_gap", 0.0)

@@ -217,7 +217,8 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
         )
         patterns: tuple[tuple[str, ...], ...] = PATTERNS
     else:
-        said, patterns = generate_topic_messages(), SYNTHETIC_PATTERNS
+        said = generate_topic_messages()
+        patterns = SYNTHETIC_PATTERNS
     start = time.process_time()
     found = topics(said)
     took = time.process_time() - start
@@ -239,7 +240,9 @@ def _bench_topic_detection(options: Options) -> Iterator[Figure]:
     topics(many)
     name = "batch_10k.cpu_s" if options.quick else "batch_100k.cpu_s"
     yield Figure(name, time.process_time() - start, "s", target=60, note="sentences of the messages shuffled")
-    index, adds, asks = Index(), [], []
+    index = Index()
+    adds = []
+    asks = []
     for at, message in enumerate(many):
         start = time.thread_time()
         index.add(str(at), message.text, title=message.title)

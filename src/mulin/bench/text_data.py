@@ -56,7 +56,8 @@ def _drop_duplicate_texts(rows: Sequence[Example]) -> list[Example]:
     seen: set[str] = set()
     known = []
     for e in rows:
-        title, detail = normalize_without_spaces(e.title), normalize_without_spaces(e.detail)
+        title = normalize_without_spaces(e.title)
+        detail = normalize_without_spaces(e.detail)
         fresh = replace(e, title="" if title in seen else e.title, detail="" if detail in seen else e.detail)
         seen |= {title, detail}
         if fresh.title or fresh.detail:
@@ -72,7 +73,9 @@ def read_labelled_csv(path: Path) -> list[Example]:
     short = statistics.median(len(row.get("text") or "") for row in rows) <= 40
     found = []
     for row in rows:
-        title, detail, text = row.get("title") or "", row.get("detail") or "", row.get("text") or ""
+        title = row.get("title") or ""
+        detail = row.get("detail") or ""
+        text = row.get("text") or ""
         found.append(Example(row["label"], title or (text if short else ""), detail or ("" if short else text)))
     return found
 
@@ -104,7 +107,8 @@ def generate_shuffled_messages(said: Sequence[Message], count: int) -> list[Mess
     ]
     found = []
     for _ in range(count):
-        place, like = rng.choice(places), rng.choice(said)
+        place = rng.choice(places)
+        like = rng.choice(said)
         text = "。".join(rng.choice(sentences) for _ in range(5))
         found.append(Message(place + text, f"u{rng.randrange(60_000)}", like.time, place + like.title[3:]))
     return found
@@ -133,7 +137,8 @@ _STOCK_PHRASES = (
 def _generate_labelled_examples(count: int, seed: int = 1) -> list[Example]:
     """Generate labelled messages from word lists, one in twelve also naming a subject of any category."""
     rng = random.Random(seed)  # noqa: S311
-    labels, sayings = sorted(_SUBJECTS), _STOCK_PHRASES.split()
+    labels = sorted(_SUBJECTS)
+    sayings = _STOCK_PHRASES.split()
     every = [subject for subjects in _SUBJECTS.values() for subject in subjects.split()]
     found = []
     for at in range(count):

@@ -19,7 +19,9 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path, list_communities
 
 SOURCE = gettext_noop("开通时选定的常用分工")  # also tells these routes from those that were added one by one
-FIRM, COMMITTEE, OFFICE = "firm", "committee", "office"
+FIRM = "firm"
+COMMITTEE = "committee"
+OFFICE = "office"
 # Every other category is the committee's, among them 物业服务: no firm should judge complaints about itself.
 DEFAULT_HANDLERS = dict.fromkeys(("shared", "utilities", "clean", "parking", "green"), FIRM) | dict.fromkeys(
     ("health", "school", "resettlement"), OFFICE
@@ -63,7 +65,8 @@ class RoutingTable:
 
     def find_firm(self, place: Place) -> Group | None:
         """Return a place's property firm by the routing rules or, before the first save, its only firm."""
-        firms, routes = self.list_firms(place), [*self._usual.values(), *self.own]
+        firms = self.list_firms(place)
+        routes = [*self._usual.values(), *self.own]
         chosen = (
             choose_assignment_route(routes, place.path, category) for category in {row.category for row in routes}
         )

@@ -41,7 +41,8 @@ class RoutingForm(PreviewedForm):
         for home in table.homes:
             for place in table.list_served_places(home):
                 if firms := {str(firm.uuid): firm for firm in table.list_firms(place)}:
-                    name, firm = f"firm_{place.uuid.hex}", table.find_firm(place)
+                    name = f"firm_{place.uuid.hex}"
+                    firm = table.find_firm(place)
                     self._places[name] = place, firms
                     self.fields[name] = forms.ChoiceField(
                         label=_format_place_label(place, home, table),
@@ -52,7 +53,8 @@ class RoutingForm(PreviewedForm):
         handlers += [(key, unit.title) for key, unit in table.street_units.items()]
         self._categories = {f"category_{code}": code for code in categories.get_current_category_names()}
         for name, code in self._categories.items():
-            label, initial = categories.get_category_name(code), table.find_handler(code)
+            label = categories.get_category_name(code)
+            initial = table.find_handler(code)
             self.fields[name] = forms.ChoiceField(label=label, choices=handlers, initial=initial)
 
     def list_firm_fields(self) -> list[forms.BoundField]:
@@ -81,8 +83,10 @@ def _format_place_label(place: Place, home: Place, table: RoutingTable) -> str:
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def edit_default_report_routing(request: Request) -> HttpResponse:
     """Propose which organisation handles each report category, preview the effect per place, and save."""
-    by, now = request.viewer, timezone.now()
-    street, table = get_managed_street_or_404(by), RoutingTable(to_local_date(now))
+    by = request.viewer
+    now = timezone.now()
+    street = get_managed_street_or_404(by)
+    table = RoutingTable(to_local_date(now))
     if not table.homes:
         return redirect_to_communities_step(request)
     if list_places_missing_unit(street, table.homes):
@@ -91,7 +95,8 @@ def edit_default_report_routing(request: Request) -> HttpResponse:
     subject = build_checklist_page_context("checklist/routing_facts.html")
 
     def preview_or_save_routing_rules(form: RoutingForm) -> HttpResponse | None:
-        firms, handlers = form.get_firms(), form.get_handlers()
+        firms = form.get_firms()
+        handlers = form.get_handlers()
         planned = table.plan_routes(firms, handlers)
         shown = show_form_preview_if_unseen(
             request, subject, action, form, _build_report_routing_preview(table, planned, firms)
@@ -117,7 +122,8 @@ def _build_report_routing_preview(
     table: RoutingTable, planned: Routes, firms: dict[Place, Group | None]
 ) -> PreviewTable:
     """Build a table of which unit handles which categories in each community, and of each estate's exceptions."""
-    rows, without = [], []
+    rows = []
+    without = []
     for home in table.homes:
         for place in (home, *table.list_estates(home)):
             taken: dict[Group, list[str]] = defaultdict(list)

@@ -45,7 +45,8 @@ class SetupStep:
 
 def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[SetupStep]:
     """List the setup steps in dependency order, each with its progress."""
-    homes, today = list(list_communities()), to_local_date(now)
+    homes = list(list_communities())
+    today = to_local_date(now)
     return [
         _build_communities_setup_step(homes),
         _build_staff_setup_step(homes, viewer, today),
@@ -101,10 +102,8 @@ def _build_staff_setup_step(homes: list[Place], viewer: Viewer, today: date) -> 
         _("还没有自己的工作人员：%(names)s"), (one for one in homes if one.pk not in staffed)
     )
     if waiting and viewer.can_somewhere("access.manage"):
-        link, lacking = (
-            Link(_("打印初始密码"), reverse("access:slips")),
-            _("还没有初始密码的：%(n)s 位") % {"n": waiting},
-        )
+        link = Link(_("打印初始密码"), reverse("access:slips"))
+        lacking = _("还没有初始密码的：%(n)s 位") % {"n": waiting}
     return SetupStep(
         "staff",
         _("工作人员"),
@@ -144,7 +143,8 @@ def list_places_missing_unit(street: Place, homes: Sequence[Place]) -> list[Plac
 
 
 def _build_units_setup_step(street: Place, homes: list[Place]) -> SetupStep:
-    count, without = list_responsible_units().count(), list_places_missing_unit(street, homes)
+    count = list_responsible_units().count()
+    without = list_places_missing_unit(street, homes)
     return SetupStep(
         "units",
         _("承办单位"),

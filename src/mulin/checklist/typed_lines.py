@@ -56,7 +56,8 @@ class SetupLineParser:
     """A parser of the lines typed into one setup form, aware of the registered places and units."""
 
     def __init__(self, street: Place) -> None:
-        self._street, self._atlas = street, PlaceIndex(doors=False)
+        self._street = street
+        self._atlas = PlaceIndex(doors=False)
         self._homes = [place for place in self._atlas.by_path.values() if place.kind in COMMUNITIES]
         self._codes = {place.name_key: place.code for place in self._homes}
         self._units = {unit.name_key for unit in list_responsible_units()}
@@ -68,7 +69,8 @@ class SetupLineParser:
         names = [word for word in words if not _CODE.fullmatch(word)]
         kind = None
         if len(names) == 2 and names[1] in _ENDINGS:
-            names, kind = [names[0].removesuffix(names[1]) + names[1]], _ENDINGS[names[1]]
+            kind = _ENDINGS[names[1]]
+            names = [names[0].removesuffix(names[1]) + names[1]]
         if not names or len(codes) > 1 or (len(names) > 1 and (phone or codes)):
             raise Refusal(_("一行写一个社区或村：名称，后面可以跟代号和电话。"))
         for written in names:
@@ -95,7 +97,8 @@ class SetupLineParser:
         name, *words = split_words_and_phone(line)[0] or [""]
         if len(name) == 1 and words and len(words[0]) == 1:  # a name of two characters, widened
             name += words.pop(0)
-        cells, roles = {"name": name}, []
+        cells = {"name": name}
+        roles = []
         for word in words:
             code = "role" if is_role_name(word) else self._classify_staff_word(word)
             if code == "role":
@@ -149,11 +152,14 @@ class SetupLineParser:
         there = {(cells["kind"], cells["community"]) for cells in typed}
         for place in list_places_missing_unit(self._street, self._homes):
             if place.kind == Kind.STREET:
-                kind, name = GroupKind.OFFICE, f"{place.name.removesuffix('办事处')}办事处"
+                kind = GroupKind.OFFICE
+                name = f"{place.name.removesuffix('办事处')}办事处"
             elif place.kind == Kind.VILLAGE:
-                kind, name = GroupKind.COMMITTEE, f"{place.name.removesuffix('村')}村委会"
+                kind = GroupKind.COMMITTEE
+                name = f"{place.name.removesuffix('村')}村委会"
             else:
-                kind, name = GroupKind.COMMITTEE, f"{place.name}居委会"
+                kind = GroupKind.COMMITTEE
+                name = f"{place.name}居委会"
             if (str(kind.label), place.path) not in there:
                 yield {"name": name, "kind": str(kind.label), "community": place.path, "phone": place.phone}
 

@@ -168,7 +168,8 @@ def _serve_typed_list_setup_page(request: Request, typed: TypedListPage, reader:
 
 def _parse_typed_lines(typed: TypedListPage, lines: list[str]) -> tuple[list[tuple[int, Cells]], list[tuple[int, str]]]:
     """Parse typed lines into rows and errors, each with its line number; generated rows have number 0."""
-    rows, wrong = list[tuple[int, Cells]](), []
+    rows = list[tuple[int, Cells]]()
+    wrong = []
     for number, line in enumerate(lines, 1):
         try:
             rows += [(number, cells) for cells in typed.read(line)] if line.strip() else []
@@ -209,7 +210,8 @@ def _build_typed_rows_preview(
 
 
 def _import_typed_rows(request: Request, typed: TypedListPage, sheet: Sheet, mapped: dict[str, int]) -> None:
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     with transaction.atomic():
         name = _("开通清单：%(title)s") % {"title": typed.title}
         source = history.create_import_record(

@@ -51,8 +51,10 @@ def show_setup_checklist(request: Request) -> HttpResponse:
 @declare_page_access(verb=SETUP_PERMISSION, post=True)
 def grant_own_office_role(request: Request) -> HttpResponse:
     """Let the administrator take the office role, then redirect to the step that needs it."""
-    by, then = request.viewer, request.GET.get("then", "")
-    street, onward = get_managed_street_or_404(by), reverse(then if then in OFFICE_ROLE_PAGES else "checklist:steps")
+    by = request.viewer
+    then = request.GET.get("then", "")
+    street = get_managed_street_or_404(by)
+    onward = reverse(then if then in OFFICE_ROLE_PAGES else "checklist:steps")
     if by.can("office.see", street.path):
         return redirect(onward)
 
@@ -88,9 +90,11 @@ def start_manual_backup(request: Request) -> HttpResponse:
         return reverse("jobs:progress", args=[job.uuid])
 
     try:
-        plan, unreadable = status.read_backup_settings(), ""
+        plan = status.read_backup_settings()
+        unreadable = ""
     except Unusable as why:
-        plan, unreadable = None, str(why)
+        unreadable = str(why)
+        plan = None
     action = Action(
         _("现在备份"),
         queue_backup_job,

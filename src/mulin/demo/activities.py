@@ -26,7 +26,9 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
 Timeline = Iterator[datetime]
-HOME, READING_ROOM, PARK = "GH", "桂花图书室", "桂花小游园"
+HOME = "GH"
+READING_ROOM = "桂花图书室"
+PARK = "桂花小游园"
 GUEST = GuestDetails("欧阳惠芬", "000-9000-0001")
 MIN_OLDER_RESIDENTS = 12  # old neighbours; a demo with fewer has no classes
 SMARTPHONE_COURSE_TEXT = "从接电话、发语音学到挂号、打车。带上自己的手机和老花镜，学不会可以一遍一遍问。"
@@ -47,8 +49,10 @@ class ActivitySeeder:
     """The seeder of one community's activities, with older residents to attend and young ones to help."""
 
     def __init__(self, stage: DemoContext, code: str = HOME) -> None:
-        self.stage, self.place = stage, stage.ground.communities[code]
-        self.worker, self.chance = stage.cast.get_worker(code, 0), random.Random("activities")  # noqa: S311
+        self.stage = stage
+        self.place = stage.ground.communities[code]
+        self.worker = stage.cast.get_worker(code, 0)
+        self.chance = random.Random("activities")  # noqa: S311
         here = [one for one in stage.people.values() if one.place_path.startswith(self.place.path) and one.birth_year]
         aged = [(stage.today.year - (one.birth_year or 0), one) for one in here]
         self.old = [one for age, one in aged if 58 <= age <= 84]
@@ -56,7 +60,8 @@ class ActivitySeeder:
         cards = {viewer.person for (community, _name), viewer in stage.cards.items() if community == code}
         self.holder = next((one for one in here if str(one.uuid) in cards), None)
         self.rooms = {one.name: one for one in Facility.objects.filter(name__in=(READING_ROOM, PARK)).order_by("-pk")}
-        self.turn, self.free = 0, dict[datetime, list[Person]]()
+        self.turn = 0
+        self.free = dict[datetime, list[Person]]()
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
@@ -119,7 +124,8 @@ class ActivitySeeder:
         hour: float = 9,
     ) -> Timeline:
         """Seed a weekly course: announced on `day`, sign-ups closed on day 7, first lesson on day 10."""
-        teacher, days = self.old[-1], [day + 10 + 7 * week for week in range(weeks)]
+        teacher = self.old[-1]
+        days = [day + 10 + 7 * week for week in range(weeks)]
         yield (now := self.get_demo_datetime(day, 9))
         when = [self.build_session(one, hour, hour + 2, READING_ROOM, helpers=int(one == days[0])) for one in days]
         window = PlaceSettings(seats + 2, 2, self.get_demo_datetime(day + 7, 17), "活到老学到老")
@@ -169,10 +175,13 @@ class ActivitySeeder:
 
         Residents who lose a draw apply again next term. The last draw took place last night.
         """
-        waiting, fresh = list[Person](), self.old[:-1]
+        waiting = list[Person]()
+        fresh = self.old[:-1]
         for title, day, seats, many in (("一", 60, 20, 27), ("二", 170, 12, 30), ("三", YEAR - 8, 20, 27)):
-            name, new = f"学用智能手机（第{title}期）", many - len(waiting)
-            wanting, fresh = [*waiting, *fresh[:new]], [*fresh[new:], *fresh[:new]]
+            name = f"学用智能手机（第{title}期）"
+            new = many - len(waiting)
+            wanting = [*waiting, *fresh[:new]]
+            fresh = [*fresh[new:], *fresh[:new]]
             wanting = list(dict.fromkeys(wanting))
             yield from self.seed_course(
                 ActivityDescription(name, SMARTPHONE_COURSE_TEXT),
@@ -229,7 +238,8 @@ class ActivitySeeder:
 
     def seed_festival(self) -> Timeline:
         """Seed a three-day festival led by the resident who holds the community's neighbour card."""
-        plan, first = stories.read_toml_file(Path(__file__).with_name("festival.toml")), YEAR - 2
+        plan = stories.read_toml_file(Path(__file__).with_name("festival.toml"))
+        first = YEAR - 2
         yield (now := self.get_demo_datetime(YEAR - 20, 10))
         words = ActivityDescription(
             "桂花新村睦邻节",
@@ -239,7 +249,8 @@ class ActivitySeeder:
             hoped=900,
         )
         days = [self.build_session(first + n, 9, 17, PARK) for n in range(3)]
-        whole, items = self.announce_activity("festival", words, days, now, leader=self.holder), []
+        whole = self.announce_activity("festival", words, days, now, leader=self.holder)
+        items = []
         with write_to_register(by=self.worker, now=now):
             for day, kind, title, starts, ends, spot, wanted, needs in plan["items"]:
                 hours = [(clock := time.fromisoformat(one)).hour + clock.minute / 60 for one in (starts, ends)]

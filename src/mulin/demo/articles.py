@@ -27,7 +27,9 @@ from mulin.demo.schedule import get_demo_date
 FOLDER = Path(__file__).with_suffix("")
 WEEKDAYS = "一二三四五六日"
 PLACEHOLDER = re.compile(r"\{([^{}]+)\}")
-WRITTEN, REVIEWED_AT, LATER = timedelta(hours=16, minutes=40), timedelta(hours=8, minutes=35), timedelta(hours=30)
+WRITTEN = timedelta(hours=16, minutes=40)
+REVIEWED_AT = timedelta(hours=8, minutes=35)
+LATER = timedelta(hours=30)
 NEXT_WEEK = timedelta(days=7)
 
 
@@ -64,18 +66,18 @@ class ArticleSeeder:
     """The seeder of one demo article, from draft to publication."""
 
     def __init__(self, stage: DemoContext, raw: dict[str, Any], turn: int) -> None:
-        self.stage, self.raw = stage, raw
+        self.stage = stage
+        self.raw = raw
         self.day = get_demo_date(stage.today, raw["day"])
         code = raw["community"]
         if code:
-            self.place, self.writer = stage.ground.communities[code], stage.cast.get_worker(code, turn)
+            self.place = stage.ground.communities[code]
+            self.writer = stage.cast.get_worker(code, turn)
             self.reader = stage.cast.viewers[f"{code.lower()}-secretary"]
         else:
-            self.place, self.writer, self.reader = (
-                stage.ground.street,
-                stage.cast.get_office_member(1),
-                stage.cast.get_office_member(0),
-            )
+            self.place = stage.ground.street
+            self.writer = stage.cast.get_office_member(1)
+            self.reader = stage.cast.get_office_member(0)
 
     def build_content(self, **changed: str) -> ArticleContent:
         """Build the article's `ArticleContent` from its TOML row, with optional overrides."""
@@ -105,7 +107,8 @@ class ArticleSeeder:
         return self.stage.get_speaker(story.first) if story else None
 
     def _add_photos(self, article: Article, now: datetime) -> None:
-        captions, person = self.raw.get("photos", []), self.person
+        captions = self.raw.get("photos", [])
+        person = self.person
         for caption in captions:
             taken = PhotoDetails(caption, self.writer.name)
             if person and caption == captions[-1]:
@@ -116,7 +119,8 @@ class ArticleSeeder:
 
     def seed_article(self) -> Iterator[datetime]:
         """Write the article in the afternoon, review it the next morning, then apply any later changes."""
-        now, step = start_of_day(self.day) - timedelta(days=1) + WRITTEN, self.raw.get("step", "")
+        now = start_of_day(self.day) - timedelta(days=1) + WRITTEN
+        step = self.raw.get("step", "")
         yield now
         right, wrong = self.raw.get("before", ("", ""))
         first = self.build_content(text=self.raw["text"].replace(right, wrong)) if right else self.build_content()

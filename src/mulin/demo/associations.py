@@ -28,7 +28,9 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
 Timeline = Iterator[datetime]
-REGISTERED, DORMANT, CHOIR = "百果助老协会", "采茶戏班", "桂花合唱团"
+REGISTERED = "百果助老协会"
+DORMANT = "采茶戏班"
+CHOIR = "桂花合唱团"
 CREDIT_CODE = "51000000MJ0000001" + associations_rules.compute_credit_check_character(
     "51000000MJ0000001"
 )  # of a region that does not exist
@@ -66,7 +68,8 @@ def seed_associations(stage: DemoContext, communities: set[str], now: datetime) 
 
 
 def _create_associations(stage: DemoContext, communities: set[str], now: datetime) -> None:
-    grown, office = _group_adults_by_community(stage), stage.cast.get_office_member(2)
+    grown = _group_adults_by_community(stage)
+    office = stage.cast.get_office_member(2)
     for kind in Association.Kind.values:
         for code, name, purpose, meets, *field in _load_association_data()[kind]:
             if code and code not in communities:
@@ -141,7 +144,8 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
         return
     first = stage.today - timedelta(days=(stage.today.weekday() - 2) % 7 + 1 + 49)
     mornings = [start_of_day(first + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
-    worker, chance = stage.cast.get_worker("GH", 1), random.Random(CHOIR)  # noqa: S311
+    worker = stage.cast.get_worker("GH", 1)
+    chance = random.Random(CHOIR)  # noqa: S311
     yield (now := mornings[0] - timedelta(days=5))
     when = [planning.OccasionPlan(one, one + timedelta(minutes=90), None, "社区活动室", 0) for one in mornings]
     made = planning.announce_activity(
@@ -188,7 +192,8 @@ def _seed_published_lessons(stage: DemoContext) -> Timeline:
 
 def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     code = raw["community"]
-    worker, (speaker, *_others, person) = stage.cast.get_worker(code, 0), _group_adults_by_community(stage)[code]
+    worker = stage.cast.get_worker(code, 0)
+    (speaker, *_others, person) = _group_adults_by_community(stage)[code]
     yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
     slip = intake.record_voice(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,

@@ -31,15 +31,22 @@ from mulin.demo.names import MEN, NameGenerator
 from mulin.demo.schedule import get_demo_date
 
 DATA = Path(__file__).with_suffix(".toml")
-KEEPERS, KEEPER_PIN = "ZW:readers", "583920"
-OPENED, NEW, PAST, OUT = 6, 24, 490, 30
+KEEPERS = "ZW:readers"
+KEEPER_PIN = "583920"
+OPENED = 6
+NEW = 24
+PAST = 490
+OUT = 30
 DAY = timedelta(days=1)
 
 
 def _build_open_loan(copy: Copy, person: Person, at: datetime, due: date) -> Loan:
     """Build an unsaved open loan for bulk insertion; five hundred single actions would be too slow."""
     loan = waiting_list.build_loan_request(copy.item, person, copy.station, at)
-    loan.state, loan.copy, loan.out_at, loan.due_on = Loan.State.OUT, copy, at, due
+    loan.state = Loan.State.OUT
+    loan.copy = copy
+    loan.out_at = at
+    loan.due_on = due
     return loan
 
 
@@ -47,7 +54,8 @@ class LendingSeeder:
     """The seeder of the demo's lending stations, stock and loans."""
 
     def __init__(self, stage: DemoContext) -> None:
-        self.stage, self.chance = stage, random.Random("borrowing")  # noqa: S311
+        self.stage = stage
+        self.chance = random.Random("borrowing")  # noqa: S311
         self.data: dict[str, Any] = tomllib.loads(DATA.read_text(encoding="utf-8"))
         self.stations: dict[str, Station] = {}
         self.adults: dict[str, list[Person]] = {}
@@ -66,7 +74,8 @@ class LendingSeeder:
     def open_stations(self, now: datetime) -> None:
         """Open the lending stations, adding the villages' reading rooms to the map first."""
         for code, name, hours, _share in self.data["stations"]:
-            by, place = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code]
+            by = self.stage.cast.get_worker(code, 0)
+            place = self.stage.ground.communities[code]
             if hours:
                 beside = Facility.objects.filter(need="service", place_path=place.path).earliest("pk")
                 said = facilities.FacilityDetails(
@@ -85,7 +94,8 @@ class LendingSeeder:
 
     def _create_keeper_team(self, now: datetime) -> Group:
         """Create the team that runs the 竹湾 reading room, led by a retired resident with a login."""
-        place, men = self.stage.ground.communities["ZW"], MEN[1950].split()
+        place = self.stage.ground.communities["ZW"]
+        men = MEN[1950].split()
         group = create_group(key=KEEPERS, kind="team", name="竹湾书屋管理小组", place=place, by=SYSTEM, now=now)
         retired = [
             one for one in self.adults.get("ZW", []) if one.name[1:] in men and (one.birth_year or 0) < now.year - 62
@@ -98,15 +108,14 @@ class LendingSeeder:
 
     def build_book_lines(self) -> list[NewCopy]:
         """Build shuffled catalogue lines for six hundred titles, with two copies of every tenth."""
-        names, lines = NameGenerator(self.chance), []
+        names = NameGenerator(self.chance)
+        lines = []
         homes = [self.stations[code] for code, _name, _hours, share in self.data["stations"] for _ in range(share)]
         for number, subjects, titles in self.data["shelves"]:
             made = [title.format(subject) for subject in subjects.split() for title in titles.split()]
             for order, title in enumerate(made, 1):
-                author, year = (
-                    names.pick_full_name(1960, woman=order % 2 == 0),
-                    self.stage.today.year - self.chance.randint(1, 25),
-                )
+                author = names.pick_full_name(1960, woman=order % 2 == 0)
+                year = self.stage.today.year - self.chance.randint(1, 25)
                 facts = ItemDetails(
                     title, author=author, publisher="百果书社", year=year, call_number=f"{number}/{order}"
                 )
@@ -127,7 +136,8 @@ class LendingSeeder:
         """Bulk-create the year's closed loans, without the borrower where retention would have erased it."""
         shares = [*[ItemKind.BOOK] * 6, ItemKind.TOOL, ItemKind.TOOL, ItemKind.VEHICLE, ItemKind.ROOM]
         kinds = {kind: [one for one in copies if one.item.kind == kind] for kind in ItemKind}
-        rows, villages = [], ("ZW", "HT", "LJ", "CP")
+        rows = []
+        villages = ("ZW", "HT", "LJ", "CP")
         for turn in range(PAST):
             copy = self.chance.choice(kinds[shares[turn % len(shares)]])
             code = copy.place_path.split("/")[1]
@@ -136,15 +146,17 @@ class LendingSeeder:
             out = now - self.chance.randint(25, 340) * DAY + timedelta(hours=7)
             back = out + self.chance.randint(5, 22) * DAY if copy.item.is_book else out + timedelta(hours=5)
             loan = _build_open_loan(copy, person, out, to_local_date(back))
-            loan.state, loan.closed_at, loan.person = (
-                Loan.State.BACK,
-                back,
-                person if now - back < RETENTION_DAYS * DAY else None,
-            )
+            loan.state = Loan.State.BACK
+            loan.closed_at = back
+            loan.person = person if now - back < RETENTION_DAYS * DAY else None
             if not copy.item.is_book:
-                loan.starts_at, loan.ends_at = out, end_of_day(loan.due_on)
+                loan.starts_at = out
+                loan.ends_at = end_of_day(loan.due_on)
                 if turn % 9 == 4:
-                    loan.state, loan.why, loan.copy, loan.out_at = Loan.State.MISSED, Loan.Why.TAKEN, None, None
+                    loan.state = Loan.State.MISSED
+                    loan.why = Loan.Why.TAKEN
+                    loan.copy = None
+                    loan.out_at = None
                     loan.to_path = get_community_path(self.pick_adult("LJ").place_path)
             rows.append(loan)
         Loan.objects.bulk_create(rows)
@@ -153,7 +165,9 @@ class LendingSeeder:
         """Seed the current book loans, some overdue, plus one hold and one home delivery request."""
         holder = next((one for (code, _name), one in self.stage.cards.items() if code == "GH"), None)
         hers = Person.objects.get(uuid=holder.person) if holder else self.pick_adult("GH")
-        rows, usual, open_days = [], select_lending_terms([], ItemKind.BOOK), OpenDays()
+        rows = []
+        usual = select_lending_terms([], ItemKind.BOOK)
+        open_days = OpenDays()
         for turn, copy in enumerate(books[:OUT]):
             person = hers if turn in (3, 5) else self.pick_adult(copy.place_path.split("/")[1])
             at = now - (41 - turn if turn % 3 == 1 else 2 + turn // 2) * DAY + timedelta(hours=7)
@@ -209,7 +223,8 @@ class LendingSeeder:
         self.seed_closed_loans(copies, now)
         self.seed_open_loans([one for one in copies if one.item.is_book], now)
         self.seed_reservations(now)
-        city, how = self.stations["ZT"], {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
+        city = self.stations["ZT"]
+        how = {"by": self.get_station_worker(self.stations["ZT"]), "now": now}
         box = boxes.create_book_box(station=city, target=self.stations["ZW"], fill=boxes.DEFAULT_BOX_SIZE, **how)  # type: ignore[arg-type]
         boxes.send_or_receive_book_box(box=box, station=city, **how)  # type: ignore[arg-type]
         for code, service, words in self.data["skills"]:

@@ -42,7 +42,8 @@ from mulin.operations.demo_marker import BUILT_KEY, has_tables
 from mulin.operations.django_setup import preload_slow_libraries
 from mulin.operations.installing.schema_dump import migrate_database
 
-SEED, RESIDENTS = 1, 5000
+SEED = 1
+RESIDENTS = 5000
 
 Progress = Callable[[str, int], None]  # what is being done, and how much of the whole in hundredths
 
@@ -179,8 +180,10 @@ def use_scratch_database(target: Path, files: Path) -> Iterator[None]:
     Writes are not synced to disk meanwhile: after a crash the scratch file is simply discarded.
     """
     entry: dict[str, Any] = connections["default"].settings_dict
-    plain, media = dict(entry), settings.MEDIA_ROOT
-    part, part_files = target.with_suffix(".building"), files.with_name(files.name + ".building")
+    plain = dict(entry)
+    media = settings.MEDIA_ROOT
+    part = target.with_suffix(".building")
+    part_files = files.with_name(files.name + ".building")
     _delete_database_and_media(part, part_files)
     connections.close_all()
     entry["NAME"] = part
@@ -230,7 +233,8 @@ def reduce_garbage_collection() -> Iterator[None]:
 def build_demo(options: DemoOptions, *, progress: Progress = _ignore_progress) -> DemoInfo:
     """Build the demo from nothing: in a scratch file on SQLite, otherwise directly in the empty database."""
     if connection.vendor == "sqlite":
-        target, files = Path(str(connection.settings_dict["NAME"])), Path(settings.MEDIA_ROOT)
+        target = Path(str(connection.settings_dict["NAME"]))
+        files = Path(settings.MEDIA_ROOT)
         target.parent.mkdir(parents=True, exist_ok=True)
         with use_scratch_database(target, files):
             migrate_database()

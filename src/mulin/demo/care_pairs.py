@@ -30,14 +30,21 @@ from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, ROUND_INTERVAL_DAYS, Visi
 from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.staff import WORKERS
 
-PARTY_HELPER_COUNT, VOLUNTEER_COUNT = 100, 1000
+PARTY_HELPER_COUNT = 100
+VOLUNTEER_COUNT = 1000
 PILOT_COMMUNITIES = ("GH", "YX", "XZ")  # who began
-NAMED, BEGUN, JOINED, EVERYWHERE = 12, FIRST_ROUND - 7, YEAR - 30, YEAR - 18
-ANSWERED, AGREED = 3, 4  # days until the letters are back, and from then until the first visits are agreed on
+NAMED = 12
+BEGUN = FIRST_ROUND - 7
+JOINED = YEAR - 30
+EVERYWHERE = YEAR - 18
+ANSWERED = 3  # days until the letters are back
+AGREED = 4  # days from then until the first visits are agreed on
 EARLIEST_LEAVING_DAY = 45
 CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
 SLOW_COMMUNITIES = {"HT", "PP"}  # where it once took three days
-OLD, RETIRED, ABLE = 75, 66, range(20, 72)
+OLD = 75
+RETIRED = 66
+ABLE = range(20, 72)
 MOST = 3  # of three residents one helps and one is helped, where there are few
 URGENT = 5  # of so many new pairs one began at once and has had a visit; the others began yesterday
 FACES = 1  # helpers of a branch who show their faces, beside those who visit somebody with a card
@@ -53,7 +60,8 @@ def seed_care_pairs(stage: DemoContext, communities: set[str]) -> Iterator[Itera
             known.setdefault(home.partition(" ")[0], []).append(person)
     codes = sorted(known)
     sizes = [len(known[code]) for code in codes]
-    party, volunteers = apportion_total(PARTY_HELPER_COUNT, sizes), apportion_total(VOLUNTEER_COUNT, sizes)
+    party = apportion_total(PARTY_HELPER_COUNT, sizes)
+    volunteers = apportion_total(VOLUNTEER_COUNT, sizes)
     for turn, code in enumerate(codes):
         if code in communities:
             most = len(known[code]) // MOST
@@ -68,7 +76,9 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
     >>> apportion_total(10, [1, 1, 1])
     [3, 4, 3]
     """
-    found, given, seen = [], 0, 0
+    found = []
+    given = 0
+    seen = 0
     for size in sizes:
         seen += size
         until = (2 * total * seen + sum(sizes)) // (2 * sum(sizes))
@@ -111,7 +121,8 @@ class PairingSeeder(VisitScheduler):
         self, stage: DemoContext, community: str, turn: int, people: list[Person], wanted: dict[str, int]
     ) -> None:
         super().__init__(stage, stage.ground.communities[community].path, stage.cast.get_worker(community, 0))
-        self.community, self.wanted = community, wanted
+        self.community = community
+        self.wanted = wanted
         self.colleague = stage.cast.get_other_colleague(community, self.worker.ref)
         self.free = self.chance.sample(people, len(people))
         self.schedule_on_day(NAMED, time(9, turn), self._appoint_resident_contact_staff)
@@ -220,7 +231,8 @@ class PairingSeeder(VisitScheduler):
     def _create_party_branch(self, rows: Sequence[Helper], now: datetime) -> None:
         """Create the community's party branch with the given helpers as members."""
         place = self.stage.ground.communities[self.community]
-        name, english = f"{place.name}党支部", f"{place.name_en} Party Branch"
+        name = f"{place.name}党支部"
+        english = f"{place.name_en} Party Branch"
         branch = create_group(
             key=f"{self.community}:branch",
             kind=GroupKind.BRANCH,
@@ -240,7 +252,8 @@ class PairingSeeder(VisitScheduler):
 
     def _build_needs_assessment(self, person: Person, today: date) -> AssessmentInput:
         """Build random needs: company and daily help for older people, lessons and paperwork for others."""
-        chance, old = self.chance, self._compute_age(person) >= RETIRED
+        chance = self.chance
+        old = self._compute_age(person) >= RETIRED
         usual = ["company", "errands", "clinic", "phone", "cleaning", "washing"] if old else ["lessons", "papers"]
         return AssessmentInput(
             needs=chance.sample(usual, 2),

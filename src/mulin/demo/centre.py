@@ -27,9 +27,16 @@ from mulin.demo.meeting_seeder import (
 from mulin.demo.schedule import get_demo_date
 from mulin.demo.units import OFFICE
 
-STORY, XZ = "stamp-journey", "XZ"
-TALK_DAY, COUNCIL_DAY, POSTING_DAY, IN_FORCE_DAY, APPROVAL_DAY = 41, 150, 151, 158, 221  # days of the year
-MEMBERS, CAME = 24, 21
+STORY = "stamp-journey"
+XZ = "XZ"
+# days of the year
+TALK_DAY = 41
+COUNCIL_DAY = 150
+POSTING_DAY = 151
+IN_FORCE_DAY = 158
+APPROVAL_DAY = 221
+MEMBERS = 24
+CAME = 21
 OPENING_REMARK = (
     "我是社区的老党员，替楼下的人说一句：安置小区的人办一张证明，要先回老村盖章，再回来盖章，两头跑，鞋都跑破了。"
 )
@@ -43,7 +50,8 @@ DEBATE = (
     ("against", "旧灯具厂的房子要加固，先问清楚钱从哪里来。"),
     ("for", "办事处主任当场答：立项材料七十天内报上去，报没报，贴在门口。"),
 )
-DUTY_TEXT, DAYS = "报齐服务中心的立项材料，批没批、缺什么，都贴在社区门口", 70
+DUTY_TEXT = "报齐服务中心的立项材料，批没批、缺什么，都贴在社区门口"
+DAYS = 70
 
 
 def seed_community_centre(stage: DemoContext) -> Iterator[datetime]:

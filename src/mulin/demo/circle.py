@@ -22,8 +22,12 @@ from mulin.demo.schedule import get_demo_date
 from mulin.demo.street_layout import list_compound_gates_closed_at_night
 
 DATA = Path(__file__).with_suffix(".toml")
-FIRST_WEEK, ASKED, NIGHT = 5, 352, "每天 5:30-22:00"
-ESTATE, ROOMS_ASKED = "XZ", 232  # where the centre of five thousand square metres comes, once it is approved
+FIRST_WEEK = 5
+ASKED = 352
+NIGHT = "每天 5:30-22:00"
+# where the centre of five thousand square metres comes, once it is approved
+ESTATE = "XZ"
+ROOMS_ASKED = 232
 MOST_WANTED_ROOMS = ("canteen", "insurance", "clinic")  # what residents of the estate want most
 
 Act = Callable[..., object]  # takes `now`
@@ -33,7 +37,9 @@ class FacilitySchedule:
     """The demo year's facility events, as actions scheduled by day."""
 
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
-        self.stage, self.town, self.communities = stage, stage.ground.town, communities
+        self.stage = stage
+        self.town = stage.ground.town
+        self.communities = communities
         self.days: list[tuple[int, Act]] = []
 
     def list_scheduled_actions(self) -> list[tuple[int, Act]]:
@@ -53,7 +59,8 @@ class FacilitySchedule:
         for raw in data["closed"]:
             self._schedule_action(raw["day"], raw["community"], partial(self._close_facility, raw))
         for raw in data["coming"]:
-            office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
+            office = self.stage.cast.get_office_member(0)
+            street = self.stage.ground.street
             self.days.append((FIRST_WEEK, partial(_add_home_service, raw, by=office, place=street)))
         self.days.append((ASKED, self._seed_canteen_location_analysis))
         self._schedule_action(ROOMS_ASKED, ESTATE, self._seed_community_centre_room_plan)
@@ -70,7 +77,8 @@ class FacilitySchedule:
         return Facility.objects.get(name=raw["name"])
 
     def _schedule_night_gate_map_edits(self, code: str) -> None:
-        by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
+        by = self.stage.cast.get_worker(code, 0)
+        path = self.stage.ground.communities[code].path
         for name, spot in list_compound_gates_closed_at_night(self.town.get_community_layout(code)):
             gate = partial(
                 map_corrections.add_map_correction,
@@ -85,7 +93,8 @@ class FacilitySchedule:
             self.days.append((FIRST_WEEK, gate))
 
     def _schedule_adding_station_services(self, code: str, wanted: list[dict[str, Any]]) -> None:
-        by, path = self.stage.cast.get_worker(code, 0), self.stage.ground.communities[code].path
+        by = self.stage.cast.get_worker(code, 0)
+        path = self.stage.ground.communities[code].path
 
         def add_services_to_stations(now: datetime) -> None:
             for station in Facility.objects.filter(need="service", place_path=path):
@@ -100,7 +109,8 @@ class FacilitySchedule:
 
     def _seed_canteen_location_analysis(self, now: datetime) -> None:
         """Request, compute and publish an analysis of where to put one more canteen for residents over sixty."""
-        office, street = self.stage.cast.get_office_member(0), self.stage.ground.street
+        office = self.stage.cast.get_office_member(0)
+        street = self.stage.ground.street
         number = siting.request_siting_study(
             asked=SitingQuestion("canteen", who="old"), place=street, by=office, now=now
         ).thread.number
@@ -109,7 +119,8 @@ class FacilitySchedule:
 
     def _seed_community_centre_room_plan(self, now: datetime) -> None:
         """Request, compute and publish the new centre's room plan from residents' wishes."""
-        office, estate = self.stage.cast.get_office_member(0), self.stage.ground.communities[ESTATE]
+        office = self.stage.cast.get_office_member(0)
+        estate = self.stage.ground.communities[ESTATE]
         wishes = tuple(
             (code, FIRST if code in MOST_WANTED_ROOMS else WANTED if number % 2 else MAY)
             for number, code in enumerate(ROOMS)

@@ -31,7 +31,9 @@ from mulin.demo.meeting_seeder import MeetingSeeder, sample_adult_residents
 from mulin.demo.pictures import get_demo_photo
 
 Timeline = Iterator[datetime]
-OPENED, DELEGATES, WALL = 130, 21, "村务公开栏"
+OPENED = 130
+DELEGATES = 21
+WALL = "村务公开栏"
 # name, kind, square metres, yuan for one and a year, tenant; in the estate, where nothing is measured, yuan a year
 VILLAGE_ASSETS = (
     ("老厂房", "building", 1200, 110, "{}家具厂"),
@@ -83,14 +85,17 @@ def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dic
 def _build_lease(stage: DemoContext, code: str, order: int, line: tuple[Any, ...], short: str) -> Contract:
     _name, _kind, metres, price, tenant = line
     due = stage.today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), 20 + (order * 37 + ord(code[0])) % 100))
-    starts_on, yearly = add_months(due, -24), (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
+    starts_on = add_months(due, -24)
+    yearly = (metres or 1) * price * (96 + ord(code[1]) % 9) // 10_000 * 10_000
     ends_on = rent.compute_term_end(starts_on, 5)
     if (code, order) == ("HT", 0):  # let for twenty years for next to nothing
         starts_on = add_months(stage.today - timedelta(days=29), -240)
-        ends_on, yearly = rent.compute_term_end(starts_on, 20), 30_000_00
+        ends_on = rent.compute_term_end(starts_on, 20)
+        yearly = 30_000_00
     elif (code, order) == ("HT", 3):
         starts_on = add_months(due, -96)
-        ends_on, yearly = rent.compute_term_end(starts_on, 18), yearly // 200_00 * 90_00
+        ends_on = rent.compute_term_end(starts_on, 18)
+        yearly = yearly // 200_00 * 90_00
     elif (code, order) == ("ZW", 1):
         starts_on = add_months(stage.today + timedelta(days=60), -36)
         ends_on = rent.compute_term_end(starts_on, 3)
@@ -106,7 +111,8 @@ def _build_lease(stage: DemoContext, code: str, order: int, line: tuple[Any, ...
 
 
 def _open_collective_account_books(stage: DemoContext, code: str, now: datetime) -> Books:
-    home, how = stage.ground.communities[code], _build_secretary_kwargs(stage, code, now)
+    home = stage.ground.communities[code]
+    how = _build_secretary_kwargs(stage, code, now)
     village = home.kind == "village"
     place = home if village else Place.objects.filter(parent=home, kind="compound").earliest("path")
     name, kind = ("股份经济合作社", "collective") if village else ("业主委员会", "owners")
@@ -182,14 +188,13 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
         for n, (kind, fen, what) in enumerate(SPENT)
     ]
     bookkeeping.record_income_and_spending(books=books, sums=spent, **_build_secretary_kwargs(stage, code, now))
-    yesterday, (first, last) = (
-        stage.today - rent.DAY,
-        rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3),
-    )
+    yesterday = stage.today - rent.DAY
+    (first, last) = rent.get_accounting_period(to_local_date(_get_datetime_days_ago(stage, OPENED)), 3)
     while first <= yesterday:
         ago = min(max((stage.today - last).days - 3, 1), OPENED - 13)
         yield (now := _get_datetime_days_ago(stage, ago, 15))
-        how, where = _build_secretary_kwargs(stage, code, now), WALL if books.has_members else "小区大门口"
+        how = _build_secretary_kwargs(stage, code, now)
+        where = WALL if books.has_members else "小区大门口"
         with write_to_register(**how):
             _collect_due_rent(stage, code, books, now)
             row = statements.create_account_statement(books=books, first=first, last=min(last, yesterday), **how)
@@ -211,11 +216,9 @@ def _get_collective_account_books(stage: DemoContext, code: str) -> Books:
 def seed_unapproved_lease(stage: DemoContext) -> Timeline:
     """Seed a cheap 15-year pond lease that is refused without a resolution, and a small hire that passes."""
     yield (now := _get_datetime_days_ago(stage, 6))
-    books, how, today = (
-        _get_collective_account_books(stage, "LJ"),
-        _build_secretary_kwargs(stage, "LJ", now),
-        to_local_date(now),
-    )
+    books = _get_collective_account_books(stage, "LJ")
+    how = _build_secretary_kwargs(stage, "LJ", now)
+    today = to_local_date(now)
     rule: dict[str, Any] = {"small_fen": 5000_00, "source": "演示用的数字，不是哪个省的规定"}
     bookkeeping.create_local_finance_thresholds(starts_on=today, by=stage.cast.get_office_member(0), now=now, **rule)
     signed: dict[str, Any] = {
@@ -236,10 +239,8 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
 
 
 def _seed_factory_rent_meeting(stage: DemoContext, old: Contract) -> Iterator[datetime]:
-    talk, people = (
-        MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, 19)),
-        sample_adult_residents(stage, "HT", 5, "factory"),
-    )
+    talk = MeetingSeeder(stage, "HT", _get_datetime_days_ago(stage, 104, 19))
+    people = sample_adult_residents(stage, "HT", 5, "factory")
     yield (now := _get_datetime_days_ago(stage, 110))
     talk.create_meeting("talk", "老厂房该租多少钱", now)
     with talk.batch_writes(now):
@@ -271,16 +272,15 @@ def _pass_resolution(sitting: MeetingSeeder, item: int, text: str, seats: list[A
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     """Seed the re-letting of an old factory at four times the rent, and a payout voted by the delegates."""
     yield _get_datetime_days_ago(stage, 111)
-    books, delegates = (
-        _get_collective_account_books(stage, "HT"),
-        sample_adult_residents(stage, "HT", DELEGATES, "delegates"),
-    )
+    books = _get_collective_account_books(stage, "HT")
+    delegates = sample_adult_residents(stage, "HT", DELEGATES, "delegates")
     if len(delegates) < DELEGATES:  # a demo with few residents
         return
     old = books.contracts.get(what="老厂房")
     yield from _seed_factory_rent_meeting(stage, old)
     yield (now := _get_datetime_days_ago(stage, 90))
-    how, starts_on = _build_secretary_kwargs(stage, "HT", now), old.ends_on + rent.DAY
+    how = _build_secretary_kwargs(stage, "HT", now)
+    starts_on = old.ends_on + rent.DAY
     resolutions.put_expiring_contracts_on_agenda(now=now)
     talk = books.group.place.meetings.filter(agenda__about=old.thread.number, kind="talk").get().thread.number
     terms = {"tenant": old.tenant, "yearly": 126_000_00, "months": 6, "rise": 300, "found": Contract.Found.RENEWED}

@@ -15,7 +15,8 @@ from mulin.demo.context import DemoContext
 from mulin.demo.layout import compute_latitude_e7, compute_longitude_e7, interpolate_point
 from mulin.demo.schedule import get_demo_date
 
-CHOSEN, SIGNS = 12, 26
+CHOSEN = 12
+SIGNS = 26
 HUES_AND_MOTIFS = {
     "LJ": (290, "caltrop"),
     "HT": (335, "lotus"),
@@ -33,19 +34,24 @@ HUES_AND_MOTIFS = {
     "SL": (22, "pomegranate"),
     "XS": (270, "mulberry"),
 }
-CROSSING, VILLAGE = ("小区中间的路口", (500, 500)), ("村里的岔路口", (330, 500))  # thousandths of the block
+# thousandths of the block
+CROSSING = ("小区中间的路口", (500, 500))
+VILLAGE = ("村里的岔路口", (330, 500))
 ELSEWHERE = {"XZ": ("西边路口", (9, 500))}
 SIGNPOSTED_NEEDS = ("service", "clinic", "market", "pharmacy", "canteen", "bus")
 
 
 def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterator[datetime]:
     """Seed each community's colour and motif, then its signpost, plus a map board in 桂花新村."""
-    town, known = stage.ground.town, [code for code in HUES_AND_MOTIFS if code in communities]
+    town = stage.ground.town
+    known = [code for code in HUES_AND_MOTIFS if code in communities]
     for minute, code in enumerate(known):
         now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
-        plan, (hue, motif) = town.get_community_layout(code).plan, HUES_AND_MOTIFS[code]
-        secretary, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
+        plan = town.get_community_layout(code).plan
+        (hue, motif) = HUES_AND_MOTIFS[code]
+        secretary = stage.cast.viewers[f"{code.lower()}-secretary"]
+        place = stage.ground.communities[code]
         branding.choose_logo(
             place=place, name=plan.name, name_en=plan.name_en, hue=hue, motif=motif, by=secretary, now=now
         )  # fmt: skip
@@ -53,7 +59,8 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
     for minute, code in enumerate(known):
         now = start_of_day(get_demo_date(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
-        place, by = stage.ground.communities[code], stage.cast.get_worker(code, 0)
+        place = stage.ground.communities[code]
+        by = stage.cast.get_worker(code, 0)
         area = town.get_community_layout(code)
         name, where = ELSEWHERE.get(code, VILLAGE if area.plan.village else CROSSING)
         corner = interpolate_point(area.outline, *where)

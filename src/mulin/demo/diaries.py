@@ -48,7 +48,8 @@ class DiarySeeder:
     """The seeder of one worker's diary for the demo year."""
 
     def __init__(self, stage: DemoContext, community: str) -> None:
-        self.stage, self.community = stage, community
+        self.stage = stage
+        self.community = community
         self.worker: Viewer = stage.cast.get_worker(community, 0)
         self.agenda: list[tuple[datetime, int, Act]] = []
         self.count = 0

@@ -25,24 +25,30 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
 Door = SurveyAnswer.Door
-BETTER, SAME = "GH", "YX"
+BETTER = "GH"
+SAME = "YX"
 RESETTLED = ("XS", "LP")
 OLD_ESTATE_SUFFIXES = ("宿舍", "新村", "弄", "巷", "老街")
 DAYS = (2, 300)  # on which a survey is begun; the second is over before the last month that is kept
-MIN_HOUSEHOLDS, ANSWERED, BURST = 600, 72, 40  # households that make a survey worth asking; of a hundred; forms
+MIN_HOUSEHOLDS = 600  # households that make a survey worth asking
+ANSWERED = 72  # of a hundred
+BURST = 40  # forms
 YES = (66, 52, 64, 60)  # of a hundred, question by question
 
 
 def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: datetime) -> None:
     """Bulk-create a yearly survey's answers; a thousand single actions would be too slow for the demo."""
-    chance, rows, answered = random.Random(f"yearly {turn}"), [], []  # noqa: S311
+    chance = random.Random(f"yearly {turn}")  # noqa: S311
+    rows = []
+    answered = []
     # Zero in the first survey: only the second one contains the burst of hastily typed forms.
     rushed = BURST * turn
     for pk, path, stratum in survey.invitations.order_by("pk").values_list("pk", "place_path", "stratum"):
         if chance.randrange(100) >= ANSWERED:
             continue
         code = path.split("/")[1]
-        new, landless = chance.randrange(100) < 22, chance.randrange(100) < (70 if code in RESETTLED else 8)
+        new = chance.randrange(100) < 22
+        landless = chance.randrange(100) < (70 if code in RESETTLED else 8)
         mood = {BETTER: 36 * turn - 24, SAME: -6}.get(code, 2 * turn) - 16 * new + 3
         values = {
             one.key: [1 if chance.randrange(100) < yes + mood else chance.choice((2, 2, 3))]
@@ -51,7 +57,9 @@ def _bulk_create_answers(stage: DemoContext, survey: Survey, turn: int, now: dat
         door = chance.choices((Door.WEB, Door.PAPER, Door.PHONE), (40, 46, 14))[0]
         at = now + timedelta(days=chance.randrange(12), minutes=chance.randrange(480))
         if code == SAME and rushed:
-            door, at, rushed = Door.PHONE, now + timedelta(minutes=rushed), rushed - 1
+            door = Door.PHONE
+            at = now + timedelta(minutes=rushed)
+            rushed = rushed - 1
         answered.append(pk)
         rows.append(
             SurveyAnswer(

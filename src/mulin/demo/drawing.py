@@ -8,10 +8,26 @@ from dataclasses import dataclass
 
 from PIL import Image, ImageDraw
 
-INK, PAPER, SURFACE = "#21302d", "#faf6ef", "#fffdf8"
-GREEN, LEAF, MOSS, WARM, BRICK, WOOD = "#0f5a50", "#6f9a62", "#47734e", "#b3441d", "#c98d6b", "#a5764d"
-STEEL, DARK_STEEL, GLOW, WATER, RIPPLE, SKIN = "#9aa6a6", "#66736f", "#ffdf92", "#86aeaa", "#b5d0cc", "#dcb08c"
-STONE, SAND, BLUE, RED, YELLOW = "#b9b2a3", "#e6d8bf", "#5d7f95", "#a3201d", "#e9b949"
+INK = "#21302d"
+PAPER = "#faf6ef"
+SURFACE = "#fffdf8"
+GREEN = "#0f5a50"
+LEAF = "#6f9a62"
+MOSS = "#47734e"
+WARM = "#b3441d"
+BRICK = "#c98d6b"
+WOOD = "#a5764d"
+STEEL = "#9aa6a6"
+DARK_STEEL = "#66736f"
+GLOW = "#ffdf92"
+WATER = "#86aeaa"
+RIPPLE = "#b5d0cc"
+SKIN = "#dcb08c"
+STONE = "#b9b2a3"
+SAND = "#e6d8bf"
+BLUE = "#5d7f95"
+RED = "#a3201d"
+YELLOW = "#e9b949"
 
 
 @dataclass

@@ -21,7 +21,8 @@ from mulin.demo.context import DemoContext
 from mulin.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
 from mulin.engines import tally
 
-VILLAGE, COMMUNITY = "ZW", "GH"
+VILLAGE = "ZW"
+COMMUNITY = "GH"
 SPARE_BALLOTS = 10  # ballots, all at the first station
 LATE_REPRESENTATIVES = 3  # representatives whom the visitor signs in
 FEWEST_DOORS = 24  # a demo with few residents has too few people for candidates, tables and boxes
@@ -77,7 +78,9 @@ def _nominate_candidates(
 
 def _generate_ballots(row: Election, many: int) -> list[tally.Reading]:
     """Generate ballots on which each voter marks their favourite candidates, plus two spoiled ones."""
-    chance, ballot, made = random.Random("ballots"), load_election_with_state(row).state.votes[-1].ballot, []  # noqa: S311
+    chance = random.Random("ballots")  # noqa: S311
+    ballot = load_election_with_state(row).state.votes[-1].ballot
+    made = []
     for _ in range(many - 2):
         marks = ""
         for post in ballot.posts:
@@ -117,7 +120,8 @@ def _seed_election_day(
     returned = 0
     for order, station in file.boxes.items():
         voting = served.count(station)
-        issued, first = voting - voting // 7, order == 1
+        issued = voting - voting // 7
+        first = order == 1
         figures: dict[str, Any] = {
             "issued": issued,
             "spoiled": int(first),
@@ -142,13 +146,12 @@ def _seed_election_day(
 
 def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     """Seed a direct village election with a voter list objection, proxies, stations and a mobile box."""
-    people, starts_at = (
-        _list_one_adult_per_door(stage, VILLAGE),
-        start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8),
-    )
+    people = _list_one_adult_per_door(stage, VILLAGE)
+    starts_at = start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8)
     if len(people) < FEWEST_DOORS:
         return
-    by, place = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"], stage.ground.communities[VILLAGE]
+    by = stage.cast.viewers[f"{VILLAGE.lower()}-secretary"]
+    place = stage.ground.communities[VILLAGE]
     yield (now := starts_at - timedelta(days=31, hours=-2))
     row = scheduling.open_election(
         group=stage.cast.groups[f"{VILLAGE}:committee"],
@@ -168,7 +171,8 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
     post_notices("day")
     yield (now := now + timedelta(days=10))
-    forgotten, everybody = people[-1], list(list_adult_residents(place.path, stage.today).order_by("pk"))
+    forgotten = people[-1]
+    everybody = list(list_adult_residents(place.path, stage.today).order_by("pk"))
     voters.register_voters(people=[one for one in everybody if one != forgotten], ground="hukou", now=now, **how)
     post_notices("list")
     yield (now := now + timedelta(days=2))

@@ -14,7 +14,8 @@ from mulin.core.places.models import Grid, Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.demo.context import DemoContext
 
-GRIDS, HOME = 3, "GH"
+GRIDS = 3
+HOME = "GH"
 VERY_OLD = Condition("age", ("80",))
 
 
@@ -44,7 +45,8 @@ def _build_management_grid_filter(grid: Grid) -> Condition:
 def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
     """Divide each community into management grids; seed saved lists and a round of visits in the first."""
     grids = {code: _create_management_grids(stage, code, now) for code in stage.ground.communities}[HOME]
-    worker, yesterday = stage.cast.get_worker(HOME, 0), now - timedelta(days=1)
+    worker = stage.cast.get_worker(HOME, 0)
+    yesterday = now - timedelta(days=1)
     lists = {
         f"{grids[-1].name}独居": (_build_management_grid_filter(grids[-1]), Condition("mark", ("alone",))),
         "久未走访的高龄老人": (VERY_OLD, Condition("last_visit", ("over-90",))),

@@ -13,8 +13,10 @@ from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
 from mulin.demo.staff import CALLBACK
 
-COMMUNITY, UNIT = "GH", "GH:property"
-HOUR, DAY = timedelta(hours=1), timedelta(days=1)
+COMMUNITY = "GH"
+UNIT = "GH:property"
+HOUR = timedelta(hours=1)
+DAY = timedelta(days=1)
 
 
 class TicketSpec(NamedTuple):
@@ -74,7 +76,8 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     day = stage.today - timedelta(days=call.ago)
     now = start_of_day(day) + timedelta(hours=10, minutes=12 + 7 * index)
     yield now
-    worker, unit = stage.cast.get_worker(COMMUNITY, 0), stage.cast.groups[UNIT]
+    worker = stage.cast.get_worker(COMMUNITY, 0)
+    unit = stage.cast.groups[UNIT]
     due = end_of_day(day + timedelta(days=call.days))
     number = tickets.record_hotline_ticket(
         ticket=tickets.HotlineTicket(f"DH{day:%y%m%d}{417 + 38 * index:05}", due, now - HOUR, call.confidential),
@@ -93,7 +96,8 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     wording = {"title": call.title, "description": f"{call.title}，由热线交办。", "where": call.where}
     matters.open_matter(number=number, category="shared", klass="ordinary", ask=unit, by=worker, now=now, **wording)  # type: ignore[arg-type]
     yield (now := now + 4 * HOUR)
-    by, promised = stage.cast.get_unit_responder(unit, 0), day + timedelta(days=2 if call.result else call.days + 4)
+    by = stage.cast.get_unit_responder(unit, 0)
+    promised = day + timedelta(days=2 if call.result else call.days + 4)
     unit_actions.accept_matter(number=number, by=by, now=now)
     matter = unit_actions.make_commitment(number=number, what=call.promise, due=promised, by=by, now=now)
     stage.done += 3

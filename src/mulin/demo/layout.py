@@ -16,8 +16,11 @@ Ring = tuple[Spot, ...]
 COLUMNS = (0, 950, 1600, 2250, 2900, 3850)
 ROWS = (0, 1050, 1800, 2650)
 CANAL_HALF = 18
-CORNER_LAT_E7, CORNER_LON_E7 = 300_000_000, 1_200_000_000
-LAT_PER_KM, LON_PER_KM = 89_832, 103_728  # units of 1e-7 degree for a kilometre, at 30 degrees north
+CORNER_LAT_E7 = 300_000_000
+CORNER_LON_E7 = 1_200_000_000
+# units of 1e-7 degree for a kilometre, at 30 degrees north
+LAT_PER_KM = 89_832
+LON_PER_KM = 103_728
 
 
 @dataclass(frozen=True)
@@ -211,8 +214,10 @@ def generate_town_layout(seed: int) -> Town:
 
 
 def _randomly_shift_block_corner(column: int, row: int, chance: random.Random) -> Spot:
-    x, y = COLUMNS[column], ROWS[row]
-    across, up = chance.randint(-70, 70), chance.randint(-70, 70)
+    x = COLUMNS[column]
+    y = ROWS[row]
+    across = chance.randint(-70, 70)
+    up = chance.randint(-70, 70)
     inside = 0 < column < len(COLUMNS) - 1, 0 < row < len(ROWS) - 1
     # Corners on the town's border move only along it, so the outline stays a rectangle.
     return x + across * inside[0], y + up * inside[1]
@@ -245,9 +250,11 @@ def interpolate_point(quad: Ring, across: int, up: int) -> Spot:
 
 
 def _generate_compounds(plan: CommunityPlan, quad: Ring, chance: random.Random) -> Iterator[CompoundLayout]:
-    number, width = 0, 940 // len(plan.parts)
+    number = 0
+    width = 940 // len(plan.parts)
     for index, (name, count) in enumerate(plan.parts):
-        left, right = 40 + index * width, 30 + (index + 1) * width
+        left = 40 + index * width
+        right = 30 + (index + 1) * width
         low, high = (250, 750) if plan.village else (60, 940)
         outline = tuple(
             interpolate_point(quad, across, up)

@@ -38,7 +38,8 @@ def get_demo_evening(stage: DemoContext, day: int) -> datetime:
 
 def sample_adult_residents(stage: DemoContext, community: str, many: int, key: str) -> list[Person]:
     """Return up to `many` adults of a community; the same `key` always gives the same people."""
-    this, within = stage.today.year, f"{community} "
+    this = stage.today.year
+    within = f"{community} "
     known = [
         person
         for (home, _name), person in stage.people.items()

@@ -21,13 +21,12 @@ def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
     """Write or adapt, then publish, each demo guide to a way of working on its day, as the secretary."""
     numbers: dict[str, str] = {}
     for said in sorted(tomllib.loads(FILE.read_text("utf-8"))["method"], key=lambda said: said["day"]):
-        code, card, now = (
-            said["community"],
-            parse_working_method_card(said),
-            start_of_day(get_demo_date(stage.today, said["day"])) + AT,
-        )
+        code = said["community"]
+        card = parse_working_method_card(said)
+        now = start_of_day(get_demo_date(stage.today, said["day"])) + AT
         yield now
-        by, place = stage.cast.viewers[f"{code.lower()}-secretary"], stage.ground.communities[code]
+        by = stage.cast.viewers[f"{code.lower()}-secretary"]
+        place = stage.ground.communities[code]
         if "from" in said:
             number = working_methods.copy_working_method(
                 number=numbers[said["from"]], place=place, by=by, now=now

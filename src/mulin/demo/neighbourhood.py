@@ -24,7 +24,9 @@ from mulin.demo.layout import (
     compute_longitude_e7,
 )
 
-STREET_CODE, STREET_NAME, STREET_NAME_EN = "BG", "百果街道", "Baiguo Sub-district"
+STREET_CODE = "BG"
+STREET_NAME = "百果街道"
+STREET_NAME_EN = "Baiguo Sub-district"
 DUTY_PHONE = "000-0000-0001"  # no telephone network has such a number
 
 

@@ -18,7 +18,8 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.models import Entry
 
-QUARTERS, QUARTER = 4, timedelta(days=91)
+QUARTERS = 4
+QUARTER = timedelta(days=91)
 JOB = "demo.newspaper"
 
 

@@ -18,7 +18,8 @@ from mulin.core.places.queries import find_subdistrict
 from mulin.demo.context import DemoContext
 from mulin.demo.staff import STEWARD
 
-HOTLINE, REVOKED_KEY_NAME = "百果市民热线 · 小程序", "随手拍 · 试用"
+HOTLINE = "百果市民热线 · 小程序"
+REVOKED_KEY_NAME = "随手拍 · 试用"
 
 
 class Open311ReportSpec(NamedTuple):
@@ -54,7 +55,8 @@ def _get_place_point(place: Place) -> Point | None:
 
 def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[str]) -> Iterator[datetime]:
     """Issue two API keys, revoke one, and submit the hotline app's reports with the other."""
-    whole, steward = find_subdistrict(), stage.cast.viewers[STEWARD]
+    whole = find_subdistrict()
+    steward = stage.cast.viewers[STEWARD]
     if whole is None:
         return
     hotline = create_api_key(whole, name=HOTLINE, scope=ApiKey.Scope.POST, by=steward, now=start)

@@ -34,17 +34,20 @@ from mulin.demo.schedule import get_demo_date
 from mulin.demo.staff import CALLBACK
 from mulin.demo.stories import BadStory, Story
 
-STORY, XZ = "estate-parking", "XZ"
-TALK_DAY, HEARING_DAY, FIRST_COUNCIL_DAY, SECOND_COUNCIL_DAY, POSTING_DAY, IN_FORCE_DAY, APPRAISAL_DAY = (
-    109,
-    122,
-    130,
-    137,
-    138,
-    154,
-    177,
-)  # days of the year
-MEMBERS, FIRST_CAME, LEFT = 21, 15, 2  # two thirds of twenty-one are fourteen
+STORY = "estate-parking"
+XZ = "XZ"
+# days of the year
+TALK_DAY = 109
+HEARING_DAY = 122
+FIRST_COUNCIL_DAY = 130
+SECOND_COUNCIL_DAY = 137
+POSTING_DAY = 138
+IN_FORCE_DAY = 154
+APPRAISAL_DAY = 177
+# two thirds of twenty-one are fourteen
+MEMBERS = 21
+FIRST_CAME = 15
+LEFT = 2
 CALLS_PER_BATCH = 10  # that are typed in together
 
 TALK_SPEECHES = (
@@ -253,7 +256,9 @@ def _seed_motion_debate(
     stage: DemoContext, council: MeetingSeeder, seats: list[UUID]
 ) -> Generator[datetime, None, UUID]:
     """Move, second and debate the parking motion, close the debate and return the motion's UUID."""
-    number, by, now = council.number, council.by, council.begins + timedelta(minutes=6)
+    number = council.number
+    by = council.by
+    now = council.begins + timedelta(minutes=6)
     yield now
     motion = deliberation.propose_motion(number=number, item=1, text=MOTION, mover=seats[0], by=by, now=now).uuid
     deliberation.second_motion(number=number, motion=motion, seat=seats[1], by=by, now=now)
@@ -283,7 +288,8 @@ def _seed_parking_resolution(
     stage: DemoContext, council: MeetingSeeder, motion: UUID, matter: str
 ) -> Iterator[datetime]:
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
-    by, groups = council.by, stage.cast.groups
+    by = council.by
+    groups = stage.cast.groups
     yield (now := _get_demo_datetime(stage, POSTING_DAY, 590))
     row = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = row.thread.number

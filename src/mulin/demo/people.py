@@ -103,7 +103,8 @@ def _generate_free_doors(area: CommunityLayout, people: int, taken: set[str], ch
 def _generate_community_households(
     area: CommunityLayout, wanted: int, *, taken: set[str], old: list[str], chance: random.Random, year: int
 ) -> Iterator[list[PlannedResident]]:
-    names, count = NameGenerator(chance), 0
+    names = NameGenerator(chance)
+    count = 0
     types, weights = zip(*HOUSEHOLD_TYPES[area.plan.kind], strict=True)
     doors = _generate_free_doors(area, wanted, taken.union(old), chance)
     for name in NAMESAKES[: 2 if area.plan.village else 4] if wanted > 40 else ():
@@ -112,7 +113,9 @@ def _generate_community_households(
             yield [PlannedResident(area.plan.code, next(doors), name, year - chance.randint(60, 88))]
     while count < wanted:
         ages = OLD_PAIR if old else chance.choices(types, weights)[0][: max(1, wanted - count)]
-        surname, home, door = names.pick_surname(), [], old.pop() if old else next(doors)
+        surname = names.pick_surname()
+        home = []
+        door = old.pop() if old else next(doors)
         for place, (youngest, oldest) in enumerate(ages):
             born = year - chance.randint(youngest, oldest)
             woman = (place + (chance.random() < 0.5)) % 2 == 0

@@ -23,7 +23,8 @@ from mulin.demo.context import DemoContext
 from mulin.demo.layout import COMMUNITIES
 from mulin.demo.names import MEN, MINORITY, WOMEN
 
-DISTRICT, SHOWCASE_COMMUNITY = "990101", "GH"
+DISTRICT = "990101"
+SHOWCASE_COMMUNITY = "GH"
 _FEMALE_NAME_CHARACTERS, _MALE_NAME_CHARACTERS = (Counter("".join(names.values())) for names in (WOMEN, MEN))
 _ETHNICITIES = dict(zip(MINORITY, ("维吾尔族",) * 3 + ("藏族",) * 2 + ("蒙古族",) * 2 + ("维吾尔族",), strict=True))
 _HOMETOWNS = ("云岭省青溪县石桥镇", "江原省柳河县双井乡", "南泽省平湾市白沙镇")  # invented
@@ -45,7 +46,8 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
         return Relation.HEAD
     if not (head.birth_year and person.birth_year and person.sex):
         return ""
-    gap, woman = person.birth_year - head.birth_year, person.sex == Sex.FEMALE
+    gap = person.birth_year - head.birth_year
+    woman = person.sex == Sex.FEMALE
     if gap < 18:
         is_pair = person is home[1] and head.sex not in {"", person.sex} and year - person.birth_year > 22
         return Relation.SPOUSE if is_pair and gap > -18 else Relation.OTHER_KIN
@@ -119,8 +121,10 @@ def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKin
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
     """Give demo residents personal details, status tags (marks), and identity numbers where forms need them."""
-    today, chance = stage.today, random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
-    plans, own = {plan.code: plan for plan in COMMUNITIES}, _create_empty_nester_mark_kind(stage, now)
+    today = stage.today
+    chance = random.Random(f"{seed} particulars")  # noqa: S311 - a made-up town
+    plans = {plan.code: plan for plan in COMMUNITIES}
+    own = _create_empty_nester_mark_kind(stage, now)
     homes: dict[int, list[Person]] = defaultdict(list)
     for person in Person.objects.filter(left_on=None).exclude(household=None).order_by("pk"):
         homes[person.household_id or 0].append(person)
@@ -142,7 +146,8 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
                 mark, mark_kinds.BUILTIN_KINDS.get(mark.kind, own), stage.cast.get_worker(code, 0), checked_on
             )
         marks += drawn
-    shown, alone = stage.ground.communities[SHOWCASE_COMMUNITY].path, mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
+    shown = stage.ground.communities[SHOWCASE_COMMUNITY].path
+    alone = mark_kinds.BUILTIN_KINDS[mark_kinds.ALONE]
     for mark in [one for one in marks if one.kind == alone.code and one.person.place_path.startswith(shown)][:3]:
         set_resident_mark_reviewed(
             mark, alone, stage.cast.get_worker(SHOWCASE_COMMUNITY, 0), today - timedelta(days=359)

@@ -19,7 +19,9 @@ def render_portrait(name: str) -> bytes:
     chance = random.Random(f"face {name}")  # noqa: S311
     image = Image.new("RGB", (SIDE, SIDE), chance.choice(BACKGROUND_COLOURS))
     b = Brush(image, ImageDraw.Draw(image), chance)
-    hair, middle, long = chance.choice(HAIR), SIDE / 2, chance.random() < 0.5
+    hair = chance.choice(HAIR)
+    middle = SIDE / 2
+    long = chance.random() < 0.5
     if long:
         b.draw_box(middle - 235, 250, middle + 235, 690, hair, 190)
     b.draw_disc(middle, 1060, 400, chance.choice((GREEN, MOSS, BLUE, WARM)), 0.85)

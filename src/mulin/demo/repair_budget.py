@@ -21,7 +21,8 @@ from mulin.demo.meeting_seeder import (
     sample_adult_residents,
 )
 
-DAY, MONEY = 300, 600_000
+DAY = 300
+MONEY = 600_000
 TITLE = "六千元先办哪几样"
 OPTIONS = "楼道扶手 2400\n凉亭补漏 3800\n晾衣架 1500\n乒乓球台 2800\n门口坡道 1800"
 TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", "2 3")
@@ -30,7 +31,8 @@ TICKED_BALLOTS = ("1 2", "1 5", "1 2 5", "1 3", "2 4", "1 2 3", "1 5", "1 2 5", 
 def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
     """Seed the repair budget council, from its notice to the finished work."""
     held = MeetingSeeder(stage, "YX", get_demo_evening(stage, DAY))
-    members, by = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs"), held.by
+    members = sample_adult_residents(stage, "YX", len(TICKED_BALLOTS), "repairs")
+    by = held.by
     if len(members) < len(TICKED_BALLOTS):
         return
     yield (now := held.begins - timedelta(days=5, hours=4))
@@ -70,7 +72,8 @@ def seed_repair_budget_council(stage: DemoContext) -> Iterator[datetime]:
         held.close_meeting(now)
     yield (now := held.begins + NEXT_MORNING)
     resolved = deliberation.create_resolution(number=number, motion=motion, by=by, now=now)
-    decision, owner = resolved.thread.number, stage.cast.groups["YX:committee"]
+    decision = resolved.thread.number
+    owner = stage.cast.groups["YX:committee"]
     due = to_local_date(now) + timedelta(days=30)
     deliberation.add_resolution_duty(
         number=decision, owner=owner, what="请师傅做完这几样，贴出发票", due=due, by=by, now=now

@@ -23,12 +23,15 @@ from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.staff import CALLBACK
 
-ROUND_INTERVAL_DAYS, DAYS = 28, 3  # so no two visits of a pair are more than thirty days apart
+# so no two visits of a pair are more than thirty days apart
+ROUND_INTERVAL_DAYS = 28
+DAYS = 3
 LAST_ROUND = YEAR - DAYS - 2  # its slips were typed in yesterday
 FIRST_ROUND = LAST_ROUND - 12 * ROUND_INTERVAL_DAYS
 OVERDUE_PAIRS = 2  # pairs that are left out of the last round, and overdue today
 MAX_PLANNING_ATTEMPTS = 50  # to find hours at which every helper is free
-FINDING_PROBABILITY, ABSENCE_PROBABILITY = 0.15, 0.1  # of the rounds: a visit finds something; somebody is not at home
+FINDING_PROBABILITY = 0.15  # that a visit finds something
+ABSENCE_PROBABILITY = 0.1  # that somebody is not at home
 
 Act = Callable[[datetime], object]
 
@@ -48,7 +51,9 @@ class VisitScheduler:
     """A queue of timed demo actions, including the care visits that one worker arranges under a place."""
 
     def __init__(self, stage: DemoContext, path: str, worker: Viewer) -> None:
-        self.stage, self.path, self.worker = stage, path, worker
+        self.stage = stage
+        self.path = path
+        self.worker = worker
         self.chance = random.Random(f"helping {path}")  # noqa: S311 - a made-up town
         self.agenda: list[tuple[datetime, int, Act]] = []
         self.count = 0
@@ -102,7 +107,8 @@ class VisitScheduler:
 
     def _enter_visit_receipts(self, made: Sequence[Visit], now: datetime, *, last: bool) -> None:
         """Enter a round's signed visit receipts, and schedule another visit where nobody was at home."""
-        chance, outcomes = self.chance, dict[int, str]()
+        chance = self.chance
+        outcomes = dict[int, str]()
         for outcome, often in (("thing", FINDING_PROBABILITY), (NOT_MET, ABSENCE_PROBABILITY)):
             others = [visit for visit in made if visit.pk not in outcomes]
             if others and (last or chance.random() < often):

@@ -38,7 +38,8 @@ def _build_repair_steps(course: str, promised: str, done: str, day: int) -> tupl
 @cache
 def load_routine_repair_stories() -> tuple[Story, ...]:
     """Load the demo's small routine repairs as scripted cases (stories)."""
-    rows, categories = stories.read_toml_file(FILE)["matters"], {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
+    rows = stories.read_toml_file(FILE)["matters"]
+    categories = {usual.code: usual.name for usual in DEFAULT_CATEGORIES}
     speakers = {community: cycle(_list_named_story_residents(community)) for community in {row[0] for row in rows}}
     found = []
     for community, day, category, course, title, _english, words, promised, done in rows:

@@ -21,10 +21,12 @@ def use_seeded_urandom(seed: int | str) -> Iterator[None]:
     """Replace `os.urandom` with a seeded generator; use only for invented data and in a single thread."""
     drawn = random.Random(f"mulin demo {seed}")  # noqa: S311 - repeatable on purpose
     system = cast("dict[str, ByteSource]", vars(random))
-    plain_os, plain_random = os.urandom, system["_urandom"]
+    plain_os = os.urandom
+    plain_random = system["_urandom"]
     # The `random` module holds its own reference to os.urandom, which `secrets` uses, so both are replaced.
     os.urandom = system["_urandom"] = drawn.randbytes
     try:
         yield
     finally:
-        os.urandom, system["_urandom"] = plain_os, plain_random
+        os.urandom = plain_os
+        system["_urandom"] = plain_random

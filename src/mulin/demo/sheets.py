@@ -31,7 +31,8 @@ APPLICATION = (
 
 def _save_document_with_fixed_timestamps(document: Any) -> bytes:
     """Return an Office document's bytes with fixed timestamps, so that every build gives the same file."""
-    made, out = io.BytesIO(), io.BytesIO()
+    made = io.BytesIO()
+    out = io.BytesIO()
     document.save(made)
     with zipfile.ZipFile(made) as source, zipfile.ZipFile(out, "w") as target:
         for name in source.namelist():
@@ -44,18 +45,24 @@ def _build_workbook(title: str, rows: Sequence[Sequence[object]], note: str, wid
     import openpyxl  # noqa: PLC0415 - loaded on first use
     from openpyxl.styles import Alignment, Border, Font, Side  # noqa: PLC0415
 
-    book, ruled, centred = openpyxl.Workbook(), Border(*[Side(style="thin")] * 4), Alignment("center", "center")
-    sheet, last = book.active, len(rows) + 4
+    book = openpyxl.Workbook()
+    ruled = Border(*[Side(style="thin")] * 4)
+    centred = Alignment("center", "center")
+    sheet = book.active
+    last = len(rows) + 4
     for number, text in ((1, title), (2, "填报单位（盖章）："), (last - 1, note), (last, SIGNATURES)):
         sheet.cell(number, 1, text)
         sheet.merge_cells(start_row=number, end_row=number, start_column=1, end_column=len(widths))
-    sheet["A1"].font, sheet["A1"].alignment = Font(size=16, bold=True), centred
+    sheet["A1"].font = Font(size=16, bold=True)
+    sheet["A1"].alignment = centred
     for column, width in enumerate(widths, 1):
         for number, row in enumerate(rows, 3):
             cell = sheet.cell(number, column, row[column - 1] if column <= len(row) else None)
-            cell.border, cell.alignment = ruled, centred
+            cell.border = ruled
+            cell.alignment = centred
         sheet.column_dimensions[sheet.cell(3, column).column_letter].width = width
-    sheet.page_setup.orientation, sheet.print_area = "landscape", f"A1:{sheet.cell(3, len(widths)).column_letter}{last}"
+    sheet.print_area = f"A1:{sheet.cell(3, len(widths)).column_letter}{last}"
+    sheet.page_setup.orientation = "landscape"
     return book
 
 
@@ -96,7 +103,8 @@ def build_application_form() -> bytes:
 
 def seed_form_templates(stage: DemoContext, now: datetime) -> None:
     """Save the three demo form templates, and record the allowance list as handed in three months ago."""
-    home, worker = stage.ground.communities["GH"], stage.cast.viewers["gh-worker"]
+    home = stage.ground.communities["GH"]
+    worker = stage.cast.viewers["gh-worker"]
     names = [place.name for place in stage.ground.communities.values()]
     plans = [
         ("高龄津贴申请审批表.docx", build_application_form(), 120),
@@ -118,5 +126,6 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
         if fill.done_at is None:
             fill.delete()
         else:  # as the night after has left it
-            fill.file, fill.file_name = b"", ""
+            fill.file = b""
+            fill.file_name = ""
             fill.save(update_fields=["file", "file_name"])

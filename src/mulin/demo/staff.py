@@ -18,7 +18,9 @@ from mulin.demo.neighbourhood import DemoPlaces
 from mulin.demo.units import OFFICE
 
 PASSWORD = "baiguo-demo"  # noqa: S105 - printed in the terminal; the demo holds nothing but inventions
-STEWARD, CALLBACK, DEPUTY = "steward", "callback", "deputy"
+STEWARD = "steward"
+CALLBACK = "callback"
+DEPUTY = "deputy"
 OFFICE_LOGINS = ("office-1", "office-2", "office-3")
 OFFICE_NAMES = ("祝长风", "阮清", "卜一平")
 WORKERS = {
@@ -104,7 +106,8 @@ def create_demo_staff(ground: DemoPlaces, groups: dict[str, Group], *, now: date
     create_login_with_role(CALLBACK, "回访员知音", "callback", street)
     create_login_with_role(DEPUTY, "代表安民", "deputy", street)
     for code, names in WORKERS.items():
-        place, low = ground.communities[code], code.lower()
+        place = ground.communities[code]
+        low = code.lower()
         create_login_with_role(f"{low}-secretary", names[0], "secretary", place)
         for username, name in zip((f"{low}-worker", f"{low}-worker2"), names[1:], strict=False):
             create_login_with_role(username, name, "worker", place)

@@ -31,7 +31,9 @@ from mulin.demo.context import build_story_form_token, get_story_reference_numbe
 from mulin.demo.map import render_town_svg
 from mulin.demo.staff import PASSWORD
 
-SLIP, CARD, KEEPER = "slip", "card", "keeper"
+SLIP = "slip"
+CARD = "card"
+KEEPER = "keeper"
 ELECTION_DAYS_AGO = {
     "listed": RESIDENTS.list_days,
     "objected": RESIDENTS.list_days - 2,
@@ -158,7 +160,8 @@ def show_demo_start(request: Request) -> HttpResponse:
     """Show the demo's roles, with the credentials that each needs."""
     built = get_built_demo_or_404()
     number, secret = get_story_receipt(choose_story_for_demo_receipt())
-    english, today = is_english_active(), timezone.localdate()
+    english = is_english_active()
+    today = timezone.localdate()
     context = {
         "built": built,
         "english": english,

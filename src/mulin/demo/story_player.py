@@ -73,7 +73,8 @@ class StoryPlayer(StorySteps):
             with_slip=speaker is not ANONYMOUS,
             key=build_story_form_token(self.story.key, index),
         )
-        self.numbers[index], self.recorders[index] = slip.voice.thread.number, by.ref
+        self.numbers[index] = slip.voice.thread.number
+        self.recorders[index] = by.ref
         self.stage.done += 1
 
     def _choose_recorder_and_speaker(self, said: StoryVoice, index: int) -> tuple[Viewer, Speaker]:

@@ -35,7 +35,9 @@ class StorySteps:
     """The state of one story's matter so far, with a `_step_<do>` method for each kind of step."""
 
     def __init__(self, story: Story, stage: DemoContext) -> None:
-        self.story, self.stage, self.cast = story, stage, stage.cast
+        self.story = story
+        self.stage = stage
+        self.cast = stage.cast
         self.chance = random.Random(f"telling {story.key}")  # noqa: S311
         self.turn = zlib.crc32(story.key.encode())
         self.now = start_of_day(stage.today)
@@ -103,7 +105,8 @@ class StorySteps:
 
     def _step_hand_over(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record that the responsible unit proposes to hand the matter to another unit."""
-        unit, by = self.cast.groups[step.fact["to"]], self._get_assignee_staff()
+        unit = self.cast.groups[step.fact["to"]]
+        by = self._get_assignee_staff()
         self._update_matter(
             unit_actions.propose_matter_handover(number=self.number, unit=unit, text=step.text(), by=by, now=self.now)
         )
@@ -253,7 +256,8 @@ class StorySteps:
 
     def _step_judge(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record a resident's evaluation of the matter."""
-        who, how = int(step.fact["who"]), step.text("how")
+        who = int(step.fact["who"])
+        how = step.text("how")
         self._update_matter(
             evaluations.record_evaluation(
                 voice=self.numbers[who],
@@ -325,7 +329,8 @@ class StorySteps:
 
     def _step_meeting_done(self, step: StoryStep, _beat: StoryEvent) -> None:
         """Record the meeting's attendance and result, and close the meeting."""
-        by, number = self.cast.get_office_member(self.turn), self.meeting_number
+        by = self.cast.get_office_member(self.turn)
+        number = self.meeting_number
         came = self.gathering + timedelta(minutes=3)
         committee = self.cast.groups[f"{self.community}:committee"]
         for office in list_office_holders(committee, to_local_date(self.now)):

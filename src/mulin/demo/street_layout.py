@@ -29,7 +29,9 @@ from mulin.engines.reach import Way
 
 ALLEY = {"GH": "桂花弄", "YX": "银杏弄", "SL": "石榴弄", "WT": "梧桐弄", "ZT": "紫藤弄", "PP": "枇杷弄"}  # half-way up
 WALL = 32  # thousandths inside the edge of a block
-PAVEMENT, FAR = 9, 991  # thousandths from the edge of a block
+# thousandths from the edge of a block
+PAVEMENT = 9
+FAR = 991
 LANE_OFFSET = 16  # thousandths between a row of houses and its lane
 BRIDGES = ((1, PAVEMENT, 0), (2, 500, Way.STEPS), (3, 500, 0), (4, PAVEMENT, 0))  # column, how far across, steps
 SOUTH_BANK = "运河南岸"
@@ -175,7 +177,8 @@ class HouseRows:
 
 def _compute_house_rows(area: CommunityLayout) -> Iterator[HouseRows]:
     """Yield each compound's rows of houses, dividing the block in the same way as `layout`."""
-    width, village = 940 // len(area.plan.parts), area.plan.village
+    width = 940 // len(area.plan.parts)
+    village = area.plan.village
     low, high = (250, 750) if village else (60, 940)
     columns = 2 if village else 4
     for index, (_name, count) in enumerate(area.plan.parts):
@@ -191,7 +194,8 @@ def _generate_walls(area: CommunityLayout) -> Iterator[list[Spot]]:
         found = [HouseRows(found[0].left, found[-1].right, 0, ())]
     gates = sorted(_list_gate_positions(area))
     for part in found if area.plan.kind in {"city", "estate"} else ():
-        left, right = part.left - 4, part.right + 2
+        left = part.left - 4
+        right = part.right + 2
         for side, up in ((0, WALL), (1, 1000 - WALL)):
             ends = [left, *(at + gap for at, on in gates if on == side and left < at < right for gap in (-6, 6)), right]
             for start, end in zip(ends[::2], ends[1::2], strict=True):

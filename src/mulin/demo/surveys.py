@@ -26,7 +26,9 @@ from mulin.demo.schedule import get_demo_date
 
 Timeline = Iterator[datetime]
 Door = SurveyAnswer.Door
-ANSWER_PERCENT, REFUSAL_PERCENT = 67, 10  # of a hundred households asked; most of the others are not at home
+# of a hundred households asked; most of the others are not at home
+ANSWER_PERCENT = 67
+REFUSAL_PERCENT = 10
 NEEDS_QUESTIONS = (
     Question("", "one", "家里现在最需要什么？", options=("做饭送饭", "看病拿药", "有人说说话", "带孩子", "修修补补")),
     Question("", "many", "哪些地方要近一点？", options=("菜场", "药店", "公园", "图书室", "公交站"), most=3),
@@ -148,7 +150,8 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
 
 def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[Question], days: range) -> Timeline:
     """Work through a survey's invitations day by day, recording answers, refusals and absences."""
-    chance, ticking = random.Random(f"survey {number}"), random.Random(number)  # noqa: S311
+    chance = random.Random(f"survey {number}")  # noqa: S311
+    ticking = random.Random(number)  # noqa: S311
     rows = list(Invitation.objects.filter(survey__thread__number=number).order_by("pk"))
     chance.shuffle(rows)
     each = -(-len(rows) // len(days))
@@ -179,7 +182,8 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
 
 def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
-    office, street = stage.cast.get_office_member(0), stage.ground.street
+    office = stage.cast.get_office_member(0)
+    street = stage.ground.street
     now = _get_demo_datetime(stage, 249, 545)
     yield now
     _seed_population_figures(stage, office, now)
@@ -201,7 +205,8 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
 
 def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
-    office, place = stage.cast.get_office_member(1), stage.ground.communities["GH"]
+    office = stage.cast.get_office_member(1)
+    place = stage.ground.communities["GH"]
     now = _get_demo_datetime(stage, 358, 550)
     yield now
     words = ("食堂怎么开", "食堂下个月开张，几点开饭、收多少钱，听大家的。")

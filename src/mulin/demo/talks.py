@@ -16,10 +16,12 @@ from mulin.demo.meeting_seeder import NEXT_MORNING, MeetingSeeder, get_demo_even
 from mulin.demo.stories import read_toml_file
 
 FOLDER = Path(__file__).parent / "talks"
-POSTED, DOORS = timedelta(days=3, hours=2), timedelta(minutes=12)
+POSTED = timedelta(days=3, hours=2)
+DOORS = timedelta(minutes=12)
 SIGNED = timedelta(days=4, hours=15)
 RECENT = 330  # day of the year; earlier talks were kept on paper, and typed in as they ended
-SETTLING, CLOSING = timedelta(minutes=11), timedelta(minutes=4)
+SETTLING = timedelta(minutes=11)
+CLOSING = timedelta(minutes=4)
 
 
 @dataclass(frozen=True)
@@ -100,10 +102,8 @@ def _announce_forum_meeting(held: MeetingSeeder, talk: TalkSpec, now: datetime) 
 def seed_forum_meeting(stage: DemoContext, talk: TalkSpec) -> Iterator[datetime]:
     """Seed one demo residents' forum: its notice three days ahead, invitations, session and signed minutes."""
     begins = get_demo_evening(stage, talk.day)
-    held, ends = (
-        MeetingSeeder(stage, talk.community, begins),
-        begins + sum(map(_compute_agenda_item_duration, talk.items), CLOSING),
-    )
+    held = MeetingSeeder(stage, talk.community, begins)
+    ends = begins + sum(map(_compute_agenda_item_duration, talk.items), CLOSING)
     if talk.day < RECENT:  # one transaction in place of five, for a quick first start
         yield ends
         with write_to_register(by=held.by, now=ends):

@@ -90,9 +90,12 @@ def _compute_entry_hash(row: EntryRow, previous: str) -> str:
 def _verify_register_copy(scratch: sqlite3.Connection, day: Day, before: str) -> ChainCheck:
     """Check the copy's hash chain, then compute the day's check code from its head."""
     heads = json.loads(day.heads)
-    broken, head = None, canon.GENESIS
+    broken = None
+    head = canon.GENESIS
     for row in _read_entry_rows(scratch):
-        _seq, previous, stored = row[0], row[7], row[8]
+        _seq = row[0]
+        previous = row[7]
+        stored = row[8]
         if broken is None and (previous != head or _compute_entry_hash(row, previous) != stored):
             broken = row[0]
         head = stored
@@ -114,7 +117,8 @@ def _recompute_hashes_from_entry(scratch: sqlite3.Connection, since: int) -> Non
     rows = list(_read_entry_rows(scratch, since))
     head = rows[0][7]
     for row in rows:
-        previous, head = head, _compute_entry_hash(row, head)
+        previous = head
+        head = _compute_entry_hash(row, head)
         scratch.execute("UPDATE entry SET previous = ?, hash = ? WHERE seq = ?", (previous, head, row[0]))
 
 

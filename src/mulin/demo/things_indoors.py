@@ -46,7 +46,8 @@ def draw_hanging_lamp(b: Brush, x: float, y: float, s: float) -> None:
 def draw_stairs(b: Brush, x: float, y: float, s: float) -> None:
     """Draw six steps that rise to the right."""
     for step in range(6):
-        left, top = x - s + step * s * 0.3, y - (step + 1) * s * 0.15
+        left = x - s + step * s * 0.3
+        top = y - (step + 1) * s * 0.15
         b.draw_box(left, top, x + s * 1.05, y, ("#cfc5b2", "#c3b9a5")[step % 2])
         b.draw_box(left, top, x + s * 1.05, top + s * 0.025, YELLOW if step in {0, 5} else "#e6dfd0")
 
@@ -71,7 +72,8 @@ def draw_chalk_marked_stairs(b: Brush, x: float, y: float, s: float) -> None:
     """Draw stairs with chalk circles wherever a handhold is needed."""
     draw_stairs(b, x, y, s)
     for step in range(6):
-        px, py = x - s * 0.84 + step * s * 0.3, y - step * s * 0.15 - s * 0.075
+        px = x - s * 0.84 + step * s * 0.3
+        py = y - step * s * 0.15 - s * 0.075
         b.draw.ellipse(
             (px - s * 0.07, py - s * 0.05, px + s * 0.07, py + s * 0.06), outline="#fffdf8", width=round(s * 0.024)
         )
@@ -112,7 +114,10 @@ def draw_pipe(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_posted_notice(b: Brush, x: float, y: float, s: float) -> None:
     """Draw a sheet pinned to a notice board, with lines of text and a red seal."""
-    left, top, width, high = x - s * 0.5, y - s * 1.4, s, s * 1.3
+    left = x - s * 0.5
+    top = y - s * 1.4
+    width = s
+    high = s * 1.3
     b.draw_box(left - s * 0.12, top - s * 0.12, left + width + s * 0.12, top + high + s * 0.12, "#8d6a4a", 14)
     b.draw_box(left - s * 0.06, top - s * 0.06, left + width + s * 0.06, top + high + s * 0.06, "#d6c09a", 6)
     b.draw_box(left, top, left + width, top + high, SURFACE)
@@ -152,7 +157,8 @@ def draw_hand_on_rail(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_line([(x - s * 1.0, y + s * 0.35), (x - s * 0.1, y - s * 0.38)], BLUE, s * 0.42)
     b.draw_line([(x - s * 0.25, y - s * 0.3), (x + s * 0.02, y - s * 0.52)], SKIN, s * 0.3)
     for step in range(4):
-        px, py = x - s * 0.12 + step * s * 0.12, y - s * 0.63 - step * s * 0.03
+        px = x - s * 0.12 + step * s * 0.12
+        py = y - s * 0.63 - step * s * 0.03
         b.draw_line([(px, py), (px + s * 0.05, py + s * 0.24)], SKIN, s * 0.1)
         b.draw_disc(px, py, s * 0.05, "#e8c3a4")
 
@@ -192,7 +198,8 @@ def draw_bottles(b: Brush, x: float, y: float, s: float) -> None:
 
 def draw_stacked_boxes(b: Brush, x: float, y: float, s: float) -> None:
     for column, row in ((-0.5, 0), (0.1, 0), (0.7, 0), (-0.2, 1), (0.4, 1), (0.1, 2)):
-        left, bottom = x + (column - 0.35) * s, y - row * s * 0.44
+        left = x + (column - 0.35) * s
+        bottom = y - row * s * 0.44
         b.draw_box(left, bottom - s * 0.42, left + s * 0.56, bottom, ("#cda977", "#c49a63", "#d6b888")[row], 6)
         b.draw_box(left + s * 0.23, bottom - s * 0.42, left + s * 0.33, bottom, "#b98a60")
 

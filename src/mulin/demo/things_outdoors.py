@@ -32,7 +32,8 @@ from mulin.demo.drawing import (
 
 def draw_street_lamps(b: Brush, x: float, y: float, s: float) -> None:
     for step in (-0.75, 0.0, 0.75):
-        at, high = x + step * s, s * (1.25 - 0.25 * (step + 0.75))
+        at = x + step * s
+        high = s * (1.25 - 0.25 * (step + 0.75))
         b.draw_glow(at + s * 0.2, y - high + s * 0.08, s * 0.38)
         b.draw_line([(at, y), (at, y - high), (at + s * 0.2, y - high)], DARK_STEEL, s * 0.045)
         b.draw_box(at + s * 0.12, y - high, at + s * 0.3, y - high + s * 0.06, SURFACE, 6)
@@ -60,7 +61,8 @@ def draw_water(b: Brush, x: float, y: float, s: float) -> None:
     b.draw_box(x - s * 4, y - s * 0.55, x + s * 4, y + s * 2, WATER)
     b.draw_box(x - s * 4, y - s * 0.62, x + s * 4, y - s * 0.53, MOSS)
     for _ in range(16):
-        px, py = x + b.chance.uniform(-2, 2) * s, y + b.chance.uniform(-0.4, 0.9) * s
+        px = x + b.chance.uniform(-2, 2) * s
+        py = y + b.chance.uniform(-0.4, 0.9) * s
         b.draw_line([(px, py), (px + s * b.chance.uniform(0.15, 0.5), py)], RIPPLE, s * 0.022)
 
 
@@ -116,7 +118,8 @@ def draw_repaired_roof(b: Brush, x: float, y: float, s: float) -> None:
     for row in range(4):
         for column in range(9):
             new = row < 2 and 3 < column < 7
-            px, py = x - s * 0.86 + column * s * 0.2, y - s * (0.7 + row * 0.14)
+            px = x - s * 0.86 + column * s * 0.2
+            py = y - s * (0.7 + row * 0.14)
             b.draw_disc(px + row * s * 0.03, py, s * 0.075, "#d98d63" if new else "#75807f", 0.6)
 
 

@@ -23,7 +23,10 @@ Timeline = Iterator[datetime]
 HOUR = timedelta(hours=1)
 HELP_DURATION = 1.5 * HOUR
 KINDS = ("company", "errands", "clinic", "phone", "repairs", "visit", "papers")
-EVERY, FIRST, FORGED = 54, 40, 300  # days; the last help falls on yesterday
+# days; the last help falls on yesterday
+EVERY = 54
+FIRST = 40
+FORGED = 300
 APPROVED = (*range(FIRST_ROUND + 5, YEAR - 27, ROUND_INTERVAL_DAYS), YEAR - 14, YEAR - 3)  # when slips were typed in
 EXTRA_RECIPIENTS = 2  # more neighbours in a community who are helped now and then
 
@@ -32,7 +35,10 @@ class TimebankSeeder:
     """The seeder of time bank activity between one recipient and three helpers of a community."""
 
     def __init__(self, stage: DemoContext, community: str, served: Person, turn: int = 0) -> None:
-        self.stage, self.community, self.served, self.turn = stage, community, served, turn
+        self.stage = stage
+        self.community = community
+        self.served = served
+        self.turn = turn
         self.path = stage.ground.communities[community].path
         this = stage.today.year
         able = [
@@ -66,7 +72,8 @@ class TimebankSeeder:
     def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record that a planned session of help took place, with a signed receipt."""
         self.stage.done += 1
-        began, ended = row.planned_from or now, row.planned_until or now
+        began = row.planned_from or now
+        ended = row.planned_until or now
         return helping.record_help_given(
             row=row, began=began, ended=ended, signed=True, by=self.get_staff_member(0), now=now
         )
@@ -81,7 +88,8 @@ class TimebankSeeder:
         first, every = (FIRST + 2 * self.turn * EVERY + 1, 4 * EVERY) if self.turn else (FIRST, EVERY)
         for turn, day in enumerate(range(first, YEAR + 3, every)):
             begun = start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
-            helper, kind = self.helpers[turn % len(self.helpers)], KINDS[turn % len(KINDS)]
+            helper = self.helpers[turn % len(self.helpers)]
+            kind = KINDS[turn % len(KINDS)]
             yield begun - 28 * HOUR
             row = self.plan_help(helper, self.served, kind, begun, begun - 28 * HOUR)
             yield begun + 3 * HOUR
@@ -181,7 +189,8 @@ def seed_volunteer_team(stage: DemoContext, some: TimebankSeeder, members: list[
     now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
     yield now
     place = stage.ground.communities[some.community]
-    by, name = stage.cast.get_office_member(0), f"{place.name.removesuffix('社区')}义工队"
+    by = stage.cast.get_office_member(0)
+    name = f"{place.name.removesuffix('社区')}义工队"
     english = f"{place.name_en} volunteers" if place.name_en else ""
     key = f"{some.community}:team"
     row = groups.create_group(key=key, kind="team", name=name, name_en=english, place=place, by=by, now=now)

@@ -40,7 +40,10 @@ EVENT_TYPE_BY_STEP = {
     "reply": "replied",
 }
 # the word an administrator might like to soften, in the first promise of the story
-ORIGINAL_WORD, FORGED_WORD, ORIGINAL_WORD_EN, FORGED_WORD_EN = "焊上", "绑好", "weld", "tie up"
+ORIGINAL_WORD = "焊上"
+FORGED_WORD = "绑好"
+ORIGINAL_WORD_EN = "weld"
+FORGED_WORD_EN = "tie up"
 
 
 @dataclass(frozen=True)

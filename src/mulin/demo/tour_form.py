@@ -51,18 +51,18 @@ def build_tour_filled_form_scene() -> FormScene | None:
     """Fill in the demo's saved allowance form as its worker would today."""
     if (cast := _find_demo_form_and_worker()) is None:
         return None
-    (form, login, place), now = cast, timezone.now()
-    viewer, data, whole = (
-        build_login_viewer(login, today=to_local_date(now)),
-        bytes(form.blank),
-        FormSetup.from_json(form.setup),
-    )
+    (form, login, place) = cast
+    now = timezone.now()
+    viewer = build_login_viewer(login, today=to_local_date(now))
+    data = bytes(form.blank)
+    whole = FormSetup.from_json(form.setup)
     setup = replace(
         whole, slots={key: one if one.fact in PUBLIC_FACTS else SlotAssignment() for key, one in whole.slots.items()}
     )
     day = propose_next_reference_date(None, list_completed_form_fills(form, place).first(), now)
     opened = OpenForm(data, parse_form_file(data, setup, viewer), setup, place, day, viewer, now)
-    plan, columns = compute_form_fill_values(opened), [slot for slot in opened.slots if slot.column and slot.writable]
+    plan = compute_form_fill_values(opened)
+    columns = [slot for slot in opened.slots if slot.column and slot.writable]
     rows = [
         [
             str(number)
@@ -85,7 +85,8 @@ def start_demo_form_fill(request: Request) -> HttpResponse:
     get_built_demo_or_404()
     if (cast := _find_demo_form_and_worker()) is None:
         raise Http404
-    (form, login, place), now = cast, timezone.now()
+    (form, login, place) = cast
+    now = timezone.now()
     sign_in_as_demo_user(request, login)
     viewer = build_login_viewer(login, today=to_local_date(now))
     started = start_form_fill(upload=Upload(form.file_name, bytes(form.blank)), place=place, by=viewer, now=now)

@@ -61,7 +61,8 @@ EVERYDAY = Path(__file__).parent / "everyday"
 CARD_PINS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
 MORNING = timedelta(hours=7, minutes=30)
 AFTER_MIDNIGHT = timedelta(minutes=1)
-FULL_TICK_INTERVAL, FINAL_FULL_TICKS = 28, 7  # nights between two whole ticks; last nights that all get a whole one
+FULL_TICK_INTERVAL = 28  # nights between two whole ticks
+FINAL_FULL_TICKS = 7  # last nights that all get a whole one
 
 Timeline = Iterator[datetime]
 
@@ -273,7 +274,8 @@ class EverydayVoiceSeeder:
     def _record_voice(self, raw: dict[str, Any], key: str, index: int, now: datetime, stack: uuid.UUID | None) -> str:
         person = self._pick_speaker(raw, index)
         worker = self.stage.cast.get_worker(raw["community"], index)
-        web, box = raw["channel"] == "web", raw["channel"] == "box"
+        web = raw["channel"] == "web"
+        box = raw["channel"] == "box"
         speaker = intake.ANONYMOUS if box else Speaker(name=person.name, phone=person.phone) if web else Speaker(person)
         if stack is not None:
             worker = self.stage.cast.get_worker(raw["community"], 0)

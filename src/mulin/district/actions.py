@@ -79,7 +79,8 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
     compared with the codes witnessed before.
     """
     require_sitewide_permission(by, ADMIN_PERMISSION)
-    address, token = parse_street_url(address), parse_api_token(token)
+    address = parse_street_url(address)
+    token = parse_api_token(token)
     status = _fetch_street_identity(address, token)
     with district_transaction(by, now) as acts:
         street = _find_previously_connected_street(status, address)
@@ -95,7 +96,9 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
             )
         elif polling.decrypt_token(street) != token:
             acts.add_entry("district.rekeyed", street=str(street.uuid))
-        street.address, street.token, street.removed_at = address, polling.encrypt_token(token), None
+        street.address = address
+        street.token = polling.encrypt_token(token)
+        street.removed_at = None
         _save_street_and_increment_revision(street)
     polling.poll_streets([street], now)
     return Street.objects.get(pk=street.pk)
@@ -104,7 +107,8 @@ def connect_street_server(*, address: str, token: str, by: Viewer, now: datetime
 def change_street_server_url(*, street: Street, address: str, token: str = "", by: Viewer, now: datetime) -> None:
     """Change a sub-district's URL if the same installation answers there; without `token` the old one is used."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
-    address, token = parse_street_url(address), parse_api_token(token) if token else polling.decrypt_token(street)
+    address = parse_street_url(address)
+    token = parse_api_token(token) if token else polling.decrypt_token(street)
     require(street.removed_at is None, _("这个街道已经移除了。"))
     require(token, Problem.KEY_LOST.label)
     _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
@@ -116,7 +120,8 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
             _("这个地址回答的是%(name)s，它的台账和这个街道的不是同一本。") % {"name": status["name"]},
         )
         _require_unused_street_url(address, street)
-        street.address, street.token = address, polling.encrypt_token(token)
+        street.address = address
+        street.token = polling.encrypt_token(token)
         _save_street_and_increment_revision(street)
         acts.add_entry("district.moved", street=str(street.uuid))
     polling.poll_streets([street], now)
@@ -145,7 +150,8 @@ def disconnect_street_server(*, street: Street, by: Viewer, now: datetime) -> No
     with district_transaction(by, now) as acts:
         street = Street.objects.get(pk=street.pk)
         if street.removed_at is None:
-            street.removed_at, street.token = now, ""
+            street.removed_at = now
+            street.token = ""
             _save_street_and_increment_revision(street)
             street.deliveries.filter(state=OfferState.QUEUED).delete()
             acts.add_entry("district.removed", street=str(street.uuid))
@@ -183,7 +189,9 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
         if (alarm.acknowledged_by, alarm.reason) == (by.ref, reason):
             return
         require(alarm.acknowledged_at is None, _("这条告警已经确认过了，原因不能再改。"))
-        alarm.acknowledged_at, alarm.acknowledged_by, alarm.reason = now, by.ref, reason
+        alarm.acknowledged_at = now
+        alarm.acknowledged_by = by.ref
+        alarm.reason = reason
         alarm.save()
         acts.add_entry(
             "district.acknowledged", alarm=str(alarm.uuid), reason=hashlib.sha256(reason.encode()).hexdigest()

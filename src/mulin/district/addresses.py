@@ -32,7 +32,8 @@ def parse_street_url(typed: str) -> str:
     unreadable = _("地址写得不对。请从浏览器的地址栏整个复制，以 https:// 开头。")
     try:
         parts = urlsplit(normalize_input(typed).strip())
-        host, port = (parts.hostname or "").removesuffix(".").encode("idna").decode(), parts.port
+        host = (parts.hostname or "").removesuffix(".").encode("idna").decode()
+        port = parts.port
     except ValueError as error:
         raise Refusal(unreadable) from error
     require(parts.scheme in DEFAULT_PORTS and re.fullmatch(r"[a-z0-9_.:-]+", host) and port != 0, unreadable)

@@ -15,7 +15,8 @@ from urllib.parse import urlsplit
 from mulin.district.api_schemas import ROOT
 from mulin.district.models import Problem
 
-CONNECT_SECONDS, ANSWER_SECONDS = 5.0, 20.0
+CONNECT_SECONDS = 5.0
+ANSWER_SECONDS = 20.0
 MAX_RESPONSE_BYTES = 8 * 2**20  # bytes
 PROBLEMS: dict[int, Problem] = {
     HTTPStatus.BAD_REQUEST: Problem.WRONG_HOST,
@@ -45,7 +46,8 @@ def _build_http_connection(address: str) -> HTTPConnection:
 
 def _send_request(line: HTTPConnection, path: str, token: str, body: bytes | None) -> bytes:
     """Send one API request and read the response, with a timer because a socket timeout restarts at each byte."""
-    plug, overdue = line.sock, threading.Event()
+    plug = line.sock
+    overdue = threading.Event()
 
     def abort_connection() -> None:
         overdue.set()

@@ -82,10 +82,8 @@ def _connect_street_with_retry(args: argparse.Namespace) -> str:
 
     # The token is read from standard input, never from the command line.
     token = getpass.getpass("密钥 key: ") if sys.stdin.isatty() else sys.stdin.read(1000)
-    until, starting = (
-        time.monotonic() + args.wait,
-        {Problem.UNREACHABLE, Problem.BUSY, Problem.SLOW, Problem.CERTIFICATE},
-    )
+    until = time.monotonic() + args.wait
+    starting = {Problem.UNREACHABLE, Problem.BUSY, Problem.SLOW, Problem.CERTIFICATE}
     while True:
         try:
             street = actions.connect_street_server(address=args.address, token=token, by=SYSTEM, now=timezone.now())

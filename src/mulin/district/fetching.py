@@ -52,7 +52,10 @@ def fetch_street_status(address: str, token: str) -> dict[str, Any]:
 
 def fetch_street_poll_data(question: PollRequest) -> PollResult:
     """Fetch a sub-district's data, check codes first, so that broken figures cannot stop their recording."""
-    reading, address, token, months = PollResult(), question.address, question.token, question.months
+    reading = PollResult()
+    address = question.address
+    token = question.token
+    months = question.months
     if not token:
         return PollResult(Problem.KEY_LOST)
     try:

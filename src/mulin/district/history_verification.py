@@ -27,10 +27,13 @@ def compare_daily_check_codes(witnessed: Iterable[tuple[date, str]], sent: Mappi
     Each day is compared with its last row, so one change is reported once, and a change back is reported too. A day
     that turns up before the last witnessed one was put in afterwards.
     """
-    last_row, last_code = dict[date, str](), dict[date, str]()
+    last_row = dict[date, str]()
+    last_code = dict[date, str]()
     for day, code in witnessed:
-        last_row[day], last_code[day] = code, code or last_code.get(day, "")
-    found, latest = CodeComparison(), max(last_row, default=date.min)
+        last_row[day] = code
+        last_code[day] = code or last_code.get(day, "")
+    found = CodeComparison()
+    latest = max(last_row, default=date.min)
     for day in sorted(last_row.keys() | sent.keys()):
         code = sent.get(day, "")
         if code == last_row.get(day):
@@ -63,7 +66,8 @@ def record_and_compare_check_codes(
     WitnessedCode.objects.bulk_create(
         WitnessedCode(street=street, day=day, code=code, seen_at=now) for day, code in found.rows.items()
     )
-    head, days = history["head"], sorted([*found.changed, *found.gone])
+    head = history["head"]
+    days = sorted([*found.changed, *found.gone])
     shorter = head["seq"] < street.head_seq
     same_head = head["seq"] != street.head_seq or head["hash"] == street.head_hash
     rewritten = street.head_seq and not (same_head and history["entry_hash"] == street.head_hash)
@@ -78,7 +82,8 @@ def record_and_compare_check_codes(
             entries_before=street.head_seq,
             entries_after=head["seq"],
         )
-    street.head_seq, street.head_hash = head["seq"], head["hash"]
+    street.head_seq = head["seq"]
+    street.head_hash = head["hash"]
 
 
 def raise_alarm_on_new_findings(street: Street, status: Mapping[str, Any], now: datetime) -> None:

@@ -12,7 +12,9 @@ from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.district.models import Alarm, MethodCard, Offer, Street
 
-VIEW_PERMISSION, ADMIN_PERMISSION, PUBLISH_PERMISSION = "office.see", "system.run", "press.publish"
+VIEW_PERMISSION = "office.see"
+ADMIN_PERMISSION = "system.run"
+PUBLISH_PERMISSION = "press.publish"
 
 
 def has_sitewide_permission(viewer: Viewer, *verbs: str) -> bool:

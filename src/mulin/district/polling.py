@@ -86,13 +86,13 @@ def _apply_poll_result(street: Street, reading: PollResult, status: Mapping[str,
         )
         street.identity = status["identity"]
     history_verification.raise_alarm_on_new_findings(street, status, now)
-    street.status, street.name, street.name_en = canon.to_canonical_json(status), status["name"], status["name_en"]
+    street.status = canon.to_canonical_json(status)
+    street.name = status["name"]
+    street.name_en = status["name_en"]
     street.token = encrypt_token(decrypt_token(street))  # under the present secret key, should that have changed
     if not reading.problem:
-        street.figures, street.distances = (
-            canon.to_canonical_json(reading.figures),
-            canon.to_canonical_json(reading.distances),
-        )
+        street.figures = canon.to_canonical_json(reading.figures)
+        street.distances = canon.to_canonical_json(reading.distances)
         street.answered_at = now
     if reading.methods is not None:
         _replace_stored_working_method_cards(street, reading.methods["files"])
@@ -109,7 +109,9 @@ def store_poll_result(asked: Street, reading: PollResult, now: datetime) -> None
         street = Street.objects.filter(pk=asked.pk, revision=asked.revision).first()
         if street is None:
             return
-        street.revision, street.tried_at, street.problem = street.revision + 1, now, reading.problem
+        street.revision = street.revision + 1
+        street.tried_at = now
+        street.problem = reading.problem
         if reading.status is not None:
             if Street.objects.filter(identity=reading.status["identity"]).exclude(pk=street.pk).exists():
                 street.problem = Problem.OTHER

@@ -63,12 +63,14 @@ def sum_street_figures(streets: Sequence[Street], period: Sequence[str], now: da
         if not street.figures:
             continue
         sent = json.loads(street.figures)
-        row.least, row.months = sent["least"], {month: Counter() for month in sent["months"]}
+        row.least = sent["least"]
+        row.months = {month: Counter() for month in sent["months"]}
         for line in sent["monthly"]:
             row.months[line["month"]].update({name: line[name] for name in MONTHLY_COUNTS})
         if not row.months.keys() & set(period):
             continue
-        row.old, row.counts = row.old or period[-1] not in row.months, Counter()
+        row.old = row.old or period[-1] not in row.months
+        row.counts = Counter()
         names = {one["code"]: (one["name"], one["name_en"]) for one in sent["categories"]} | STANDARD_CATEGORY_NAMES
         lines = [(line, MONTHLY_COUNTS) for line in sent["monthly"] if line["month"] in period]
         for line, columns in [*lines, *((line, CURRENT_COUNTS) for line in sent["standing"])]:

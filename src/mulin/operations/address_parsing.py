@@ -65,7 +65,8 @@ def parse_database_url(url: str) -> DatabaseAddress:
     with suppress(ValueError):
         parts = urlsplit(url)
         query = dict(parse_qsl(parts.query, keep_blank_values=True))
-        schema, unusable = query.pop("schema", ""), _find_unsupported_database_options(query)
+        schema = query.pop("schema", "")
+        unusable = _find_unsupported_database_options(query)
         # An @ after the host means that an unescaped #, / or ? in the password ended the host part early.
         cut_password = "@" in parts.path + parts.fragment or ("@" in parts.query and (unusable or not parts.path))
         servers = [urlsplit(f"//{one}") for one in parts.netloc.rpartition("@")[2].split(",")]

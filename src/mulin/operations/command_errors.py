@@ -99,7 +99,8 @@ def explain_known_error(fault: Exception) -> str:
 
 def describe_unexpected_error(fault: Exception) -> str:
     """Describe a program bug by exception type and source line, omitting the message, which may quote data."""
-    package, frames = Path(__file__).parents[1], traceback.extract_tb(fault.__traceback__)
+    package = Path(__file__).parents[1]
+    frames = traceback.extract_tb(fault.__traceback__)
     own = [one for one in frames if Path(one.filename).is_relative_to(package)][-1]
     what = f"{type(fault).__name__}, {Path(own.filename).relative_to(package)}:{own.lineno}"
     return (

@@ -25,7 +25,8 @@ def add_migrate_parser(commands: Any) -> None:
 
 def run_migrate_command(args: argparse.Namespace) -> int:  # noqa: ARG001
     """Apply the migrations, then grant the application's database role its privileges."""
-    app, owner = os.environ.get("DATABASE_URL", ""), os.environ.get(OWNER_URL, "")
+    app = os.environ.get("DATABASE_URL", "")
+    owner = os.environ.get(OWNER_URL, "")
     if owner and not app:
         sys.stderr.write(f"{OWNER_URL} 要和 DATABASE_URL 一起用。 {OWNER_URL} wants DATABASE_URL beside it.\n")
         return 2
@@ -71,7 +72,8 @@ def grant_application_privileges(role: str) -> None:
     quote = connection.ops.quote_name
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SELECT current_schema()")
-        schema, name = quote(cursor.fetchone()[0]), quote(role)
+        schema = quote(cursor.fetchone()[0])
+        name = quote(role)
         cursor.execute(f"GRANT USAGE ON SCHEMA {schema} TO {name}")
         cursor.execute(f"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA {schema} TO {name}")
         cursor.execute(f"GRANT USAGE, SELECT ON ALL SEQUENCES IN SCHEMA {schema} TO {name}")

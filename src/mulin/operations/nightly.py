@@ -64,7 +64,9 @@ def compute_nightly_delay() -> timedelta:
 
 def queue_due_nightly_jobs(now: datetime) -> None:
     """Queue each nightly job whose hour has passed today, so that a missed night is caught up in the morning."""
-    clock, day, schedule = now.astimezone(ZONE).time(), to_local_date(now), list_nightly_job_schedule()
+    clock = now.astimezone(ZONE).time()
+    day = to_local_date(now)
+    schedule = list_nightly_job_schedule()
     kinds = [kind for _hour, kind in schedule]
     # a night that was run under a clock far ahead must not count as done when its day comes
     early = Job.objects.filter(kind__in=kinds, asked_at__gt=now + MAX_LEAD_TIME).exclude(key=None)

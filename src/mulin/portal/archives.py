@@ -105,7 +105,8 @@ def list_archive_classes(request: Request) -> HttpResponse:
 @declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_archive_class(request: Request, name: str) -> HttpResponse:
     """Show the expired records of one archive class, and propose their disposal for a colleague's approval."""
-    kept, now = retention.find_retention_category(name), timezone.now()
+    kept = retention.find_retention_category(name)
+    now = timezone.now()
     if kept is None or not kept.archive:
         raise Http404
     due = retention.list_expired_rows(kept, now=now)
@@ -171,8 +172,11 @@ def _build_archive_disposal_timeline(row: Appraisal) -> list[TimelineItem]:
 @declare_page_access(verb=archive_disposal.VERB, post=True)
 def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     """Show one archive disposal list; anybody but its author may approve or reject it."""
-    row, by, now = get_object_or_404(Appraisal, uuid=uuid), request.viewer, timezone.now()
-    listed, own = archive_disposal.list_disposal_labels(row), row.asked_by == by.ref
+    row = get_object_or_404(Appraisal, uuid=uuid)
+    by = request.viewer
+    now = timezone.now()
+    listed = archive_disposal.list_disposal_labels(row)
+    own = row.asked_by == by.ref
     hers_to_decide = row.agreed is None and not own
     actions = {
         "agree": Action(

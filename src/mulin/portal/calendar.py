@@ -42,9 +42,12 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.preferences import allow_public_caching
 
-EARLIEST_MONTH, LATEST_MONTH = date(2000, 1, 1), date(2100, 12, 1)
-A_DAY, SOON = timedelta(days=1), timedelta(days=60)
-FEW, GOING_ON = 5, timedelta(hours=2)  # a meeting that began may still be joined
+EARLIEST_MONTH = date(2000, 1, 1)
+LATEST_MONTH = date(2100, 12, 1)
+A_DAY = timedelta(days=1)
+SOON = timedelta(days=60)
+FEW = 5
+GOING_ON = timedelta(hours=2)  # a meeting that began may still be joined
 CALLED_OFF_STATES = frozenset({Meeting.State.CANCELLED, Meeting.State.INQUORATE})
 
 
@@ -82,12 +85,14 @@ def _survey_to_event(row: Survey) -> CalendarEvent:
 
 
 def _election_to_event(row: Election) -> CalendarEvent:
-    url, off = reverse("election:election", args=[row.thread.number]), row.phase == Election.Phase.CANCELLED
+    url = reverse("election:election", args=[row.thread.number])
+    off = row.phase == Election.Phase.CANCELLED
     return CalendarEvent(to_local_date(row.starts_at), str(row), _("选举"), row.starts_at, row.room, url, off)
 
 
 def _activity_to_event(row: culture_calendar.CalendarOccasion) -> CalendarEvent:
-    kind, url = str(row.kind.title), reverse("culture:activity", args=[row.number])
+    kind = str(row.kind.title)
+    url = reverse("culture:activity", args=[row.number])
     if row.times > 1:
         kind = _("%(kind)s，这个月 %(n)s 次") % {"kind": kind, "n": row.times}
     return CalendarEvent(
@@ -138,7 +143,8 @@ def _list_activity_events(first: date, last: date, within: str, now: datetime) -
 
 def list_events_on_day(viewer: Viewer, day: date, *, within: str, now: datetime) -> list[CalendarEvent]:
     """List the meetings, elections and activities of one day."""
-    first, last = start_of_day(day), start_of_day(day + A_DAY)
+    first = start_of_day(day)
+    last = start_of_day(day + A_DAY)
     return [
         *map(_election_to_event, elections.list_elections_between(first, last, within)),
         *(_meeting_to_event(row, within) for row in meetings.list_meetings_between(viewer, first, last, within=within)),
@@ -190,8 +196,10 @@ def _find_requested_place(request: Request, places: list[Place]) -> Place | None
 @cache_public_page
 def show_month_calendar(request: Request) -> HttpResponse:
     """Show one month of the public calendar, day by day."""
-    today, places = to_local_date(timezone.now()), list(list_communities())
-    first, place = _parse_month_or_current(request.GET.get("month", ""), today), _find_requested_place(request, places)
+    today = to_local_date(timezone.now())
+    places = list(list_communities())
+    first = _parse_month_or_current(request.GET.get("month", ""), today)
+    place = _find_requested_place(request, places)
     after = shift_month(first, 1)
     within = place.path if place else ""
     business = _list_non_activity_events(request.viewer, first, after, within)
@@ -229,7 +237,8 @@ def _build_survey_ical_event(row: Survey) -> FeedEvent:
 
 
 def _build_election_ical_event(row: Election) -> FeedEvent:
-    one, number = _election_to_event(row), row.thread.number
+    one = _election_to_event(row)
+    number = row.thread.number
     return FeedEvent(
         number=number, starts=row.starts_at, summary=one.title, location=one.where, path=one.url, cancelled=one.off
     )
@@ -238,11 +247,14 @@ def _build_election_ical_event(row: Election) -> FeedEvent:
 @declare_page_access(everybody=True, program=True)
 def serve_calendar_feed(request: Request) -> HttpResponse:
     """Return the iCalendar feed of the sub-district or one community, the same for every caller."""
-    asked, now = request.GET.get("place", ""), timezone.now()
+    asked = request.GET.get("place", "")
+    now = timezone.now()
     place = _find_requested_place(request, list(list_communities()))
     if asked and place is None:
         raise Http404
-    home, within, since = place or find_subdistrict(), place.path if place else "", now - PAST_EVENTS_PERIOD
+    home = place or find_subdistrict()
+    within = place.path if place else ""
+    since = now - PAST_EVENTS_PERIOD
     events = [
         *meetings.list_meeting_calendar_events(since, within=within),
         *map(

@@ -54,7 +54,9 @@ from mulin.portal.home_outcomes import count_recent_matter_ratings, list_success
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
-MAX_SECTION_ROWS, MAX_RUNNING_MATTERS, MAX_NEWS_AGE = 5, 3, timedelta(days=120)
+MAX_SECTION_ROWS = 5
+MAX_RUNNING_MATTERS = 3
+MAX_NEWS_AGE = timedelta(days=120)
 CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)
 NEWS_THREAD_KINDS = (
     "resolution",
@@ -183,12 +185,14 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
 
 def build_home_context(request: Request, place: CommunitySummary | None, *, own_page: bool) -> dict[str, Any]:
     """Build the context shared by the sub-district's and a community's home page; `place` is the community."""
-    now, whole = timezone.now(), find_subdistrict()
+    now = timezone.now()
+    whole = find_subdistrict()
     path = place.path if place else whole.path if whole else ""
     photo = find_home_photo(path)
     pictured = place or whole
     if photo is None and place and whole and not own_page:  # a resident's first page is still the sub-district's
-        photo, pictured = find_home_photo(whole.path), whole
+        photo = find_home_photo(whole.path)
+        pictured = whole
     own_phone = get_community_phone(place.path) if place else ""
     return ({"phone": own_phone} if own_phone else {}) | {
         "place": place,
@@ -211,7 +215,8 @@ def build_home_context(request: Request, place: CommunitySummary | None, *, own_
 @cache_public_page
 def show_community_home(request: Request, code: str) -> HttpResponse:
     """Show a community's home page, with its elected officers and its latest decisions."""
-    now, place = timezone.now(), get_community_or_404(code)
+    now = timezone.now()
+    place = get_community_or_404(code)
     context = build_home_context(request, place, own_page=True) | {
         "estates": get_cached_rows(f"estates.{place.path}", lambda: list(_list_compounds_and_hamlets(place.path))),
         "holders": list_elected_officers(place.path, to_local_date(now)),

@@ -79,10 +79,8 @@ TABS = (
 )
 SEARCH = _NavEntry("search", _("找一找"))
 # Drawn bars are kept by their links without the titles, so these two must differ in something else.
-SIGN_IN_ENTRY, MY_ACCOUNT_ENTRY = (
-    _NavEntry("access:door", _("登录")),
-    _NavEntry("access:door", _("我的登录"), "user-round"),
-)
+SIGN_IN_ENTRY = _NavEntry("access:door", _("登录"))
+MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的登录"), "user-round")
 FOOTER = (
     _NavEntry("paper", _("打印纸质表格")),
     _NavEntry("privacy", _("隐私说明")),
@@ -179,7 +177,8 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
     """Return the context that every template gets: site name, telephone, navigation and viewer."""
     viewer: Viewer = getattr(request, "viewer", ANONYMOUS)
     street = get_site_contact()
-    language, phone = get_language(), _choose_duty_phone(request, viewer, street)
+    language = get_language()
+    phone = _choose_duty_phone(request, viewer, street)
     staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(viewer, request.path))
 
     def render_lazily(template: str, find: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:

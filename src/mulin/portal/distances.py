@@ -74,7 +74,8 @@ def _load_stored_indicators_or_404(
     if month is None or not wanted:
         raise Http404
     beside = indicator_definitions.list_caveat_indicators(wanted[0], month) if key else []
-    book, path = IndicatorHistory(month, [*wanted, *beside], series=series), request.GET.get("place", "")
+    book = IndicatorHistory(month, [*wanted, *beside], series=series)
+    path = request.GET.get("place", "")
     place = next((one for one in (book.top, *book.communities) if path in {"", one.path}), None)
     if place is None:
         raise Http404
@@ -124,7 +125,8 @@ def _format_indicator_value_cells(one: IndicatorDefinition, cell: IndicatorCell,
 
 def _list_monthly_indicator_rows(book: IndicatorHistory, one: IndicatorDefinition, place: str) -> Iterator[list[str]]:
     """Yield an indicator's table rows by month, noting years without a survey and changes in how it is counted."""
-    year, version = book.month.year, one.version
+    year = book.month.year
+    version = one.version
     for count, told in book.list_monthly_counts(one, place):
         if one.shape is Aggregation.ASKED:
             yield from ([str(gap), _("没有问"), ""] for gap in range(year, count.month.year, -1))
@@ -132,7 +134,8 @@ def _list_monthly_indicator_rows(book: IndicatorHistory, one: IndicatorDefinitio
         if count.version != version:
             version = count.version
             yield [_("以下是另一种数法（第 %(n)s 版）") % {"n": version}, "", ""]
-        cells, again = _format_indicator_value_cells(one, count[place], told=told), count.again
+        cells = _format_indicator_value_cells(one, count[place], told=told)
+        again = count.again
         if told and again and again[place].n and again[place].figure != count[place].figure:
             said = _("（后来重数是 %(n)s）") % {"n": format_indicator_value(one, again[place])}
             cells[0] += "" if place in book.compute_suppressed_places(one, again) else said
@@ -140,7 +143,9 @@ def _list_monthly_indicator_rows(book: IndicatorHistory, one: IndicatorDefinitio
 
 
 def _format_place_comparison_cells(told: IndicatorText, count: IndicatorCount, place: str) -> list[str]:
-    one, cell, shown = told.one, count[place], place not in told.hidden
+    one = told.one
+    cell = count[place]
+    shown = place not in told.hidden
     verdicts = (_("看不出差别"), _("高一些，不是碰巧"), _("低一些，不是碰巧"))
     verdict = verdicts[cell.compare_significantly(count[told.book.top.path])] if shown and cell.n else ""
     return [*_format_indicator_value_cells(one, cell, told=shown), *[verdict] * one.chance]
@@ -150,7 +155,8 @@ def _format_place_comparison_cells(told: IndicatorText, count: IndicatorCount, p
 def show_indicator_detail(request: Request, key: str) -> HttpResponse:
     """Show one indicator's method and history, and for the sub-district its breakdown by community and estate."""
     book, place, (one,) = _load_stored_indicators_or_404(request, key, series=True)
-    told, heads = IndicatorText(book, one, place.path), [_("多少"), _("几个里的几个")]
+    told = IndicatorText(book, one, place.path)
+    heads = [_("多少"), _("几个里的几个")]
     tables = [(_("以前的数"), [_("什么时候"), *heads], list(_list_monthly_indicator_rows(book, one, place.path)))]
     if (count := told.count) and place == book.top:
         heads = [_("哪里"), *heads, *[_("和全街道比")] * one.chance]
@@ -182,10 +188,8 @@ def _build_indicator_rows_for_threads(request: Request, cases: list[Observation]
     seen = {row.number: row for row in gate.filter_visible(rows, request.viewer, "list")}
     found = []
     for case in cases:
-        verdict, row = (
-            _("没有人评") if case.good is None else _("是") if case.good else _("不是"),
-            seen.get(case.number),
-        )
+        verdict = _("没有人评") if case.good is None else _("是") if case.good else _("不是")
+        row = seen.get(case.number)
         verdict = _("%(verdict)s（重新来过的那一次）") % {"verdict": verdict} if case.again else verdict
         # A thread that the viewer may not see still gets a row, without its title or number.
         found.append(
@@ -212,7 +216,8 @@ def _build_indicator_rows_for_buildings(sums: list[tuple[str, Counter[int | None
 def list_cases_counted_in_indicator(request: Request, key: str) -> HttpResponse:
     """Show the threads or buildings counted in an indicator, those that fail to meet it first."""
     book, place, (one,) = _load_stored_indicators_or_404(request, key)
-    told, number = IndicatorText(book, one, place.path), request.GET.get("page")
+    told = IndicatorText(book, one, place.path)
+    number = request.GET.get("page")
     if key == "contact":  # its first version had a list; one by building would now show who asked
         return redirect(reverse("distance", args=[key], query={"place": place.path}))
     if not one.rows or told.count is None or told.withheld:

@@ -157,7 +157,8 @@ def handle_not_found(request: HttpRequest, exception: Exception) -> HttpResponse
 
 def _render_signed_out_page(request: HttpRequest) -> HttpResponse:
     """Return the page for a session that expired mid-form; draft.js restores the input from the browser tab."""
-    before, fields = urlsplit(_get_safe_referer(request)), _list_submitted_fields(request)
+    before = urlsplit(_get_safe_referer(request))
+    fields = _list_submitted_fields(request)
     back = f"{before.path}?{before.query}" if before.query else before.path
     context = {
         "typed": _filter_form_values_worth_showing(fields),

@@ -15,7 +15,9 @@ from mulin.core.records import figures
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.public_pages import get_thread_link
 
-PAGE_SIZE, FIRST_YEAR, LAST_YEAR = 20, 2000, 2100
+PAGE_SIZE = 20
+FIRST_YEAR = 2000
+LAST_YEAR = 2100
 
 
 def _parse_day_or_404(text: str) -> date:
@@ -31,11 +33,13 @@ def _parse_day_or_404(text: str) -> date:
 @declare_page_access(everybody=True)
 def show_cited_statistic(request: Request, key: str) -> HttpResponse:
     """Show one statistic for a place and date range, with the counted threads that the visitor may see."""
-    found, path = figures.find_quotable_figure(key), clean_public_place_path(request.GET.get("place", ""))
+    found = figures.find_quotable_figure(key)
+    path = clean_public_place_path(request.GET.get("place", ""))
     place = Place.objects.filter(path=path).first()
     if found is None or place is None:
         raise Http404
-    since, until = _parse_day_or_404(request.GET.get("since", "")), _parse_day_or_404(request.GET.get("until", ""))
+    since = _parse_day_or_404(request.GET.get("since", ""))
+    until = _parse_day_or_404(request.GET.get("until", ""))
     rows = None
     if found.rows is not None:
         threads = gate.filter_visible(found.rows(path, since, until), request.viewer, "list")

@@ -44,7 +44,8 @@ class GroupPostDraft:
     @property
     def text(self) -> str:
         """Return the message to paste; the link has its own line, so that WeChat ends it in the right place."""
-        post, pair = self.post, _("%(label)s：%(value)s")
+        post = self.post
+        pair = _("%(label)s：%(value)s")
         lines = [
             _("【%(community)s · %(kind)s】") % {"community": self.community, "kind": post.kind},
             post.title,
@@ -66,7 +67,8 @@ class GroupPostDraft:
 
     def build_picture(self) -> typeset.PhonePicture:
         """Return the content of the post's picture, dated because it may be forwarded after things change."""
-        post, made = self.post, to_local_time(self.now)
+        post = self.post
+        made = to_local_time(self.now)
         return typeset.PhonePicture(
             community=self.community,
             kind=Truncator(post.kind).chars(24),
@@ -95,7 +97,8 @@ def _build_default_wechat_post(thread: Thread, _now: datetime) -> list[GroupPost
 
 
 def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDraft]:
-    thread, now = get_object_or_404(Thread, number=number), timezone.now()
+    thread = get_object_or_404(Thread, number=number)
+    now = timezone.now()
     path = public_pages.find_thread_public_page_path(thread)
     posts = (
         list((group_posts.find_post_builder(thread.kind) or _build_default_wechat_post)(thread, now)) if path else []
@@ -103,7 +106,8 @@ def _list_wechat_post_drafts(request: Request, number: str) -> list[GroupPostDra
     if not posts:
         raise Http404
     posts = group_posts.add_group_only_posts(posts, thread, request.viewer, now)
-    home, link = find_community_of_path(thread.place_path), request.build_absolute_uri(path)
+    home = find_community_of_path(thread.place_path)
+    link = request.build_absolute_uri(path)
     return [
         GroupPostDraft(
             post, thread, home.title if home else _("睦邻"), choose_duty_phone(home, find_subdistrict()), link, now

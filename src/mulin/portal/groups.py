@@ -103,7 +103,8 @@ class NewGroupForm(GroupForm):
 @declare_page_access(verb="people.read")
 def list_organisations(request: Request) -> HttpResponse:
     """List the units and other organisations of the viewer's communities and of the sub-district."""
-    viewer, may_add = request.viewer, request.viewer.can_somewhere("places.edit")
+    viewer = request.viewer
+    may_add = request.viewer.can_somewhere("places.edit")
     listing = Listing(
         title=gettext_lazy("单位与组织"),
         rows=queries.list_groups_in_scope(viewer, verb="people.read"),
@@ -186,7 +187,9 @@ def _build_matter_row_with_deadline(matter: Matter, viewer: Viewer, now: datetim
 @declare_page_access(verb="people.read", post=True)
 def show_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show an organisation with its open matters, and handle editing it."""
-    viewer, row, now = request.viewer, _get_organisation_or_404(request, group), timezone.now()
+    viewer = request.viewer
+    row = _get_organisation_or_404(request, group)
+    now = timezone.now()
     may_edit = gate.has_permission(viewer, "edit", row) and row.ended_on is None
     running = list_visible_matters(viewer, MatterFilters(state="running", holder=str(row.uuid)), now=now)
     if file := export_matters_if_requested(request, f"{row.name}手上的事", running):
@@ -244,7 +247,8 @@ def add_organisation(request: Request) -> HttpResponse:
 @declare_page_access(verb="places.edit", post=True)
 def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
     """Show and handle the form that dissolves an organisation, after which nothing can be assigned to it."""
-    viewer, row = request.viewer, _get_organisation_or_404(request, group)
+    viewer = request.viewer
+    row = _get_organisation_or_404(request, group)
     gate.require_permission(viewer, "edit", row)
     if filed := Association.objects.select_related("thread").filter(group=row).first():
         messages.warning(request, _("这是一个社团。请在它自己的页面上办解散。"))

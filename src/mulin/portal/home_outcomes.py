@@ -16,7 +16,8 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
-RECENT, MAX_STORY_AGE = timedelta(days=30), timedelta(days=365)
+RECENT = timedelta(days=30)
+MAX_STORY_AGE = timedelta(days=365)
 
 
 @dataclass(frozen=True)

@@ -147,7 +147,8 @@ class IndicatorText:
     @cached_property
     def before(self) -> str:
         """Describe last year's figure and whether the difference is significant."""
-        now, then = self.count, self.book.find_previous_count(self.one, self.count)
+        now = self.count
+        then = self.book.find_previous_count(self.one, self.count)
         if then is None or not then[self.place].n or self.place in self.book.compute_suppressed_places(self.one, then):
             return ""
         if then.version != self.one.version:
@@ -179,7 +180,8 @@ class IndicatorText:
         )
 
     def _list_bias_and_recount_notes(self, count: IndicatorCount, cell: IndicatorCell) -> Iterator[str]:
-        noted, own = Rate(cell.noted_good, cell.noted), Rate(cell.good - cell.noted_good, cell.n - cell.noted)
+        noted = Rate(cell.noted_good, cell.noted)
+        own = Rate(cell.good - cell.noted_good, cell.n - cell.noted)
         # Compare the two groups only if no count in either is small enough to identify somebody.
         if all(
             it.n and not (0 < it.good < MIN_SAMPLE_SIZE or 0 < it.n - it.good < MIN_SAMPLE_SIZE) for it in (noted, own)
@@ -219,7 +221,8 @@ class IndicatorSection:
 
 def list_indicator_sections(book: IndicatorHistory, place: str) -> list[IndicatorSection]:
     """List the indicator report's sections, one for each theme that at least one app measures."""
-    found, every = [], indicator_definitions.list_indicators_in_force(book.month)
+    found = []
+    every = indicator_definitions.list_indicators_in_force(book.month)
     for key, title in (DISTANCES | OUTCOMES).items():
         those = sorted((one for one in every if one.heading == key), key=lambda one: not one.lead)
         if told := [IndicatorText(book, one, place) for one in those]:

@@ -181,9 +181,12 @@ def _build_meeting_statistic_column(position: int, year: int) -> Column:
 @declare_page_access(verb="meeting.call")
 def show_yearly_meeting_report(request: Request) -> HttpResponse:
     """Show a year's meeting figures by community."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     year = _get_requested_year(request, today)
-    found, whole, rows = compute_meeting_statistics(list_meetings_held(viewer, year)), MeetingStatistics(), []
+    found = compute_meeting_statistics(list_meetings_held(viewer, year))
+    whole = MeetingStatistics()
+    rows = []
     for place in _list_viewer_places(viewer):
         if place.path in found or place.kind != Kind.STREET:
             one = found.get(place.path, MeetingStatistics())
@@ -217,8 +220,10 @@ def _build_matter_link_cell(row: Matter) -> Cell:
 @declare_page_access(verb="meeting.call")
 def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResponse:
     """List the meetings or the matters behind one figure of the yearly meeting report."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
-    year, places = _get_requested_year(request, today), _list_viewer_places(viewer)
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
+    year = _get_requested_year(request, today)
+    places = _list_viewer_places(viewer)
     place = next((one for one in places if one.path == request.GET.get("place")), None)
     # the street's own meetings stand at the street, not all that lie below it
     meetings = (
@@ -231,10 +236,12 @@ def list_items_behind_meeting_statistic(request: Request, what: str) -> HttpResp
         filters=[SearchFilter(_("名称或编号"), ["title", "thread__number"])],
     )
     if what == "held" or what in PEOPLE:
-        title, columns = HELD, list(listing_of_meetings.COLUMNS)
+        title = HELD
+        columns = list(listing_of_meetings.COLUMNS)
         if what in PEOPLE:
             counts = Count("attendance", filter=Q(attendance__capacity__in=PEOPLE[what][1]))
-            title, meetings = PEOPLE[what][0], meetings.annotate(n=counts).filter(n__gt=0)
+            title = PEOPLE[what][0]
+            meetings = meetings.annotate(n=counts).filter(n__gt=0)
             columns.append(Column(_("人次"), "n", sort="n", numeric=True))
         rows = meetings.select_related("thread", "place").order_by("-starts_at", "-pk")
         return serve_list(request, listing(title=title, rows=rows, columns=columns, export=listing_of_meetings.EXPORT))

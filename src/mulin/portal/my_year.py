@@ -39,7 +39,8 @@ from mulin.engines import typeset
 def build_resident_yearly_summary(person: Person, today: date, year: int | None = None) -> dict[str, Any]:
     """Collect a person's activity in a year; for this year (the default), offices and care pairs are today's."""
     year = year or today.year
-    first, last = start_of_day(date(year, 1, 1)), end_of_day(date(year, 12, 31))
+    first = start_of_day(date(year, 1, 1))
+    last = end_of_day(date(year, 12, 31))
     since, until = (today, today) if year == today.year else (date(year, 1, 1), date(year, 12, 31))
     held = Q(person=person, starts_on__lte=until) & (Q(ends_on=None) | Q(ends_on__gte=since))
     pairs = Pair.objects.filter(helper__person=person)
@@ -93,7 +94,8 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
     found = build_resident_yearly_summary(
         person, to_local_date(now), parse_year(request.GET.get("year", ""), to_local_date(now))
     )
-    helper, homes = found["helper"], found["homes"]
+    helper = found["helper"]
+    homes = found["homes"]
     parts: list[tuple[str, list[tuple[str, str]]]] = [
         (
             _("我的组织和职务"),
@@ -138,7 +140,8 @@ def _render_yearly_summary_pdf(request: Request, person: Person, now: datetime) 
 @never_cache
 def show_my_yearly_summary(request: Request) -> HttpResponse:
     """Show the signed-in resident's own duties, learning and service in a year."""
-    person, today = get_signed_in_resident(request.viewer), to_local_date(timezone.now())
+    person = get_signed_in_resident(request.viewer)
+    today = to_local_date(timezone.now())
     found = build_resident_yearly_summary(person, today, parse_year(request.GET.get("year", ""), today))
     # A duplicate that was merged into her record may be older than the record that was kept.
     merged = Person.records.filter(merged_into=person).values_list("added_at", flat=True)
@@ -157,7 +160,8 @@ def download_my_yearly_summary(request: Request) -> HttpResponse:
 @declare_page_access(verb="hours.keep")
 def print_resident_yearly_summary(request: Request, uuid: UUID) -> HttpResponse:
     """Return a resident's yearly summary for printing at the counter; the resident can see who printed it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
     if not viewer.can("hours.keep", person.place_path):
         raise Http404

@@ -83,11 +83,10 @@ def _build_correct_dates_link_cell(office: Office) -> Cell:
 @declare_page_access(verb="places.edit", post=True)
 def list_organisation_office_holders(request: Request, group: UUID) -> HttpResponse:
     """List an organisation's office holders, latest term first, and handle recording a new one."""
-    viewer, now = request.viewer, timezone.now()
-    row, today = (
-        gate.get_visible_or_404(Group.objects.select_related("place"), viewer, "read", uuid=group),
-        to_local_date(now),
-    )
+    viewer = request.viewer
+    now = timezone.now()
+    row = gate.get_visible_or_404(Group.objects.select_related("place"), viewer, "read", uuid=group)
+    today = to_local_date(now)
     gate.require_permission(viewer, "edit", row)
 
     def record_term_of_office(form: OfficeForm) -> None:
@@ -137,7 +136,8 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
 @declare_page_access(verb="places.edit", post=True)
 def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     """End a term of office early, or with `mistaken` delete one that was entered by mistake."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Office.objects.select_related("group"), viewer, "read", uuid=office)
     gate.require_permission(viewer, "edit", row)
     mistaken = "mistaken" in request.POST or "mistaken" in request.GET

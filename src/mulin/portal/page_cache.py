@@ -44,8 +44,10 @@ def cache_public_page(view: View) -> View:
     def cached_view(request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
         if request.GET or request.COOKIES.keys() - ANONYMOUS_COOKIES:
             return view(request, *args, **kwargs)
-        state, address = get_latest_register_hash(), request.build_absolute_uri(request.path)
-        language, size = get_visitor_language(request), get_text_size(request)
+        state = get_latest_register_hash()
+        address = request.build_absolute_uri(request.path)
+        language = get_visitor_language(request)
+        size = get_text_size(request)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
         key = f"mulin.page.{state}.{get_feature_switches().seq}.{language}.{size}.{address}"
         known: tuple[str, bytes] | None = cache.get(key)

@@ -57,8 +57,10 @@ STATIC_SITEMAP_PAGES = (
     "register",
     "privacy",
 )
-MAX_SITEMAP_THREADS, MAX_FEED_ENTRIES = 5_000, 40
-AN_HOUR, A_DAY = 3600, 86400
+MAX_SITEMAP_THREADS = 5_000
+MAX_FEED_ENTRIES = 40
+AN_HOUR = 3600
+A_DAY = 86400
 NOT_INDEXED = ("/api/", "/open311/", "/matters/", "/t/", "/photo/", "/post/", "/search/")
 
 

@@ -62,8 +62,10 @@ def get_all_tasks_tab_label(viewer: Viewer) -> str:
 
 def _handle_task_claim_button(request: Request, now: datetime) -> HttpResponse:
     """Handle a row's buttons: claim or release one task, or claim a group's tasks that have no assignee."""
-    viewer, data = request.viewer, request.POST
-    taking, view = "leave" not in data, data.get("view", "")
+    viewer = request.viewer
+    data = request.POST
+    taking = "leave" not in data
+    view = data.get("view", "")
     tokens = [data.get("take" if taking else "leave", "")]
     if "pile" in data:
         pile = (
@@ -137,14 +139,16 @@ def _build_task_list_filters(request: Request, items: list[TaskItem]) -> list[Fi
 @declare_page_access(signed_in=True, post=True)
 def list_viewer_tasks(request: Request) -> HttpResponse:
     """List the viewer's tasks individually, with filters, and with claiming and assigning in bulk."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if {"take", "leave", "pile"} & request.POST.keys():
         return _handle_task_claim_button(request, now)
     if "acknowledge" in request.POST:
         acknowledge_assigned_tasks(by=viewer)
         return redirect(reverse("tasks", query={"view": "mine"}))
 
-    items, staff = list_task_items(viewer, now), bool(viewer.grants)
+    items = list_task_items(viewer, now)
+    staff = bool(viewer.grants)
     grids = GridListing(request, "people.read", "task__place")
 
     def add_details_to_shown_tasks(shown: list[TaskItem]) -> list[TaskItem]:

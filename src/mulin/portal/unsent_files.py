@@ -46,7 +46,8 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     room = settings.DATA_UPLOAD_MAX_MEMORY_SIZE - SPARE - typed
     uploads = {name: request.FILES.getlist(name) for name in request.FILES}
     for name in sorted(uploads, key=lambda name: _estimate_base64_upload_size(uploads[name])):
-        files, values = uploads[name], []
+        files = uploads[name]
+        values = []
         if _estimate_base64_upload_size(files) <= room:
             with suppress(OSError, ValueError):  # the view has closed or moved it
                 values = [_encode_upload_as_base64(name, file) for file in files]

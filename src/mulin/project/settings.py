@@ -57,7 +57,8 @@ MULIN_GATEWAYS = {
 EMAIL_HOST, EMAIL_HOST_USER, EMAIL_HOST_PASSWORD, _port, _security = (
     MULIN_GATEWAYS.get(f"MULIN_EMAIL_{name}", "") for name in ("HOST", "USER", "PASSWORD", "PORT", "SECURITY")
 )
-EMAIL_USE_SSL, EMAIL_USE_TLS = _security.lower() in ("", "ssl"), _security.lower() == "starttls"
+EMAIL_USE_SSL = _security.lower() in ("", "ssl")
+EMAIL_USE_TLS = _security.lower() == "starttls"
 EMAIL_PORT = int(_port) if _port.isdecimal() else 465 if EMAIL_USE_SSL else 587 if EMAIL_USE_TLS else 25
 EMAIL_TIMEOUT = 10
 MULIN_ICP, MULIN_POLICE = (os.environ.get(name, "").strip() for name in ("MULIN_ICP", "MULIN_POLICE"))

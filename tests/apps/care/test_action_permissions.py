@@ -85,13 +85,13 @@ def arrange(s: Scene, pair: Pair) -> Visit:
     }
 )
 def test_listing_households_and_helpers(s: Scene) -> None:
-    do, wang, li = partial(s.do, by=s.worker), s.world.wang, s.world.li
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
+    li = s.world.li
     s.party("household", wang)
     s.party("helper", li)
-    needed, offer = (
-        AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90)),
-        HelperOffer("party", date(2099, 1, 1)),
-    )
+    needed = AssessmentInput(["company"], 2, 7, s.today + timedelta(days=90))
+    offer = HelperOffer("party", date(2099, 1, 1))
     do(assessments.record_assessment, person=wang, said=needed, wording=YES)
     do(assessments.record_assessments, listed=[(wang, needed)])
     do(assessments.lock_people_for_care, [wang])
@@ -121,7 +121,8 @@ def test_listing_households_and_helpers(s: Scene) -> None:
 )
 def test_pairing_and_parting(s: Scene) -> None:
     list_both(s)
-    do, path = partial(s.do, by=s.worker), s.world.gh.path
+    do = partial(s.do, by=s.worker)
+    path = s.world.gh.path
     do(pairing_job.enqueue_pairing_job, path=s.world.street.path, by=s.clerk)
     do(pairing.discard_pairing_run, run=do(pairing.create_pairing_run, path=path))
     do(
@@ -169,7 +170,8 @@ def test_the_job_of_pairing_checks_its_asker_again(s: Scene) -> None:
     }
 )
 def test_visits(s: Scene) -> None:
-    do, pair = partial(s.do, by=s.worker), pair_both(s)
+    do = partial(s.do, by=s.worker)
+    pair = pair_both(s)
     tomorrow = s.now + timedelta(days=1)
     do(visits.cancel_visit, visit=do(visits.plan_visit, pair=pair, starts_at=tomorrow, minutes=60, service="company"))
 
@@ -202,7 +204,8 @@ def test_visits(s: Scene) -> None:
     }
 )
 def test_the_week_on_paper_and_absences(s: Scene) -> None:
-    do, pair = partial(s.do, by=s.worker), pair_both(s)
+    do = partial(s.do, by=s.worker)
+    pair = pair_both(s)
     (visit,) = do(
         weekly_visits.plan_weekly_visits, agreed=[weekly_visits.AgreedVisit(pair, s.now + timedelta(days=1), "company")]
     )
@@ -236,7 +239,8 @@ def test_the_week_on_paper_and_absences(s: Scene) -> None:
     }
 )
 def test_contacts_and_emergencies(s: Scene) -> None:
-    do, wang = partial(s.do, by=s.worker), s.world.wang
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
     s.party("household", wang)
     who = {"role": Contact.Role.values[0], "name": "小周", "phone": "000-1234", "photo": photo(), "agreed": True}
     contact = do(contacts.appoint_contact, place=s.world.gh, **who)
@@ -258,7 +262,8 @@ def test_contacts_and_emergencies(s: Scene) -> None:
     }
 )
 def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
-    do, pair = partial(s.do, by=s.worker), pair_both(s)
+    do = partial(s.do, by=s.worker)
+    pair = pair_both(s)
     again = do(
         follow_up_outcomes.report_resident_missing,
         row=follow_ups.create_follow_up("nobody", pair, s.now),
@@ -280,7 +285,8 @@ def test_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     }
 )
 def test_rounds(s: Scene) -> None:
-    do, terms = partial(s.do, by=s.worker), {"title": "高温探访", "due_on": s.today, "handler": ""}
+    do = partial(s.do, by=s.worker)
+    terms = {"title": "高温探访", "due_on": s.today, "handler": ""}
     (made,) = do(rounds.create_visiting_rounds, kind="visit", people=[s.world.wang], **terms)
     do(rounds.update_visiting_round, round_=made, **terms)
     do(rounds.record_round_stop_outcomes, stops=list(made.stops.all()), outcome="")

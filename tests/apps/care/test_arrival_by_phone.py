@@ -13,7 +13,8 @@ from tests.access.town import HOUR, NOW, Town
 @pytest.mark.django_db
 def test_only_staff_of_the_place_record_an_arrival():
     town = Town()
-    pair, recorded = town.pairs["helper"], set()
+    pair = town.pairs["helper"]
+    recorded = set()
     for role, viewer in town.viewers.items():
         visit = town.make(Visit, pair=pair, state="planned", planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
         with suppress(Http404):

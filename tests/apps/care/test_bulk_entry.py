@@ -171,7 +171,8 @@ def test_a_slip_that_comes_after_a_week_counts_unless_the_visit_was_called_off(w
     visits.cancel_visit(visit=off, by=world.worker, now=NOON)
     assert visits.cancel_lapsed_visits(now=later(days=9)) == 1
     time_machine.move_to(later(days=20))
-    client, page = signed_in("gh-worker", "worker", world.gh), reverse("care:slips")
+    client = signed_in("gh-worker", "worker", world.gh)
+    page = reverse("care:slips")
     assert str(lapsed.uuid) not in client.get(page).text
     assert [str(one.uuid) in client.get(f"{page}?late=1").text for one in (lapsed, off)] == [True, False]
     said = {"outcome": "well", "began": "12:05", "ended": "12:50", "signed": "on"}

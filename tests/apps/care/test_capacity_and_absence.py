@@ -17,7 +17,8 @@ from tests.pending_notifications import ring, waiting_for
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
-FIRST, LAST = date(2026, 3, 4), date(2026, 4, 3)
+FIRST = date(2026, 3, 4)
+LAST = date(2026, 4, 3)
 
 
 def proposed(world: World) -> list[Pair]:
@@ -60,7 +61,8 @@ def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: s
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:
-    before, _during = arranged(pair, world.worker, 1), arranged(pair, world.worker, 5)
+    before = arranged(pair, world.worker, 1)
+    _during = arranged(pair, world.worker, 5)
     absence.record_helper_absence(helper=pair.helper, first_on=FIRST, last_on=LAST, by=seen_by(world.li), now=NOON)
     assert Visit.objects.get(state="planned") == before
     assert [task.due for task in tasks(world.worker, "care.stand_in")] == [FIRST]

@@ -144,7 +144,8 @@ def test_late_is_said_in_one_place_and_risk_before_it(world: World) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    every, due = Pair.objects.all(), pair.next_due
+    every = Pair.objects.all()
+    due = pair.next_due
     assert due
     assert not filter_overdue_pairs(every, due).exists()
     assert filter_overdue_pairs(every, due + timedelta(days=1)).get() == pair

@@ -68,9 +68,11 @@ def test_a_resident_sees_the_names_of_her_own_community_first(world: World) -> N
 
 
 def test_who_asked_reads_by_when_somebody_gets_in_touch(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    contact, clock = named(world, world.gh, "小桂", "worker"), [NOON]
+    contact = named(world, world.gh, "小桂", "worker")
+    clock = [NOON]
     monkeypatch.setattr(timezone, "now", lambda: clock[0])
-    phone, address = by_card(world.wang), reverse("care:mine")
+    phone = by_card(world.wang)
+    address = reverse("care:mine")
     assert "请联系我" in phone.get(address).content.decode()
     page = phone.post(reverse("care:ask", args=[contact.uuid]), follow=True).content.decode()
     assert "3月3日 12:00 以前联系您" in page
@@ -174,7 +176,8 @@ def test_a_helpers_face_is_for_those_she_comes_to(
     assert not Helper.objects.exists()
     assert desk.post(enlist, {**said, "photo": BytesIO(photo()), "agreed": "on"}).status_code == 302
     face = reverse("care:face", args=[Helper.objects.get().uuid])
-    home, other = by_card(world.wang), by_card(person(world, "周阿婆"))
+    home = by_card(world.wang)
+    other = by_card(person(world, "周阿婆"))
     assert home.get(face).status_code == 404, "not paired yet"
     (pair,) = paired(world)
     page = home.get("/help/").content.decode()
@@ -221,7 +224,8 @@ def test_two_of_one_name_behind_one_door_are_asked_about(world: World) -> None:
     first = world.wang
     home = {"household": first.household, "place": first.place, "place_path": first.place_path}
     other = Person.objects.create(name=first.name, name_key=first.name_key, birth_year=1990, added_at=NOON, **home)
-    client, address = signed_in("office-1", "office", world.street), reverse("care:glass")
+    client = signed_in("office-1", "office", world.street)
+    address = reverse("care:glass")
     sent = {"community": world.gh.pk, "door": "3-201", "name": first.name, "reason": "hurt"}
     asked = client.post(address, sent)
     assert (asked.status_code, Emergency.objects.count()) == (422, 0)

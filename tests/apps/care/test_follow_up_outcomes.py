@@ -105,7 +105,8 @@ def test_no_outcome_is_recorded_without_what_follows(world: World, result: str) 
 
 def test_opening_her_record_logs_one_look_at_her_care_each_time(world: World, pair: Pair) -> None:
     visited(pair, world.worker, "well")
-    desk, looks = signed_in("gh-worker", "worker", world.gh), Look.objects.filter(subject=world.wang.uuid, field="care")
+    desk = signed_in("gh-worker", "worker", world.gh)
+    looks = Look.objects.filter(subject=world.wang.uuid, field="care")
     for count in (1, 2):
         desk.get(f"/desk/people/{world.wang.uuid}/")
         assert looks.count() == count

@@ -83,7 +83,8 @@ def test_a_helper_who_never_scans_out_is_asked_after(world: World, pair: Pair) -
 
 @pytest.mark.parametrize("passed_on", [False, True])
 def test_undoing_a_death_restores_only_the_visits_it_cancelled(world: World, pair: Pair, *, passed_on: bool) -> None:
-    called_off, kept = arranged(pair, world.worker, 2), arranged(pair, world.worker, 3)
+    called_off = arranged(pair, world.worker, 2)
+    kept = arranged(pair, world.worker, 3)
     visits.cancel_visit(visit=called_off, by=world.worker, now=NOON)
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "不用再去" in news(world.li)

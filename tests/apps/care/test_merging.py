@@ -28,7 +28,8 @@ def merge(world: World, keep: Person, other: Person) -> None:
 
 
 def test_two_records_of_somebody_who_is_helped(world: World) -> None:
-    one, two = person(world, "周阿婆"), person(world, "周阿婆")
+    one = person(world, "周阿婆")
+    two = person(world, "周阿婆")
     helper = helps(person(world, "陈大姐"), world.worker, capacity=2)
     for her in (one, two):
         needs(her, world.worker)
@@ -48,7 +49,8 @@ def test_two_records_of_somebody_who_is_helped(world: World) -> None:
 
 
 def test_two_records_of_a_helper(world: World) -> None:
-    one, two = person(world, "陈大姐"), person(world, "陈大姐")
+    one = person(world, "陈大姐")
+    two = person(world, "陈大姐")
     for her in (one, two):
         needs(person(world, f"{her.pk}家"), world.worker)
         helps(her, world.worker)
@@ -63,7 +65,8 @@ def test_two_records_of_a_helper(world: World) -> None:
 
 
 def test_nobody_becomes_her_own_helper(world: World) -> None:
-    one, two = person(world, "周阿婆"), person(world, "陈大姐")
+    one = person(world, "周阿婆")
+    two = person(world, "陈大姐")
     needs(one, world.worker)
     helps(two, world.worker)
     assert paired(world)
@@ -75,7 +78,8 @@ def test_nobody_becomes_her_own_helper(world: World) -> None:
 
 
 def test_more_households_than_one_helper_has(world: World) -> None:
-    one, two = person(world, "陈大姐"), person(world, "陈大姐")
+    one = person(world, "陈大姐")
+    two = person(world, "陈大姐")
     for number in range(4):
         needs(person(world, f"第{number}家"), world.worker)
     for her in (one, two):

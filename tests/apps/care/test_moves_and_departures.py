@@ -46,9 +46,9 @@ def test_a_mistake_is_taken_back_at_once(world: World, pair: Pair, side: str) ->
     who = pair.person if side == "home" else pair.helper.person
     start = later(days=3)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=30, service="company", by=world.worker, now=NOON)
-    help_, asked = (
-        planned(world),
-        helping.request_or_offer_help(person=who, service="visit", words="", is_offer=False, by=world.worker, now=NOON),
+    help_ = planned(world)
+    asked = helping.request_or_offer_help(
+        person=who, service="visit", words="", is_offer=False, by=world.worker, now=NOON
     )
     record_departure(person=who, by=world.worker, now=later(hours=1))
     record_departure(person=world.wang, by=world.worker, now=later(hours=1))
@@ -77,7 +77,8 @@ def test_a_pair_that_somebody_else_took_over_stays_ended(world: World, pair: Pai
 
 
 def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: World, pair: Pair) -> None:
-    zhou, today = pair.person, NOON.date()
+    zhou = pair.person
+    today = NOON.date()
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
     assert pairs.count_managed_pairs(world.worker, today).far == 0
     move_person(person=zhou, to=world.yx, by=world.worker, now=later(hours=1))
@@ -89,7 +90,8 @@ def test_who_moves_takes_her_card_along_and_the_desk_sees_that_it_is_far(world: 
 
 
 def test_back_by_the_page(world: World) -> None:
-    desk, page = signed_in("gh-worker", "worker", world.gh), f"/desk/people/{world.wang.uuid}/"
+    desk = signed_in("gh-worker", "worker", world.gh)
+    page = f"/desk/people/{world.wang.uuid}/"
     record_departure(person=world.wang, by=world.worker, now=NOON)
     assert "撤销迁出或去世登记" in desk.get(page).content.decode()
     Place.objects.filter(pk=world.wang.place_id).update(name="3幢201")
@@ -110,8 +112,10 @@ def test_back_by_the_page(world: World) -> None:
 
 
 def test_to_the_next_community_by_the_page(world: World, pair: Pair) -> None:
-    here, there = signed_in("gh-worker", "worker", world.gh), signed_in("yx-worker", "worker", world.yx)
-    zhou, chen = pair.person, pair.helper.person
+    here = signed_in("gh-worker", "worker", world.gh)
+    there = signed_in("yx-worker", "worker", world.yx)
+    zhou = pair.person
+    chen = pair.helper.person
     page = f"/desk/people/{zhou.uuid}/"
     card = get_or_open_account_atomically(zhou, by=world.worker, now=NOON)
     assert there.get(page).status_code == 404

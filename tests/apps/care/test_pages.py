@@ -46,7 +46,8 @@ def test_from_the_form_to_both_yes(world: World) -> None:
     assert "会：有人说说话；还不会：买菜买药" in page
     assert desk.post(asked.url, {"do": "adopt"}).url.endswith("?show=asked")
     pair = Pair.objects.get()
-    helper, home = by_card(world.li), by_card(world.wang)
+    helper = by_card(world.li)
+    home = by_card(world.wang)
     before = text(helper, "/help/")
     assert "王桂芳" not in before
     assert "有人说说话" in before
@@ -65,7 +66,8 @@ def test_a_former_helper_sees_nothing_the_same_second(world: World, trained_unti
     needs(world.wang, world.worker)
     helps(world.li, world.worker, trained_until=trained_until)
     (pair,) = paired(world)
-    helper, code = by_card(world.li), reverse("care:here", args=[derive_door_code(world.wang)])
+    helper = by_card(world.li)
+    code = reverse("care:here", args=[derive_door_code(world.wang)])
     assert "王桂芳" in text(helper, code)
     desk = signed_in("gh-worker", "worker", world.gh)
     left = desk.post(reverse("care:leave", args=[world.li.uuid]))
@@ -90,7 +92,8 @@ def test_pages_send_no_query_per_row(world: World) -> None:
     needs(world.wang, world.worker)
     helps(world.li, world.worker)
     (pair,) = paired(world)
-    desk, helper = signed_in("gh-worker", "worker", world.gh), by_card(world.li)
+    desk = signed_in("gh-worker", "worker", world.gh)
+    helper = by_card(world.li)
     pages = [
         (desk, reverse("care:desk")),
         (desk, reverse("care:pair", args=[pair.uuid])),

@@ -58,7 +58,8 @@ def test_a_helper_kept_away_in_mid_visit_earns_nothing_and_sees_nothing(world: W
     needs(world.wang, world.worker)
     helper = helps(world.li, world.worker)
     (pair,) = paired(world)
-    li, start = seen_by(world.li), later(hours=1)
+    li = seen_by(world.li)
+    start = later(hours=1)
     visit = visits.plan_visit(pair=pair, starts_at=start, minutes=60, service="company", by=li, now=NOON)
     visits.begin_visit(visit=visit, how="code", by=li, now=start)
     pair_ending.ban_pairing(

@@ -106,7 +106,8 @@ def test_those_not_reached_by_telephone_are_visited(roll: Roll, worker: Client) 
 
 
 def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client) -> None:
-    url, today = start(worker, "visit", "mark=dibao"), to_local_date(timezone.now())
+    url = start(worker, "visit", "mark=dibao")
+    today = to_local_date(timezone.now())
     Round.objects.update(made_at=timezone.now() - timedelta(days=5))
     ticked = "&".join(f"id={stop.uuid}" for stop in Stop.objects.all())
     for days, status in ((-1, 422), (6, 422), (3, 302)):
@@ -116,7 +117,8 @@ def test_results_are_typed_from_paper_with_their_day(roll: Roll, worker: Client)
 
 
 def test_a_candidate_is_assessed_from_the_list_and_done_when_paired(roll: Roll, worker: Client) -> None:
-    url, now = start(worker, "pairing", "mark=alone&on=2026-06-30"), timezone.now()
+    url = start(worker, "pairing", "mark=alone&on=2026-06-30")
+    now = timezone.now()
     stop = Stop.objects.get(person=roll["shen91"])
     need = {"needs": "company", "risk": 3, "every": 7, "expires_on": to_local_date(now) + timedelta(days=90)}
     assert worker.post(f"{url}?assess={stop.uuid}", need).status_code == 422  # not without her consent

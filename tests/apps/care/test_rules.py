@@ -33,7 +33,8 @@ def test_pairs_begin_in_their_order_until_the_helper_is_full() -> None:
 
 
 def test_a_place_is_free_only_if_the_pair_that_frees_it_can_begin() -> None:
-    moves, follows = ReadyPair(1, helper=8, ends=frozenset({10})), ReadyPair(2, helper=7)
+    moves = ReadyPair(1, helper=8, ends=frozenset({10}))
+    follows = ReadyPair(2, helper=7)
     assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 2}) == [moves, follows]
     assert list_pairs_within_capacity([moves, follows], {7: {10}, 8: {20}}, {7: 1, 8: 1}) == []
 

@@ -87,7 +87,8 @@ def arranged(pair: Pair, by: Viewer, days: int = 1) -> Visit:
 
 def visited(pair: Pair, by: Viewer, outcome: str = "well", days: int = 1) -> Visit:
     """Arranged by a worker; the helper scanned in and out."""
-    row, helper = arranged(pair, by, days), seen_by(pair.helper.person)
+    row = arranged(pair, by, days)
+    helper = seen_by(pair.helper.person)
     visits.begin_visit(visit=row, how="code", by=helper, now=row.starts_at)
     return visits.end_visit(visit=row, outcome=outcome, by=helper, now=row.starts_at + timedelta(hours=1))
 

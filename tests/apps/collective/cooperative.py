@@ -32,7 +32,8 @@ class Cooperative:
     """Books that were opened on 10 January 2026 and hold nothing yet."""
 
     def __init__(self, place: Place, name: str = "合作社") -> None:
-        self.place, self._numbers = place, count(1)
+        self.place = place
+        self._numbers = count(1)
         self.books = books.open_account_books(place=place, kind="collective", name=name, **at(OPENED))
 
     def asset(self, kind: str = "shop", area: int = 50_00) -> Asset:

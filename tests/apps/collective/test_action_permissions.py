@@ -95,7 +95,9 @@ def test_books_and_assets(s: Scene) -> None:
     }
 )
 def test_contracts(s: Scene) -> None:
-    do, row, today = partial(s.do, by=s.secretary), open_books(s), s.today
+    do = partial(s.do, by=s.secretary)
+    row = open_books(s)
+    today = s.today
     s.party("tenant", s.world.li)
     books.create_local_finance_thresholds(
         starts_on=today, source="区里的办法", small_fen=10**7, small_years=3, **s.system
@@ -159,7 +161,8 @@ def test_contracts(s: Scene) -> None:
     }
 )
 def test_members_and_payouts(s: Scene) -> None:
-    do, row = partial(s.do, by=s.secretary), open_books(s)
+    do = partial(s.do, by=s.secretary)
+    row = open_books(s)
     s.party("member", s.world.wang)
     hers, dead, twice, wrong = stakes = [
         Stake(person=person, name=person.name, shares=100, starts_on=s.today, why="股改")

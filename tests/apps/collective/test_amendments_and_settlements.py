@@ -60,7 +60,8 @@ def test_a_wrong_last_day_is_put_right_in_public_and_can_be_taken_back(coop, sen
 def test_an_end_of_an_earlier_release_is_corrected_but_not_into_the_next_lease(coop):
     row = coop.lease(last="2028-12-31")
     with books_transaction(row.books, row, **at("2026-06-01")) as held:
-        row.ends_on, row.why = iso("2026-06-30"), "退租"
+        row.ends_on = iso("2026-06-30")
+        row.why = "退租"
         held.save_with_entry(row, "contract_ended", was="2028-12-31")
     coop.lease("2027-07-01", "2029-06-30", of=list(row.assets.all()), tenant="新租户")
     with pytest.raises(Refusal, match="2027年7月1日起已经租给新租户"):
@@ -107,7 +108,8 @@ def test_old_arrears_are_owed_and_what_is_unknown_is_always_said(coop, send):
 
 
 def test_a_sheet_brings_rises_by_a_sum_and_arrears_that_are_not_owed_twice(village):
-    first, paid = day().replace(year=day().year - 3, month=1, day=1), f"{day().year - 2}-12-31"
+    first = day().replace(year=day().year - 3, month=1, day=1)
+    paid = f"{day().year - 2}-12-31"
     head = "资产编号,承租方,起始日期,终止日期,年租金（元）,递增,已交至,欠租（元）\n"
     rows = (("Z02", "", 700), ("Z03", paid, 3200), ("Z04", paid, 2499))
     text = "".join(f"{code},店,{first},{day().year + 3}-12-31,1000,每年100元,{to},{owed}\n" for code, to, owed in rows)
@@ -145,7 +147,8 @@ def test_rent_is_remitted_by_its_own_motion_and_owed_again_when_that_is_revoked(
 
 def test_changed_terms_hold_from_their_period_and_the_rises_go_on(village):
     row = village.earlier("Z02", months=12, rise_fen=500_00, counts_from=None, starts_on=day(400).replace(day=1))
-    second, longer = list(queries.list_contract_instalments(row))[1].day, row.ends_on.replace(year=row.ends_on.year + 4)
+    second = list(queries.list_contract_instalments(row))[1].day
+    longer = row.ends_on.replace(year=row.ends_on.year + 4)
     assert dues(row) == [12_000, 12_500, 13_000]
     resolution = village.decide(draft(row, "terms", first=second, fen=9000_00, ends_on=longer))
     assert dues(row) == [12_000, 9000, 9500, 10_000, 10_500, 11_000, 11_500]
@@ -164,7 +167,8 @@ def test_the_pages_draft_and_withdraw_an_amendment(coop, send):
 
 
 def test_rows_without_the_optional_facts_keep_the_hashes_of_earlier_releases():
-    uuid, first = "00000000-0000-0000-0000-000000000001", iso("2026-01-01")
+    uuid = "00000000-0000-0000-0000-000000000001"
+    first = iso("2026-01-01")
     rows = (
         Contract(uuid=uuid, books_id=1, starts_on=first, ends_on=first, yearly=1),
         Stake(uuid=uuid, books_id=1, shares=1, starts_on=first),

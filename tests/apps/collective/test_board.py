@@ -79,7 +79,8 @@ def test_a_lease_dropped_after_more_than_a_week_stays_for_a_hundred_days(coop):
 def test_prices_are_compared_at_home_where_two_others_run_there(coop, world):
     def compared():
         day = iso("2026-06-01")
-        alone, listed = board.load_lease_summary(row, day), board.list_public_board_leases(coop.books, day)[0]
+        alone = board.load_lease_summary(row, day)
+        listed = board.list_public_board_leases(coop.books, day)[0]
         assert alone == listed
         return alone["others"], alone["usual"]
 

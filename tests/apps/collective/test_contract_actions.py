@@ -183,7 +183,9 @@ def test_rent_paid_for_a_later_period_leaves_the_earlier_one_owed(coop):
 
 
 def test_payments_written_together_count_against_each_other(coop):
-    row, other, due = coop.lease(), coop.lease(), iso("2026-01-01")
+    row = coop.lease()
+    other = coop.lease()
+    due = iso("2026-01-01")
 
     def pay(*sums):
         payments = [(lease, due, fen, due, "", None) for lease, fen in sums]
@@ -212,7 +214,8 @@ def test_cancelled_rent_is_owed_again(coop):
 
 def test_only_rent_that_is_followed_here_is_owed(coop):
     followed = [coop.lease(counts_from=iso(day)) for day in ("2026-04-01", "2026-04-02")]
-    farmed, draft = coop.lease(of=[coop.asset("land")], ground="households"), coop.draft("2026-01-01", "2026-12-31")
+    farmed = coop.lease(of=[coop.asset("land")], ground="households")
+    draft = coop.draft("2026-01-01", "2026-12-31")
     assert [owed(row, "2026-12-31") for row in (*followed, farmed, draft)] == [9000_00, 6000_00, 0, 0]
 
 
@@ -253,7 +256,8 @@ def test_what_an_early_end_leaves_overpaid_hides_no_arrears_on_the_board(coop):
 
 
 def test_a_keeper_drops_her_own_lease_only_in_the_week_after_listing_it(coop, world):
-    row, hers = coop.lease(), {"by": replace(world.clerk, name="荷香商店")}
+    row = coop.lease()
+    hers = {"by": replace(world.clerk, name="荷香商店")}
     with pytest.raises(Refusal, match="别人来记"):
         contracts.void_contract(contract=row, why="录错了", **at("2026-01-18") | hers)
     contracts.void_contract(contract=row, why="录错了", **at("2026-01-17") | hers)
@@ -279,7 +283,8 @@ def test_an_asset_is_disposed_of_only_after_the_last_day_of_its_lease(coop):
 
 
 def test_a_form_sent_twice_writes_its_money_once(coop):
-    row, day = coop.lease(), iso(OPENED)
+    row = coop.lease()
+    day = iso(OPENED)
     for _press in range(2):
         rent_payments.record_rent_payment(
             contract=row, due=iso("2026-01-01"), fen=1000_00, on=day, key="a", **at(OPENED)

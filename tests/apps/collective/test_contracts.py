@@ -50,7 +50,8 @@ def test_one_lease_from_its_resolution_to_the_wall(village, keeper):
         with pytest.raises(Refusal, match=r"倒签|更早"):
             sign(row, **early)
     assert "signing" in tasks(village)
-    here, desk = f"/contracts/{row.thread.number}/", f"/desk/collective/{village.books.thread.number}/"
+    here = f"/contracts/{row.thread.number}/"
+    desk = f"/desk/collective/{village.books.thread.number}/"
     signed = {"do": "sign", "key": "s", "signed_on": day(110), "starts_on": day(100), "paper": file(PAPER, "a.pdf")}
     assert keeper.post(here, signed).status_code == 302
     paid = {"do": "rent", "key": "r", "due": add_months(day(100), 3), "on": day(5), "payer": "他的表弟"}
@@ -202,7 +203,8 @@ def test_the_assembly_lists_adult_members_and_takes_proxies_of_one_household(vil
 @verified
 def test_an_estate_lets_its_parking_by_the_owners_meeting_and_has_no_stakes(village, world):
     estate = add_place(parent=world.gh, kind="compound", code="A", name="桂花新村", **acting())
-    village.place, village.doer = world.gh, world.committee
+    village.place = world.gh
+    village.doer = world.committee
     village.books = books.open_account_books(place=estate, kind="owners", name="桂花新村业委会", **acting(200))
     village.bring("assets", "编号,名称,类别\nP1,一号车位,车位\n")
     row = village.write("P1", ago=160)
@@ -239,7 +241,8 @@ def test_verify_finds_what_was_changed_behind_the_register(village):
 
 def test_a_keeper_does_not_sign_end_or_drop_her_own_lease(village):
     hers = {"by": replace(viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
-    old, draft = village.earlier("Z02"), village.write("Z03")
+    old = village.earlier("Z02")
+    draft = village.write("Z03")
     with pytest.raises(Refusal, match="别人来记"):
         sign(draft, **hers)
     with pytest.raises(Refusal, match="别人来记"):

@@ -86,7 +86,8 @@ def test_the_board_asks_no_more_for_more_contracts(village):
 
 def test_the_cached_board_follows_the_register_and_holds_no_stake(village, monkeypatch):
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
-    url, member = f"/collective/{village.books.thread.number}/", Client()
+    url = f"/collective/{village.books.thread.number}/"
+    member = Client()
     issued = issue_neighbour_card(village.people["塘三"], **acting())
     member.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert "13 股" in member.get(url).text

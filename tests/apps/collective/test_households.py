@@ -35,7 +35,9 @@ ROLL = f"""序号,户号,姓名,与户主关系,出生日期,住址,股数,银�
 
 def bring(village, text, **answers):
     """Answer each question with the first of the given values that it offers."""
-    kind, sheet, how = IMPORT_TYPES["stakes"], read_spreadsheet(text.encode()), acting(170)
+    kind = IMPORT_TYPES["stakes"]
+    sheet = read_spreadsheet(text.encode())
+    how = acting(170)
     asking = {"by": how["by"], "community": village.place}
     asked = prepare_import_draft(kind, sheet, guess_column_mapping(kind.fields, sheet.head), **asking).asked
     given = {key: one for key, it in asked.items() for one in answers.values() if it.question.find_choice(one)}
@@ -129,10 +131,8 @@ def bank(row):
 def test_households_are_paid_in_parts_and_what_comes_back_is_owed_again(roll, keeper):
     row = plan(roll)
     resolution = roll.decide(row)
-    here, keys = (
-        f"/payouts/{row.thread.number}/",
-        {one.payee.name: one.key for one in households.list_household_payments(row)},
-    )
+    here = f"/payouts/{row.thread.number}/"
+    keys = {one.payee.name: one.key for one in households.list_household_payments(row)}
 
     def send(do, **typed):
         assert keeper.get(f"{here}?do={do}").status_code == 200

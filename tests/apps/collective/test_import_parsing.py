@@ -55,7 +55,8 @@ def test_the_kind_of_an_asset_is_its_last_word():
 
 @verified
 def test_a_second_form_does_not_overwrite_the_first(village):
-    first, second = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n", f"{FORM}1,房屋,办公楼,600\n"
+    first = f"{FORM}1,房屋,旧砖瓦厂,850\n2,水面,村后鱼塘,200\n"
+    second = f"{FORM}1,房屋,办公楼,600\n"
     assert (bring("assets", first), bring("assets", second)) == ((2, 0, 0), (1, 0, 0))
     assert (bring("assets", first), bring("assets", second.replace("600", "700"))) == ((0, 0, 2), (0, 1, 0))
     assert added("name", "fen") == [("旧砖瓦厂", 850_00), ("村后鱼塘", 200_00), ("办公楼", 700_00)]
@@ -159,7 +160,8 @@ def test_a_term_in_one_cell_and_a_cell_that_shows_a_percentage(village):
 
 @verified
 def test_an_ended_contract_owes_no_rent_and_leaves_its_asset_free(village):
-    head, ended = f"{LEASES},合同状态,解除日期\n", {"state:合同状态:已解除": "ended"}
+    head = f"{LEASES},合同状态,解除日期\n"
+    ended = {"state:合同状态:已解除": "ended"}
     text = f"{head}东鱼塘,禹记,{TERM},900,已解除,\n东鱼塘,别家,{TERM},950,履行中,\n"
     text += f"机动地,禹记,{TERM},800,已解除,2022-06-30\n"
     assert [one.key for one in import_runner.ask("contracts", text).open_questions] == list(ended)
@@ -208,7 +210,8 @@ def test_the_page_shows_the_values_above_its_button_and_returned_rows_keep_their
 
 
 def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys):
-    parser, path = argparse.ArgumentParser(), tmp_path / "表.csv"
+    parser = argparse.ArgumentParser()
+    path = tmp_path / "表.csv"
     add_list_import_parsers(parser.add_subparsers(required=True))
 
     def run(text, *options):

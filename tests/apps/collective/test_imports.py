@@ -62,7 +62,8 @@ def test_a_unit_in_the_title_holds_for_sums_without_one(village):
 
 def test_earlier_contracts_come_in_as_they_are_once(village):
     assert village.bring("contracts", HEAD + LEASE).new == 1
-    first, row = village.source, Contract.objects.get()
+    first = village.source
+    row = Contract.objects.get()
     assert (row.ground, row.yearly, row.months, row.rise, row.area) == ("before", 18_000_00, 6, 500, 100_00)
     assert str(row.next_due) == "2024-11-01"
     plan = village.bring("contracts", HEAD + LEASE + LEASE.replace("1500", "15") + LEASE.replace("荷香商店", "别家"))

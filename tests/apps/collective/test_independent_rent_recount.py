@@ -25,7 +25,8 @@ ONE = timedelta(days=1)
 
 
 def months_after(first, n):
-    year, month = first.year + (first.month - 1 + n) // 12, (first.month - 1 + n) % 12 + 1
+    year = first.year + (first.month - 1 + n) // 12
+    month = (first.month - 1 + n) % 12 + 1
     return date(year, month, min(first.day, calendar.monthrange(year, month)[1]))
 
 
@@ -37,7 +38,9 @@ class Recount:
     """A reader of the register. The words of a line of money are on the contract's page; its entry has their hash."""
 
     def __init__(self, entries, words):
-        self.changes, self.paid, self.void = {}, Counter(), False
+        self.changes = {}
+        self.paid = Counter()
+        self.void = False
         for verb, fact in entries:
             if verb == "contract_listed":
                 self.terms = dict(fact["terms"])
@@ -59,10 +62,14 @@ class Recount:
                 self.paid[iso(about)] += line["fen"] if line["in"] else -line["fen"]
 
     def walk_periods(self):
-        terms, first, last = self.terms, iso(self.terms["starts_on"]), iso(self.terms["ends_on"])
-        step, rents = terms["months"], {0: terms["yearly"]}
+        terms = self.terms
+        first = iso(self.terms["starts_on"])
+        last = iso(self.terms["ends_on"])
+        step = terms["months"]
+        rents = {0: terms["yearly"]}
         for n in range(0, 1200, step):
-            begins, following = months_after(first, n), months_after(first, n + step)
+            begins = months_after(first, n)
+            following = months_after(first, n + step)
             if begins > last or (n and begins == last):
                 return
             if n and n % (12 * terms["rise_years"]) == 0:
@@ -71,7 +78,8 @@ class Recount:
             for order, one in self.changes.items():
                 if one["kind"] == "terms" and one.get("first") == str(begins):
                     rents[order] = one["fen"]
-            yearly, gone = rents[max(rents)], n % 12
+            yearly = rents[max(rents)]
+            gone = n % 12
             whole = yearly * (gone + step) // 12 - yearly * gone // 12
             yield (
                 begins,
@@ -104,8 +112,11 @@ def revoke(row, chance, how):
 
 
 def take_step(row, chance, today):
-    how, days = at(str(today)), [one.day for one in queries.list_contract_instalments(row)] or [today]
-    due, fen, late = chance.choice(days), chance.randint(1, 9000_00), today + chance.randint(-25, 700) * ONE
+    how = at(str(today))
+    days = [one.day for one in queries.list_contract_instalments(row)] or [today]
+    due = chance.choice(days)
+    fen = chance.randint(1, 9000_00)
+    late = today + chance.randint(-25, 700) * ONE
     lines = [str(one.uuid) for one in money.list_unreversed_money_lines(money.list_money_lines(row.thread))]
     said = {"contract": row, "why": "记", **how}
     steps = [
@@ -127,9 +138,11 @@ def take_step(row, chance, today):
 
 @pytest.mark.usefixtures("_verified")
 def test_the_board_agrees_with_a_recount(coop):
-    chance, seen = random.Random(43), Counter()  # noqa: S311
+    chance = random.Random(43)  # noqa: S311
+    seen = Counter()
     for _lease in range(16):
-        first, today = date(2025, 1, 1) + chance.randint(0, 800) * ONE, date(2026, 2, 1)
+        first = date(2025, 1, 1) + chance.randint(0, 800) * ONE
+        today = date(2026, 2, 1)
         rise = chance.choice([{}, {"rise": chance.randint(1, 900)}, {"rise_fen": chance.randint(1, 900_00)}])
         terms = {"yearly": chance.randint(1000_00, 30_000_00), "months": chance.choice([1, 3, 6, 12]), **rise}
         last = first + chance.randint(500, 1500) * ONE

@@ -89,7 +89,8 @@ def test_members_vote_from_the_year_after_they_turn_eighteen_without_being_asked
 
 
 def test_a_bank_account_is_kept_for_two_years_after_the_stake_ended(coop):
-    gone, _stays = coop.member("荷大"), coop.member("荷二")
+    gone = coop.member("荷大")
+    _stays = coop.member("荷二")
     Stake.objects.update(account="12345678")
     members.end_membership(stake=gone, on=iso("2026-01-31"), reason="left", why="申请书", **at("2026-03-31"))
     due = [
@@ -145,7 +146,8 @@ def test_the_last_day_of_a_changed_stake_is_not_corrected(coop):
     ("act", "more"), [(members.end_membership, {"reason": "left"}), (members.leave_deceased_stake_to_household, {})]
 )
 def test_a_keeper_does_not_end_her_own_stake(coop, act, more):
-    stake, how = coop.member("荷大"), at("2026-03-31")
+    stake = coop.member("荷大")
+    how = at("2026-03-31")
     members.set_member_household(stake=stake, household="1", **how)
     with pytest.raises(Refusal, match="要由别人来登记"):
         act(stake=stake, on=iso("2026-03-01"), why="证明", **more, **how | {"by": replace(how["by"], name="荷大")})

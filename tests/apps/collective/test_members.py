@@ -59,7 +59,8 @@ def test_the_stakes_of_the_decided_day_hold(village, plan):
 
 
 def by_card(person) -> Client:
-    client, issued = Client(), access.issue_neighbour_card(person, **acting())
+    client = Client()
+    issued = access.issue_neighbour_card(person, **acting())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
@@ -71,7 +72,9 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
     statements.create_member_statement(books=village.books, **acting())
     statements.create_account_statement(books=village.books, first=day(9), last=day(), **acting())
     monkeypatch.setattr("mulin.engines.typeset.sheet", lambda _name, data, **_more: type("", (), {"pdf": repr(data)}))
-    books, number, she = village.books.thread.number, plan.thread.number, village.people["荷二"]
+    books = village.books.thread.number
+    number = plan.thread.number
+    she = village.people["荷二"]
     paths = [
         *(f"/{at}/{books}/" for at in ("collective", "desk/collective")),
         f"/desk/collective/{books}/members/",
@@ -108,7 +111,8 @@ def test_no_address_shows_a_members_sum_to_another(village, plan, keeper, world,
 
 @verified
 def test_a_member_is_on_one_villages_list_only(village):
-    other, she = Village("LJ", "菱角村"), village.people["荷大"]
+    other = Village("LJ", "菱角村")
+    she = village.people["荷大"]
 
     def admit(ago):
         row = Stake(person=she, name=she.name, shares=100, starts_on=day(ago), why="迁入")

@@ -28,7 +28,8 @@ def plan(coop, fen, pay_on="2026-03-01", **funds):
 def decide(row):
     """Voted on 1 April, in force on 16 April."""
     with books_transaction(row.books, row, **at("2026-04-16")) as held:
-        row.decided_on, row.in_force_on = iso("2026-04-01"), iso("2026-04-16")
+        row.decided_on = iso("2026-04-01")
+        row.in_force_on = iso("2026-04-16")
         payouts.allocate_payout_portions(held, row)
         held.save_with_entry(row, "allowed")
     return row

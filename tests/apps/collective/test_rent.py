@@ -193,7 +193,9 @@ def test_due_days_from_a_day_on_include_that_day(months, since, days):
     assert [one[0] for one in schedule(terms("2026-05-15", "2027-11-14", months=months), since)] == days
 
 
-JANUARY, APRIL, JULY = date(2026, 1, 1), date(2026, 4, 1), date(2026, 7, 1)
+JANUARY = date(2026, 1, 1)
+APRIL = date(2026, 4, 1)
+JULY = date(2026, 7, 1)
 QUARTERS = (
     Instalment(JANUARY, date(2026, 3, 31), 300),
     Instalment(APRIL, date(2026, 6, 30), 400),

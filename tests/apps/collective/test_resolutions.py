@@ -64,7 +64,8 @@ def test_the_room_offers_the_drafts_motion(village, keeper):
 
 
 def test_the_body_follows_from_the_kind_of_draft_and_not_from_its_title(village):
-    gain, land = plan(village, "宅基地租金量化分配"), plan(village, source="compensation")
+    gain = plan(village, "宅基地租金量化分配")
+    land = plan(village, source="compensation")
     with pytest.raises(Refusal, match="请选一种会"):
         resolutions.propose_draft_to_meeting(row=land, procedure="member_delegates", **acting())
     for row in (gain, land):
@@ -79,7 +80,9 @@ def test_verify_notes_what_an_earlier_release_took_for_consent(village, capsys):
     row = plan(village)
     number = village.decide(row, text="今年不分红")
     with books_transaction(row.books, row, **acting()) as held:  # as that release wrote it
-        row.resolution, row.decided_on, row.in_force_on = number, day(140), day(120)
+        row.resolution = number
+        row.decided_on = day(140)
+        row.in_force_on = day(120)
         payouts.allocate_payout_portions(held, row)
         held.save_with_entry(row, "allowed", resolution=number)
     assert run_register_verification() == 0
@@ -91,7 +94,9 @@ class Secretary:
     """Follows the filled button of each page, and counts the forms that she sends."""
 
     def __init__(self, village, time_machine):
-        self.place, self.clock, self.forms = village.place, time_machine, 0
+        self.place = village.place
+        self.clock = time_machine
+        self.forms = 0
         self.wait(0)
 
     def wait(self, days):
@@ -160,8 +165,10 @@ def test_a_vote_from_paper_must_add_up_and_a_lost_one_decides_nothing(village, t
 
 
 def test_the_accountant_keeps_the_books_and_calls_no_meeting(village):
-    client, row = signed_in("gh-worker", "accountant", village.place), plan(village)
-    desk, here = f"/desk/collective/{village.books.thread.number}/", f"/payouts/{row.thread.number}/"
+    client = signed_in("gh-worker", "accountant", village.place)
+    row = plan(village)
+    desk = f"/desk/collective/{village.books.thread.number}/"
+    here = f"/payouts/{row.thread.number}/"
     for path in ("/desk/", "/collective/", desk, f"{desk}members/", "/desk/import/stakes/"):
         assert client.get(path).status_code == 200, path
     line = {"do": "money", "key": "k", "kind": "tax", "fen": 5, "day": day(), "what": "印花税"}

@@ -30,13 +30,18 @@ def half_up(value: Fraction) -> int:
 
 def falling_due(terms: rent.RentTerms) -> Counter[date]:
     """Walks the calendar day by day, without the month arithmetic under test."""
-    months, begins, day, passed = terms.months or 12, [], terms.starts_on, 0
+    months = terms.months or 12
+    begins = []
+    day = terms.starts_on
+    passed = 0
     while not begins or begins[-1] <= terms.ends_on:
         if day.day == terms.starts_on.day or ((day + DAY).day == 1 and day.day < terms.starts_on.day):
             begins += [day] if passed % months == 0 else []
             passed += 1
         day += DAY
-    due, yearly, taken = Counter[date](), terms.yearly, 0
+    due = Counter[date]()
+    yearly = terms.yearly
+    taken = 0
     for order, (first, following) in enumerate(pairwise(begins)):
         year, month = divmod(order * months, 12)
         if month == 0:
@@ -60,7 +65,8 @@ def falling_due(terms: rent.RentTerms) -> Counter[date]:
 )
 def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chance):
     terms = rent.RentTerms(first, first + days * DAY, *how)
-    due, listed = falling_due(terms), list(rent.list_instalments(terms))
+    due = falling_due(terms)
+    listed = list(rent.list_instalments(terms))
     assert {one.day: one.fen for one in listed} == due
     middle = first + days // 2 * DAY
     assert list(rent.list_instalments(terms, middle)) == [one for one in listed if one.day >= middle]
@@ -71,12 +77,17 @@ def test_on_every_day_of_ten_years_due_is_paid_plus_owed(first, days, how, chanc
             some = chance.choice([left, left // 3])
             payments.setdefault(max(first, day + chance.randint(-20, 400) * DAY), []).append((day, some))
             left -= some
-    paid, so_far, in_hand, owed = Counter[date](), 0, 0, 0
+    paid = Counter[date]()
+    so_far = 0
+    in_hand = 0
+    owed = 0
     for today in (first + n * DAY for n in range(3654)):
-        so_far, owed = so_far + due[today], owed + due[today] - paid[today]
+        so_far = so_far + due[today]
+        owed = owed + due[today] - paid[today]
         for day, some in payments.get(today, ()):
             paid[day] += some
-            in_hand, owed = in_hand + some, owed - some * (day <= today)
+            in_hand = in_hand + some
+            owed = owed - some * (day <= today)
         found = rent.compute_rent_balance(listed, paid, today)
         assert (found.due, found.paid + found.owed, found.owed) == (so_far, so_far, owed)
         assert found.paid + found.ahead == in_hand

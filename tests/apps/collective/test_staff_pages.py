@@ -22,7 +22,8 @@ def test_a_contract_names_its_next_step(village, keeper):
     def next_step(row):
         return read_filled_button(keeper.get(f"/contracts/{row.thread.number}/").text)[0]
 
-    row, other = village.write("Z01"), village.write("Z02")
+    row = village.write("Z01")
+    other = village.write("Z02")
     assert next_step(row) == "提交会议表决"
     village.decide(row)
     assert next_step(row) == "登记签订"

@@ -62,7 +62,8 @@ class Village:
     """Books that began 200 days ago with ten assets and 100,000 yuan; three adults behind one door and a child."""
 
     def __init__(self, code: str = "HT", name: str = "荷塘村", place: Place | None = None) -> None:
-        how, street = acting(200), Place.objects.get(path="BG/")
+        how = acting(200)
+        street = Place.objects.get(path="BG/")
         self.place = place or add_place(parent=street, kind="village", code=code, name=name, **how)
         part = add_place(parent=self.place, kind="building", code="1", name="1 组", **how)
         self.doors = [add_place(parent=part, kind="door", code=str(n), name=f"1-{n}", **how) for n in (1, 2)]
@@ -90,7 +91,8 @@ class Village:
 
     def bring(self, kind: str, data: str | bytes, ago: int = 0):
         data = data.encode() if isinstance(data, str) else data
-        sheet, how = read_spreadsheet(data), acting(ago)
+        sheet = read_spreadsheet(data)
+        how = acting(ago)
         self.source = history.create_import_record(kind=kind, name="表", data=data, **how)
         mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
         plan = import_list(

@@ -33,7 +33,9 @@ def room(name: str, seats: int | None, path: str = "BG/GH/") -> Facility:
 def neighbours(door: Place, many: int) -> list[Person]:
     rows = [Person(name=name, name_key=build_name_key(name), added_at=at(-900)) for name in NAMES[:many]]
     for row in rows:
-        row.place, row.place_path, row.birth_year = door, door.path, 1950
+        row.place = door
+        row.place_path = door.path
+        row.birth_year = 1950
     for row in Person.objects.bulk_create(rows):
         search.index_person(row)
     return rows
@@ -47,8 +49,10 @@ class Class:
     """Announced on a `day`; signing up ends the next afternoon, and it meets from the third day on, from 9 to 11."""
 
     def __init__(self, place, *, day=0, by=SYSTEM, kind="course", dates=1, helpers=0, seats=None, kept=0, **more):
-        self.day, self.by = day, by
-        where, words = more.pop("room", None), more.pop("words", ActivityDescription("手机课"))
+        self.day = day
+        self.by = by
+        where = more.pop("room", None)
+        words = more.pop("words", ActivityDescription("手机课"))
         when = [OccasionPlan(at(day + 3 + n, 9), at(day + 3 + n, 11), where, "二楼", helpers) for n in range(dates)]
         window = PlaceSettings(seats, kept, at(day + 1, 17), "活到老，学到老") if seats else None
         made = planning.announce_activity(

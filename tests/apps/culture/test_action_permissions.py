@@ -55,11 +55,9 @@ UNCHECKED = {
     }
 )
 def test_an_association(s: Scene) -> None:
-    wang, li, about = (
-        s.world.wang,
-        s.world.li,
-        associations.AssociationProfile("腰鼓队", "culture", "arts", "一起打腰鼓"),
-    )
+    wang = s.world.wang
+    li = s.world.li
+    about = associations.AssociationProfile("腰鼓队", "culture", "arts", "一起打腰鼓")
     s.party("leader", wang)
     s.party("member", li)
     s.do(
@@ -94,7 +92,9 @@ def test_an_association(s: Scene) -> None:
 def announce_course(s: Scene, **more: object) -> Class:
     """A course of a club, with a leader of its own."""
     club = create_group(key="GH:club", kind="association", name="老年学堂", place=s.world.gh, **s.system)
-    officer, former, leader = s.person("周会长"), s.person("老会长"), s.person("吴老师")
+    officer = s.person("周会长")
+    former = s.person("老会长")
+    leader = s.person("吴老师")
     appoint_to_office(
         group=club, title="会长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system
     )
@@ -156,7 +156,8 @@ def test_planning_an_activity(s: Scene) -> None:
     }
 )
 def test_places_of_a_course(s: Scene) -> None:
-    course, wang = announce_course(s, seats=2, kept=1), s.world.wang
+    course = announce_course(s, seats=2, kept=1)
+    wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
     do(sign_ups.cancel_sign_up, code=do(sign_ups.sign_up_party, party=[wang]))
     do(
@@ -203,7 +204,8 @@ def test_checking_sign_ups_made_without_a_card(s: Scene) -> None:
     }
 )
 def test_the_roll(s: Scene) -> None:
-    course, wang = announce_course(s, helpers=1), s.world.wang
+    course = announce_course(s, helpers=1)
+    wang = s.world.wang
     do = partial(s.do, number=course.number, by=s.worker)
     do(sign_ups.sign_up_helpers, order=1, people=[wang])
     s.now = at(3, 12)

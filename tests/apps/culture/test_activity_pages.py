@@ -26,25 +26,29 @@ def world(db):
 
 
 def with_card(person) -> Client:
-    client, issued = Client(), issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    client = Client()
+    issued = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
 
 def test_a_class_from_the_counter_to_the_certificate(world):
-    desk, hall = signed_in("gh-worker", "worker", world.gh), room("礼堂", 30)
+    desk = signed_in("gh-worker", "worker", world.gh)
+    hall = room("礼堂", 30)
     said = {"kind": "course", "title": "手机课", "place": "BG/GH/", "room": hall.uuid, "leader": "李志强"}
     when = {"day": str(to_local_date(at(6))), "starts": "上午9点", "ends": "十一点"}
     assert desk.post("/desk/activities/new/", said | when).status_code == 302
     row = Activity.objects.get()
     assert (row.places, row.closes_at, row.leader) == (30, at(3, 17), world.li)
-    page, keep = f"/activities/{row.number}/", f"/desk/activities/{row.number}/"
+    page = f"/activities/{row.number}/"
+    keep = f"/desk/activities/{row.number}/"
     assert "没有找到“王贵方”" in desk.post(page, {"do": "come", "who": "王贵方"}).text
     slip = desk.post(page, {"do": "come", "who": "王桂芳", "others": "小宝，不在册"})["Location"]
     assert ("小宝" in desk.get(slip).text, "王桂芳" in Client().get(slip).text) == (True, False)
     assert desk.get(f"{keep}slip.pdf?{slip.partition('?')[2]}").content.startswith(b"%PDF")
     with time_machine.travel(at(6, 12)):
-        desk, roll = signed_in("gh-colleague", "worker", world.gh), f"{keep}1/"
+        desk = signed_in("gh-colleague", "worker", world.gh)
+        roll = f"{keep}1/"
         lottery.advance_due_lotteries(now=timezone.now())
         sent = {"do": "roll", "based_on": "new", f"m-{world.wang.uuid.hex}": "1", "others": "李志强 过路人"}
         assert "还没有标到没到：小宝" in desk.post(roll, sent).text
@@ -67,12 +71,14 @@ def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
     (pupil,) = neighbours(world.door, 1)
     course = Class(world.gh, day=-3, leader=world.li, dates=3)
     course.sign(world.wang)
-    leader, other = with_card(world.li), with_card(pupil)
+    leader = with_card(world.li)
+    other = with_card(pupil)
     for path in (f"/desk/activities/{course.number}/", f"/desk/activities/{course.number}/1/"):
         text = leader.get(path).text
         assert [word in text for word in ("王桂芳", "3 幢", world.wang.phone)] == [True, False, False]
         assert other.get(path).status_code == 404
-    page, code = f"/activities/{course.number}/", SignUp.objects.get().code
+    page = f"/activities/{course.number}/"
+    code = SignUp.objects.get().code
     assert other.get(f"/desk/activities/{course.number}/slip.pdf?code={code}").status_code == 404
     assert other.post(page, {"do": "give_back", "code": code}).status_code == 404
     assert other.post(page, {"do": "come", "who": "李志强"}).status_code == 302
@@ -80,11 +86,13 @@ def test_a_leader_with_her_card_sees_names_but_no_door_or_telephone(world):
 
 
 def test_the_wall_sheet_and_the_download_show_the_draw_and_no_name(world):
-    people, course = neighbours(world.door, 5), Class(world.gh, day=-2, seats=2)
+    people = neighbours(world.door, 5)
+    course = Class(world.gh, day=-2, seats=2)
     course.sign(*people)
     course.draw()
     page = f"/activities/{course.number}/"
-    text, lines = Client().get(page).text, Client().get(f"{page}draw.txt").text.splitlines()
+    text = Client().get(page).text
+    lines = Client().get(f"{page}draw.txt").text.splitlines()
     assert lines[:3] == ["活到老学到老", course.row.day_code, "2"]
     assert sorted(lines[3:]) == sorted(f"{one.code} 1 1" for one in SignUp.objects.all())
     assert all(one.code in text and one.who not in text for one in SignUp.objects.all())
@@ -111,7 +119,8 @@ def test_a_subscribed_calendar_follows_a_move(world):
 
 
 def test_a_course_leads_to_its_published_lessons(world):
-    course, how = Class(world.gh), {"by": world.worker, "now": at(0, 9)}
+    course = Class(world.gh)
+    how = {"by": world.worker, "now": at(0, 9)}
     shown, _draft = (
         lessons.create_lesson(
             words=lessons.LessonContent(title, "先开机。", course=course.row), place=world.gh, **how
@@ -126,8 +135,10 @@ def test_a_course_leads_to_its_published_lessons(world):
 
 
 def test_the_cached_programme_follows_the_money_and_the_gaps_are_always_fresh(world):
-    course, desk = Class(world.gh, helpers=2), signed_in("gh-worker", "worker", world.gh)
-    page, keep = f"/activities/{course.number}/", f"/desk/activities/{course.number}/"
+    course = Class(world.gh, helpers=2)
+    desk = signed_in("gh-worker", "worker", world.gh)
+    page = f"/activities/{course.number}/"
+    keep = f"/desk/activities/{course.number}/"
     assert "还缺 2 位" in desk.get(page).text
     assert desk.post(page, {"do": "help", "who": "王桂芳", "shift": Occasion.objects.get().uuid}).status_code == 302
     assert "还缺 1 位" in desk.get(page).text

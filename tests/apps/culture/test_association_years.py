@@ -35,7 +35,8 @@ def test_dates_count_from_new_year_to_new_year(world: World) -> None:
 
 
 def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(world: World) -> None:
-    choir, sums = found(world), []
+    choir = found(world)
+    sums = []
     for edge, fen in zip(EDGES, (1, 2, 4, 8), strict=True):
         sums.append(money.MoneyLineInput("grant", 1000 * fen, day(edge[:10]), incoming=True))
         sums.append(money.MoneyLineInput("goods", 10 * fen, day(edge[:10]), incoming=False))
@@ -45,7 +46,8 @@ def test_money_counts_from_new_year_to_new_year_and_the_rest_is_brought_forward(
 
 
 def test_members_are_those_of_the_last_day_or_of_today(world: World) -> None:
-    choir, people = found(world), neighbours(world.door, 7)
+    choir = found(world)
+    people = neighbours(world.door, 7)
     starts = ("2027-12-31", "2028-01-01", *["2027-01-01"] * 5)
     ends = (None, None, "2027-12-31", "2028-01-01", "2028-01-01", None, None)
     Membership.objects.bulk_create(
@@ -78,7 +80,8 @@ def test_hours_are_rounded_to_tenths_and_the_balance_may_be_negative() -> None:
 
 
 def test_an_active_association_entered_before_july_owes_its_account_by_the_end_of_march(world: World) -> None:
-    june, july = found(world, "2026-06-30 23:59"), found(world, "2026-07-01 00:00", "桂花舞蹈队")
+    june = found(world, "2026-06-30 23:59")
+    july = found(world, "2026-07-01 00:00", "桂花舞蹈队")
     assert due_days(world, "culture.account", "2027-01-01 00:00") == []
     Association.objects.update(state=associations.FILED)
     assert [queries.owes_annual_account(row, 2026) for row in queries.get_association_queryset().order_by("pk")] == [

@@ -28,10 +28,8 @@ from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, build, later
 
 CHOIR = AssociationProfile("桂花合唱团", "culture", "leisure", "唱歌", "每周二上午")
-FILING, REGISTERING = (
-    associations.DEFAULT_REQUIREMENTS[associations.FILED],
-    associations.DEFAULT_REQUIREMENTS[associations.REGISTERED],
-)
+FILING = associations.DEFAULT_REQUIREMENTS[associations.FILED]
+REGISTERING = associations.DEFAULT_REQUIREMENTS[associations.REGISTERED]
 CODE = "51000000MJ0000001" + associations.compute_credit_check_character("51000000MJ0000001")
 
 
@@ -171,7 +169,8 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
             [Presence(occasion=one, person=world.wang), Presence(occasion=one, person=world.li, helped=day == 1)]
         )
     how: dict[str, Any] = {"by": world.worker, "now": later(days=320)}
-    day, spent = date(2026, 12, 31), money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
+    day = date(2026, 12, 31)
+    spent = money.MoneyLineInput("goods", 70_00, date(2026, 5, 1), incoming=False)
     _grant, wrong = money.record_money_lines(
         choir.thread, [money.MoneyLineInput("grant", 500_00, day, incoming=True), spent], **how
     )
@@ -192,7 +191,8 @@ def test_the_year_is_counted_posted_and_printed(world: World, choir: Association
 
 
 def test_the_counter_names_all_it_cannot_find_and_strangers_see_no_member(world: World, choir: Association) -> None:
-    keep, worker = f"/associations/{choir.number}/keep/", signed_in("gh-worker", "worker", world.gh)
+    keep = f"/associations/{choir.number}/keep/"
+    worker = signed_in("gh-worker", "worker", world.gh)
     refused = worker.post(keep, {"do": "admit", "names": "王桂芳、张无名\n赵没有"})
     assert refused.status_code == 422
     assert min(refused.text.count(name) for name in ("张无名", "赵没有")) > 1

@@ -164,10 +164,8 @@ def test_lists_show_each_activity_once_by_its_next_date(world: World) -> None:
 
 
 def test_names_go_five_years_after_the_last_date_and_the_sums_stay(world: World) -> None:
-    course, kept = (
-        announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li),
-        retention.find_retention_category("culture.names"),
-    )
+    course = announce(world, "2027-03-10 09:00", "2028-03-10 09:00", leader=world.li)
+    kept = retention.find_retention_category("culture.names")
     attendance.record_attendance(order=1, came=[world.wang, "路过的人"], **on(course, "2027-03-10 12:00"))
     times = ("2033-03-10 11:00", "2033-03-10 11:01", "2033-03-10 11:02")
     assert [retention.delete_expired_batch(kept, now=moment(now)) for now in times] == [0, 1, 0]

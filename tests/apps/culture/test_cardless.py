@@ -75,14 +75,18 @@ def find_faults() -> list[Finding]:
 
 
 def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
-    course, phone, other = Class(world.gh, seats=20), Client(), Client()
+    course = Class(world.gh, seats=20)
+    phone = Client()
+    other = Client()
     page = phone.get(f"/activities/{course.number}/")
     assert "还没核对的报名最多先算 5 位" in page.text
     receipt = phone.post(f"/activities/{course.number}/join/", read_form(page, "join") | WANG, follow=True)
-    row, secret = SignUp.objects.get(), re.search(r"口令 (\w{4}-\w{4})", read_main(receipt))[1]
+    row = SignUp.objects.get()
+    secret = re.search(r"口令 (\w{4}-\w{4})", read_main(receipt))[1]
     assert (row.state, row.person.guest, row.door, row.unchecked) == ("entered", True, "3幢201", True)
     assert (row.code in receipt.text, "no-store" in receipt["Cache-Control"]) == (True, True)
-    url, leave = f"/activities/{course.number}/receipt/", {"do": "give_back", "code": row.code}
+    url = f"/activities/{course.number}/receipt/"
+    leave = {"do": "give_back", "code": row.code}
     assert "王桂芳" not in other.get(f"/activities/{course.number}/?code={row.code}").text
     assert other.post(url, leave).status_code == 404
     assert "对不上" in other.post(url, {"code": row.code, "secret": "AAAA-AAAA"}).text
@@ -92,7 +96,8 @@ def test_from_the_public_page_to_a_receipt_that_opens_on_another_phone(world):
 
 
 def test_the_answer_is_the_same_for_a_resident_a_listed_name_and_a_stranger(world):
-    course, seen = Class(world.gh, seats=20), set()
+    course = Class(world.gh, seats=20)
+    seen = set()
     course.sign(world.wang)
     for said in (WANG, WANG, WANG | {"door": "9幢909"}, STRANGER):
         text = read_main(Client().post(f"/activities/{course.number}/join/", said, follow=True))
@@ -126,8 +131,10 @@ def test_a_mistake_keeps_what_was_typed(world, wrong):
 
 def test_guessing_secrets_and_signing_up_in_masses_are_stopped(world, monkeypatch):
     monkeypatch.setattr("mulin.apps.culture.views.cardless.SIGN_UPS_AN_HOUR", 2)
-    course, phone = Class(world.gh), Client()
-    url, receipt = f"/activities/{course.number}/", scan(course)
+    course = Class(world.gh)
+    phone = Client()
+    url = f"/activities/{course.number}/"
+    receipt = scan(course)
     assert [phone.post(f"{url}join/", STRANGER).status_code for _ in range(3)] == [302, 302, 422]
     for _ in range(10):
         assert "对不上" in phone.post(f"{url}receipt/", {"code": receipt.code, "secret": "0000"}).text
@@ -177,9 +184,11 @@ def test_who_is_confirmed_on_the_closing_day_joins_the_draw_and_a_latecomer_does
 
 
 def test_the_receipt_accepts_an_offered_place(world):
-    course, phone = Class(world.gh, seats=2), Client()
+    course = Class(world.gh, seats=2)
+    phone = Client()
     codes = course.sign(world.wang, world.li)
-    receipt, url = scan(course.close(), days=1, hour=18), f"/activities/{course.number}/receipt/"
+    receipt = scan(course.close(), days=1, hour=18)
+    url = f"/activities/{course.number}/receipt/"
     sign_ups.cancel_sign_up(code=codes[0], **course.how(2))
     with time_machine.travel(at(2, 10)):
         assert "要这个名额" in phone.post(url, receipt._asdict(), follow=True).text
@@ -188,7 +197,8 @@ def test_the_receipt_accepts_an_offered_place(world):
 
 
 def test_one_press_confirms_only_where_name_door_and_telephone_agree(world, worker):
-    course, (no_phone,) = Class(world.gh, seats=20), neighbours(world.door, 1)
+    course = Class(world.gh, seats=20)
+    (no_phone,) = neighbours(world.door, 1)
     scan(course, **WANG)
     scan(course, name="李志强", door="3幢202")
     scan(course, name="李志强", door="3幢201", phone=WANG["phone"])
@@ -227,7 +237,8 @@ def test_a_guest_who_signs_up_twice_is_listed_once(world):
 
 
 def test_a_shift_of_a_stall_is_taken_on_the_festivals_page(world):
-    festival, phone = Class(world.gh, kind="festival"), Client()
+    festival = Class(world.gh, kind="festival")
+    phone = Client()
     stall = Class(world.gh, kind="stall", helpers=2, parent=festival.row)
     for said, shown in ((WANG, "说好了来帮忙"), (STRANGER, "等社区核对")):
         form = read_form(phone.get(f"/activities/{festival.number}/"), "help")
@@ -276,7 +287,8 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
 def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
     course = Class(world.gh, seats=1)
     receipt = scan(course)
-    guest, consent = SignUp.objects.get().person, Consent.objects.get()
+    guest = SignUp.objects.get().person
+    consent = Consent.objects.get()
     assert (consent.person, consent.subject, "门牌" in consent.wording) == (guest, course.number, True)
     assert any("河西村" in str(row) for part in personal_data.list_personal_data_stores() for row in part.lines(guest))
     erase_person(person=guest, by=SYSTEM, now=at(0, 10))
@@ -286,6 +298,7 @@ def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):
 
 def test_retention_takes_the_door_with_the_guest(world):
     scan(Class(world.gh))
-    kept, later = next(one for one in retention.list_data_categories() if one.name == "people.guests"), at(740)
+    kept = next(one for one in retention.list_data_categories() if one.name == "people.guests")
+    later = at(740)
     kept.remove(list(kept.due(later, kept.days)), later)
     assert list(SignUp.objects.values_list("person", "name", "door", "secret_mac")) == [(None, "", "", "")]

@@ -96,7 +96,8 @@ def test_whoever_a_neighbour_names_is_that_resident_and_hears_of_it(world, desk,
 def test_a_door_tells_namesakes_apart_and_without_one_a_worker_is_asked(world, desk, course):
     here, _there = (add_person(name="陈秀英", place=home, by=SYSTEM, now=at(-9)) for home in (world.door, world.gh))
     Person.objects.filter(pk=here.pk).update(household=None)  # her own household she finds anyway
-    other, phone = Class(world.gh), with_card(world.wang)
+    other = Class(world.gh)
+    phone = with_card(world.wang)
     come(phone, other, others=f"陈秀英 {world.door.name}")
     assert other.standing("in")[1].person == here
     assert come(phone, course, others="陈秀英").status_code == 200

@@ -118,7 +118,8 @@ def test_without_a_proxy_there_is_text_and_sound_in_slices(
     monkeypatch.setattr("mulin.apps.culture.views.lessons._downloads", threading.BoundedSemaphore(1))
     uploaded(world, number, mp4(b"avc1"))
     uploaded(world, number, MP3)
-    reader, page = Client(), f"/lessons/{number}/"
+    reader = Client()
+    page = f"/lessons/{number}/"
     assert reader.get(f"{page}sound/").status_code == 404
     publish(world, number)
     assert "<audio" in reader.get(page).text

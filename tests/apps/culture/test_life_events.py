@@ -66,7 +66,8 @@ def drawn(world, people):
 @pytest.mark.parametrize("state", ["in", "waiting"])
 def test_a_mistake_taken_back_leaves_the_list_and_its_news_as_they_were(world, people, state):
     course = drawn(world, people)
-    before, news = listed(course), [waiting_news(one) for one in people]
+    before = listed(course)
+    news = [waiting_news(one) for one in people]
     she = course.standing(state)[0].person
     leave(world, she)
     assert len(course.standing("offered")) == (state == "in")
@@ -78,7 +79,8 @@ def test_a_mistake_taken_back_leaves_the_list_and_its_news_as_they_were(world, p
 
 def test_whoever_has_heard_of_the_free_place_hears_that_it_was_a_mistake(world, people):
     course = drawn(world, people)
-    she, next_one = course.standing("in")[0].person, course.standing("waiting")[0].person
+    she = course.standing("in")[0].person
+    next_one = course.standing("waiting")[0].person
     leave(world, she)
     hear_all(world, at(2, 9.5))
     undo(world, she)
@@ -173,7 +175,8 @@ def test_a_class_hears_that_its_teacher_is_gone_and_a_worker_looks_for_another(w
 
 
 def test_an_association_stops_naming_its_leader_on_the_day_he_founded_it(world, people):
-    about, now = AssociationProfile("晚晴口琴队", "culture", "leisure", "吹口琴"), at(0, 9)
+    about = AssociationProfile("晚晴口琴队", "culture", "leisure", "吹口琴")
+    now = at(0, 9)
     row = associations.found_association(
         about=about, place=world.gh, leader=world.li, members=people[:1], by=world.worker, now=now
     )

@@ -61,7 +61,8 @@ def test_if_all_fit_all_are_in_and_a_latecomer_takes_what_is_left(world, people)
 
 
 def test_each_loss_adds_a_slip_and_staying_away_without_a_word_ends_them(world, people):
-    losses, ground = dict.fromkeys(people[:3], 0), people[:3]
+    losses = dict.fromkeys(people[:3], 0)
+    ground = people[:3]
     for day in (0, 10, 20):
         course = Class(world.gh, day=day, seats=1)
         course.sign(*ground)
@@ -173,7 +174,8 @@ def test_an_erased_or_merged_winner_frees_her_place_and_the_list_still_checks(wo
 
 def test_a_teacher_keeps_no_place_for_herself_and_takes_nobody_off_unheard(world):
     course = Class(world.gh, seats=4, kept=2, leader=world.li)
-    teacher, (code,) = course.how(by=card(world.li)), course.sign(world.wang)
+    teacher = course.how(by=card(world.li))
+    (code,) = course.sign(world.wang)
     with pytest.raises(Refusal, match="不能给自己"):
         sign_ups.sign_up_party(party=[world.li], kept=True, **teacher)
     sign_ups.cancel_sign_up(code=code, **teacher)

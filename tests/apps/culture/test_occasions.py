@@ -88,7 +88,8 @@ def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(w
 
 
 def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who_is_busy(world):
-    course, other = Class(world.gh, dates=2, helpers=1), Class(world.gh, day=5, kind="shift", helpers=1)
+    course = Class(world.gh, dates=2, helpers=1)
+    other = Class(world.gh, day=5, kind="shift", helpers=1)
     course.sign(world.wang)
     for one in (course, other):
         sign_ups.sign_up_helpers(order=1, people=[world.li], **one.how())
@@ -104,7 +105,8 @@ def test_moving_one_date_touches_no_other_tells_everybody_and_frees_a_helper_who
 
 
 def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
-    hall, other = room("礼堂", 50), room("棋牌室", 60)
+    hall = room("礼堂", 50)
+    other = room("棋牌室", 60)
     Class(world.gh, room=hall, words=ActivityDescription("书法课"))
     with pytest.raises(Refusal, match=r"礼堂.*已经有安排：书法课.*还空着的：棋牌室"):
         Class(world.gh, room=hall)
@@ -119,7 +121,8 @@ def test_a_room_that_is_taken_says_who_has_it_and_what_is_free(world):
 
 
 def test_rain_moves_or_cancels_a_whole_day_of_a_festival_with_its_parts(world):
-    ground, hall = room("小游园", None), room("礼堂", 50)
+    ground = room("小游园", None)
+    hall = room("礼堂", 50)
     festival = Class(world.gh, kind="festival", dates=2, room=ground)
     stalls = [Class(world.gh, kind="stall", dates=2, helpers=1, room=ground, parent=festival.row) for _ in range(2)]
     sign_ups.sign_up_helpers(order=1, people=[world.li], **stalls[0].how())

@@ -16,8 +16,10 @@ from tests.world import World
 
 
 def test_which_dates_can_be_announced(world: World) -> None:
-    past, far = "已经过去了，请核对日期。", "最远只能排到一年半以后，请核对年份。"
-    helpers, closed = "一场最多请 200 位帮手。", "礼堂那一天不能用，请换个地方。"
+    past = "已经过去了，请核对日期。"
+    far = "最远只能排到一年半以后，请核对年份。"
+    helpers = "一场最多请 200 位帮手。"
+    closed = "礼堂那一天不能用，请换个地方。"
     hall = add_room("礼堂", starts_on="2027-04-01", ends_on="2027-04-30")
     for one in (
         when("2027-03-01 00:00"),
@@ -59,7 +61,8 @@ def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: Worl
 def test_weekly_dates_are_seven_days_apart() -> None:
     form = AddOccasionsForm.__new__(AddOccasionsForm)  # only the step from cleaned data to dates is tested
     typed = {"day": day("2027-03-02"), "starts": time(9), "ends": time(11), "room": "", "spot": "二楼", "helpers": None}
-    form.rooms, form.cleaned_data = {}, typed | {"weeks": 3}
+    form.rooms = {}
+    form.cleaned_data = typed | {"weeks": 3}
     assert form.list_planned_occasions() == [
         when("2027-03-02 09:00"),
         when("2027-03-09 09:00"),
@@ -102,7 +105,8 @@ def test_a_room_is_taken_to_the_minute_until_its_date_is_cancelled(world: World)
 
 
 def test_places_and_closing_time_follow_from_the_smallest_room_and_the_first_date(world: World) -> None:
-    big, small = add_room("礼堂", 50), add_room("小间", 12)
+    big = add_room("礼堂", 50)
+    small = add_room("小间", 12)
     course = announce(world, when("2027-03-17 09:00", room=small), when("2027-03-10 09:00", room=big))
     assert (course.places, course.kept, course.closes_at, course.stage) == (12, 0, moment("2027-03-07 17:00"), "open")
     tomorrow = announce(world, when("2027-03-02 09:00", room=small), now="2027-03-01 11:01")

@@ -51,7 +51,8 @@ def make_occasion(town, activity):
 
 
 def make_names(town, enter):
-    clubs, there = town.make(Activity, group=town.club), town.make(Activity, place=town.there)
+    clubs = town.make(Activity, group=town.club)
+    there = town.make(Activity, place=town.there)
     return {
         "the resident, with the club": enter(clubs, town.resident),
         "the resident, there": enter(there, town.resident),

@@ -9,7 +9,8 @@ from tests import boundary_values
 
 
 def test_times_are_those_of_shanghai(time_machine) -> None:
-    starts, ends = boundary_values.moment("2027-03-02 07:05"), boundary_values.moment("2027-03-02 13:30")
+    starts = boundary_values.moment("2027-03-02 07:05")
+    ends = boundary_values.moment("2027-03-02 13:30")
     time_machine.move_to(starts)  # days of another year than today's are said with their year
     assert formatting.format_time_range(starts, ends) == "07:05–13:30"
     assert formatting.format_weekday_and_time(starts) == "3月2日 星期二 07:05"

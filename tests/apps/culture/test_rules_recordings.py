@@ -79,7 +79,8 @@ def test_boxes_that_do_not_add_up_are_broken(data: bytes) -> None:
 
 
 def test_metadata_is_overwritten_and_nothing_else_moves() -> None:
-    long, film = 2 * 2**20 + 5, box(b"mdat", b"film")
+    long = 2 * 2**20 + 5
+    film = box(b"mdat", b"film")
     file = BytesIO(box(b"uuid", b"x" * long) + box(b"moov", box(b"udta", b"here")) + wide_box(b"meta", b"me") + film)
     blank_mp4_metadata(file)
     blank = box(b"free", bytes(long)) + box(b"moov", box(b"free", bytes(4))) + wide_box(b"free", bytes(2)) + film

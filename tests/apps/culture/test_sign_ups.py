@@ -44,7 +44,8 @@ def states(activity: Activity) -> list[str]:
 
 
 def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world: World) -> None:
-    large, small = limited(world, 20), limited(world, 5, kept=2)
+    large = limited(world, 20)
+    small = limited(world, 5, kept=2)
     assert [sign(large, 9), sign(large, 8)] == ["一起报名最多 8 位，请分开报。", "entered"]
     assert [sign(small, 4), sign(small, 3)] == ["你们一共 4 位，这里只有 3 个位子。", "entered"]
     assert [sign(small, size, kept=True) for size in (3, 1, 2, 1)] == [
@@ -182,7 +183,8 @@ def test_a_shift_takes_as_many_helpers_as_are_wanted_until_it_ends(world: World)
 def test_a_shift_is_given_back_until_it_ends(world: World) -> None:
     stall = announce(world, when("2027-03-10 09:00", helpers=1), kind="stall")
     help_at(stall, world.wang)
-    code, times = stall.sign_ups.get().code, ("2027-03-10 11:00", "2027-03-10 10:59")
+    code = stall.sign_ups.get().code
+    times = ("2027-03-10 11:00", "2027-03-10 10:59")
     assert [sign_up_lists.list_own_upcoming_sign_ups(card(world.wang), moment(now)).count() for now in times] == [0, 1]
     assert [refusal_of(sign_ups.cancel_sign_up, code=code, **on(stall, now)) for now in times] == [
         "已经办过了，不用再退。",
@@ -231,7 +233,8 @@ def test_hours_are_confirmed_from_the_end_within_a_week_and_count_from_signing_u
     stall = announce(world, when("2027-03-10 09:00", helpers=2), kind="stall", leader=world.li)
     help_at(stall, world.wang, now="2027-03-10 09:30")
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **on(stall, "2027-03-10 10:59"))
-    early, ended = "2027-03-10 10:59", "2027-03-10 11:00"
+    early = "2027-03-10 10:59"
+    ended = "2027-03-10 11:00"
     assert [due_days(world, "culture.hours", now) for now in (early, ended)] == [[], ["2027-03-17"]]
     refused = [
         refusal_of(attendance.confirm_helper_shifts, order=1, **on(stall, now) | {"by": world.worker})
@@ -257,7 +260,8 @@ def test_a_shift_that_was_signed_for_on_paper_is_typed_after_it_ended_and_counts
     assert "请社区工作人员补录" in type_paper("2027-03-10", by=herself)
     time_machine.move_to(after["now"])
     client = signed_in("gh-worker", "worker", world.gh)
-    page, typed = reverse("culture:occasion", args=[stall.number, 1]), {"do": "help", "who": world.wang.name}
+    page = reverse("culture:occasion", args=[stall.number, 1])
+    typed = {"do": "help", "who": world.wang.name}
     assert client.post(page, typed).status_code == 422
     assert client.post(page, typed | {"signed_on": "2027-03-10"}).status_code == 302
     attendance.record_attendance(order=1, came=[world.wang], signed=True, **after)

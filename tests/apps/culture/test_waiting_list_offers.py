@@ -21,7 +21,8 @@ class Outing:
     """One place. Signing up ended on Monday 1 March 2027; the first has the place, and two wait."""
 
     def __init__(self, world, *days: str, kept: int = 0) -> None:
-        self.world, self.people = world, neighbours(world.door, 4)
+        self.world = world
+        self.people = neighbours(world.door, 4)
         self.number = planning.announce_activity(
             kind="outing",
             words=ActivityDescription("看梅花"),

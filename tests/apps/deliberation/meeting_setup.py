@@ -59,8 +59,10 @@ class Evening:
 
 def begin(procedure: str = "council", *, items: int = 2, members: int = 6) -> Evening:
     """Called eight days ago for an hour ago, with everything the procedure wants."""
-    town, now = street.build(), timezone.now()
-    then, start = now - timedelta(days=8), now - timedelta(hours=1)
+    town = street.build()
+    now = timezone.now()
+    then = now - timedelta(days=8)
+    start = now - timedelta(hours=1)
     how: dict[str, Any] = {"by": SYSTEM, "now": then}
     people = [add_person(name=name, place=town.gh, **how) for name in NAMES[:members]]
     kind = "" if procedure else "talk"

@@ -53,7 +53,8 @@ def begin(*, place: Place, committee: Group, unit: Group, start: datetime) -> St
 
 
 def _call(story: Story, kind: str, title: str, start: datetime, **more: object) -> str:
-    by, early = story.keeper, start - timedelta(days=9)
+    by = story.keeper
+    early = start - timedelta(days=9)
     number = meetings.create_meeting(
         procedure=kind, title=title, place=story.place, convenor=story.committee, by=by, now=early
     ).thread.number
@@ -71,7 +72,8 @@ def _call(story: Story, kind: str, title: str, start: datetime, **more: object) 
 
 def talk(story: Story, speaker: Person) -> str:
     """Somebody says it at a talk; it becomes a matter."""
-    by, start = story.keeper, story.start - timedelta(days=20)
+    by = story.keeper
+    start = story.start - timedelta(days=20)
     story.talk = number = _call(story, "talk", "停车恳谈会", start)
     meetings.add_agenda_item(number=number, title="车怎么停", by=by, now=start - timedelta(days=8))
     meetings.record_notice_posted(
@@ -103,7 +105,8 @@ def talk(story: Story, speaker: Person) -> str:
 
 def council(story: Story) -> str:
     """Twelve members, one absent head, both sides, a vote."""
-    by, start = story.keeper, story.start
+    by = story.keeper
+    start = story.start
     before = start - timedelta(days=8)
     story.council = number = _call(story, "council", "桂花新村的车怎么停", start)
     head = appoint_to_office(
@@ -141,7 +144,9 @@ def council(story: Story) -> str:
 
 def debate(story: Story) -> None:
     """Both sides speak, and it is voted."""
-    by, number, seats = story.keeper, story.council, story.seats
+    by = story.keeper
+    number = story.council
+    seats = story.seats
 
     def at(minutes: int) -> datetime:
         return story.start + timedelta(minutes=minutes)
@@ -160,7 +165,9 @@ def debate(story: Story) -> None:
 
 def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
     """Moved, seconded, voted with hands, resolved."""
-    by, number, (first, second, *_others) = story.keeper, story.council, story.seats
+    by = story.keeper
+    number = story.council
+    (first, second, *_others) = story.seats
     motion = actions.propose_motion(number=number, item=item, text=text, mover=first, by=by, now=at).uuid
     actions.second_motion(number=number, motion=motion, seat=second, by=by, now=at)
     actions.close_debate(number=number, motion=motion, by=by, now=at + timedelta(minutes=8))
@@ -175,7 +182,9 @@ def _vote(story: Story, item: int, text: str, at: datetime, said: str) -> str:
 
 def owe(story: Story, due: date) -> None:
     """Two duties, one for the matter; it hangs, and after its days it is in force."""
-    by, number, day = story.keeper, story.resolution, story.start + timedelta(days=1)
+    by = story.keeper
+    number = story.resolution
+    day = story.start + timedelta(days=1)
     first = {"what": "划车位线", "matter": story.matter, "budget": 860_000}
     for facts in (first, {"what": "每月数一次夜里停了多少车"}):
         actions.add_resolution_duty(number=number, owner=story.unit, due=due, by=by, now=day, **facts)  # type: ignore[arg-type]

@@ -27,7 +27,8 @@ def open_session(s: Scene, procedure: str, about: str = "") -> tuple[str, list[U
     row = meetings.create_meeting(
         procedure=procedure, title="停车", place=s.world.gh, convenor=s.world.committee, **s.system
     )
-    how, people = {"number": row.thread.number, **s.system}, (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
+    how = {"number": row.thread.number, **s.system}
+    people = (s.world.wang, s.world.li, s.person(f"代表{procedure}"))
     meetings.add_agenda_item(title="北门装道闸", about=about, **how)
     meetings.call_meeting(starts_at=s.now + timedelta(days=9), room="二楼", **how)
     meetings.publish_agenda_item_material(order=1, text="两种报价", **how)

@@ -90,12 +90,14 @@ def test_missing_hands_are_asked_about(evening: Evening) -> None:
 
 
 def test_a_typing_error_is_corrected_once_and_both_figures_stay(evening: Evening) -> None:
-    motion, second = to_the_vote(evening), signed_in("gh-worker", "secretary", evening.town.gh)
+    motion = to_the_vote(evening)
+    second = signed_in("gh-worker", "secretary", evening.town.gh)
     evening.sends("count", item=1, hand_yes=1, hand_no=5)
     assert "已经记过票数" in evening.sends("count", second, motion=motion.uuid, hand_yes=6)["error"]
     evening.sends("result", item=1, text="不装")
     evening.sends("end")
-    url, sent = f"/desk/meetings/{evening.number}/count/{motion.uuid}/", {"reason": "填反了", "based_on": 0}
+    url = f"/desk/meetings/{evening.number}/count/{motion.uuid}/"
+    sent = {"reason": "填反了", "based_on": 0}
     assert "多于在场" in second.post(url, {**sent, "hand_yes": 51}).content.decode()
     assert evening.keeper.post(url, {**sent, "hand_yes": 5, "hand_no": 1}).status_code == 302
     assert "有人改过票数" in second.post(url, {**sent, "hand_yes": 6}).content.decode()

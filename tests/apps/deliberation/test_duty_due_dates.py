@@ -30,14 +30,13 @@ def how(story: Story) -> dict[str, Any]:
 
 
 def test_no_duty_falls_due_before_the_posting_ends(story: Story, how: dict[str, Any]) -> None:
-    passed, today = (
-        to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at),
-        to_local_date(how["now"]),
-    )
+    passed = to_local_date(Resolution.objects.get(thread__number=story.waiting).passed_at)
+    today = to_local_date(how["now"])
     with pytest.raises(Refusal, match="公示最早到"):
         actions.add_resolution_duty(owner=story.unit, what="立牌子", due=passed + timedelta(days=1), **how)
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=1), **how)
-    keeper, wrong = signed_in("gh-worker", "secretary", story.place), Duty.objects.get(what="立牌子")
+    keeper = signed_in("gh-worker", "secretary", story.place)
+    wrong = Duty.objects.get(what="立牌子")
     assert keeper.post(f"/desk/resolutions/{story.waiting}/strike/", {"duty": wrong.uuid}).status_code == 302
     actions.add_resolution_duty(owner=story.unit, what="立牌子", due=today + timedelta(days=2), **how)
     until = actions.post_resolution(where="北门", **how).posted_until
@@ -64,7 +63,8 @@ def test_a_day_that_passed_before_it_was_in_force_is_put_off_in_public(story: St
 
 
 def test_what_cannot_be_done_is_not_called_done(story: Story) -> None:
-    now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
+    now = timezone.now()
+    unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     unit_actions.explain_why_matter_unsolvable(number=story.matter, text="地下有管线", ground="图纸", by=unit, now=now)
     evaluations.close_evaluation_windows(now=now + timedelta(days=9))
     assert Duty.objects.get(number=story.matter).done_at is None

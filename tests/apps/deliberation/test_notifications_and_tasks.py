@@ -50,7 +50,8 @@ def test_the_due_day_is_told_once(story: Story) -> None:
 
 
 def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: Story) -> None:
-    unit, url = signed_in("unit-gh-property", None, story.place), tasks(story.keeper)["resolutions.duty"].url
+    unit = signed_in("unit-gh-property", None, story.place)
+    url = tasks(story.keeper)["resolutions.duty"].url
     assert url in unit.get("/unit/").content.decode()
     assert signed_in("unit-water", None, story.place).post(url, {"text": "数了"}).status_code == 404
     assert unit.post(url, {"text": "数了，十二辆"}).status_code == 302
@@ -61,7 +62,8 @@ def test_a_duty_without_a_matter_is_on_its_units_page_until_it_is_done(story: St
 
 
 def test_an_item_without_a_number_comes_back_and_another_day_asks_again(story: Story) -> None:
-    now, unit = timezone.now(), signed_in("unit-gh-property", None, story.place)
+    now = timezone.now()
+    unit = signed_in("unit-gh-property", None, story.place)
     how: dict[str, Any] = {"number": tasks(story.keeper)["meetings.call"].key, "by": story.keeper, "now": now}
     assert AgendaItem.objects.get(meeting__thread__number=how["number"]).title == "晚上外来的车"
     meetings.call_meeting(starts_at=now + timedelta(days=9), room="三楼", **how)
@@ -88,7 +90,8 @@ def test_minutes_and_posting_ask_for_the_next_step(story: Story) -> None:
             if one.key == number
         ]
 
-    now, meeting = timezone.now(), Meeting.objects.get(thread__number=story.council)
+    now = timezone.now()
+    meeting = Meeting.objects.get(thread__number=story.council)
     assert waiting(story.council) == [("meetings.minutes", load_meeting_state(meeting).minutes_by)]
     meetings.post_minutes(number=story.council, text="纪要", by=story.keeper, now=now)
     assert waiting(story.council) == [("meetings.confirm", to_local_date(now) + timedelta(days=7))]
@@ -122,7 +125,8 @@ def test_a_revoked_resolution_leaves_no_promise_behind(story: Story) -> None:
 
 
 def test_a_duty_whose_matter_ended_meanwhile_stands_alone(story: Story) -> None:
-    now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
+    now = timezone.now()
+    unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     due = to_local_date(now) + timedelta(days=40)
     actions.add_resolution_duty(
         number=story.waiting, owner=story.unit, what="补漆", matter=story.matter, due=due, by=SYSTEM, now=now

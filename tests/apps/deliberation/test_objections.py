@@ -39,7 +39,8 @@ def how(story: Story) -> dict[str, Any]:
 
 
 def test_it_is_not_in_force_until_each_is_answered(story: Story, how: dict[str, Any]) -> None:
-    page, worker = f"/resolutions/{story.waiting}/", signed_in("gh-worker", "worker", story.place)
+    page = f"/resolutions/{story.waiting}/"
+    worker = signed_in("gh-worker", "worker", story.place)
     assert f"{page}object/" in worker.get("/desk/").content.decode()
     for _twice in range(2):
         sent = {"text": "挡我家窗", "name": "老周", "phone": "00000001009", "key": "once"}
@@ -126,7 +127,8 @@ def test_an_assemblys_revoked_resolution_shows_on_its_matter_and_returns_to_an_a
 
 
 def test_the_posting_period_follows_a_corrected_day_of_posting(story: Story) -> None:
-    now, day = timezone.now(), timedelta(days=1)
+    now = timezone.now()
+    day = timedelta(days=1)
     duty = {"owner": Group.objects.filter(answers=True).earliest("pk"), "what": "立灯", "due": (now + 60 * day).date()}
     actions.add_resolution_duty(number=story.waiting, **duty, by=story.keeper, now=now)
     actions.post_resolution(

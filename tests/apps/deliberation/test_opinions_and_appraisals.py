@@ -14,7 +14,8 @@ def give(rules: Rules, n: int = 1) -> str:
 
 def test_each_opinion_is_answered_once_with_a_reason() -> None:
     rules = Rules()
-    first, second = give(rules), give(rules, 2)
+    first = give(rules)
+    second = give(rules, 2)
     assert len(rules.room.list_unanswered_opinions(1)) == 2
     for answer, reason, why in (("adopted", "", "请写理由"), ("maybe", "好", "请选采纳")):
         with refused(why):

@@ -75,7 +75,8 @@ def test_minutes_are_corrected_posted_objected_to_and_confirmed(story: Story, ke
 
 
 def test_a_resolution_hangs_only_when_every_opinion_of_the_hearing_is_answered(story: Story, keeper: Client) -> None:
-    now, by = timezone.now(), story.keeper
+    now = timezone.now()
+    by = story.keeper
     number = meetings.create_meeting(
         kind="hearing", title="停车听证", place=story.place, by=SYSTEM, now=now
     ).thread.number

@@ -57,7 +57,8 @@ def test_the_page_of_a_meeting_tells_the_whole_story(story: Story) -> None:
 def test_a_page_asks_few_questions_also_of_who_keeps_it(story: Story, which: str) -> None:
     keeper = signed_in("gh-colleague", "secretary", story.place)
     number = getattr(story, which)
-    address, work = f"/meetings/{number}/", reverse("meetings:keep", args=[number])
+    address = f"/meetings/{number}/"
+    work = reverse("meetings:keep", args=[number])
     keeper.get(address)
     with no_query_per_row():
         assert f'href="{work}"' in body(address, keeper)
@@ -132,7 +133,8 @@ def test_the_longest_texts_still_go_onto_paper(story: Story) -> None:
     page = build_meeting_page(
         load_meeting_record(Meeting.objects.get(thread__number=story.council)), ANONYMOUS, now=timezone.now()
     )
-    topic, words = page.topics[0], "字" * 4000
+    topic = page.topics[0]
+    words = "字" * 4000
     item = replace(topic.item, disposition=words, material=words * 5)
     said = [AnsweredOpinion("for", words, "partly", "部分采纳", words)]
     long = replace(topic, item=item, votes=[replace(topic.votes[0], text=words[:2000])], opinions=said)

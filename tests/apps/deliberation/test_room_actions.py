@@ -92,7 +92,8 @@ def test_a_speech_is_sealed_and_its_gist_can_be_forgotten(town, keeper, talk):
 
 
 def test_an_act_that_arrives_twice_is_done_once(town, keeper, talk):
-    wang, act = sits(talk, keeper, town.wang), uuid4()
+    wang = sits(talk, keeper, town.wang)
+    act = uuid4()
     for _time in range(2):
         actions.record_speech(
             number=talk, item=1, seat=wang, side="for", gist="好", act=act, at=at(2), by=keeper, now=at(30)

@@ -18,8 +18,10 @@ pytestmark = pytest.mark.django_db
 
 
 def test_whoever_spoke_judges_what_was_done(story: Story) -> None:
-    now, how = timezone.now(), {"by": story.keeper}
-    then, start = now - timedelta(days=5), now - timedelta(hours=1)
+    now = timezone.now()
+    how = {"by": story.keeper}
+    then = now - timedelta(days=5)
+    start = now - timedelta(hours=1)
     publish_event(MatterDelivered(story.matter, then))
     number = meetings.create_meeting(
         procedure="appraisal", title="停车评议", place=story.place, convenor=story.committee, now=then, **how

@@ -94,7 +94,8 @@ def test_one_of_several_is_chosen_and_who_is_not_registered_comes_by_name():
 
 
 def test_a_card_that_is_read_or_typed_signs_her_in():
-    evening, now = begin("talk", items=1), timezone.now()
+    evening = begin("talk", items=1)
+    now = timezone.now()
     card = issue_neighbour_card(evening.town.wang, by=SYSTEM, now=now)
     evening.does("come", who=f"https://mulin.example/in/card/?t={card.token}")
     assert "已经签到" in evening.does("come", who=card.card.number.lower())

@@ -23,7 +23,8 @@ pytestmark = pytest.mark.django_db
 
 def photographed(text: str) -> BytesIO:
     """A QR code as it lies on a table, held a little askew."""
-    drawn, taken = BytesIO(), BytesIO()
+    drawn = BytesIO()
+    taken = BytesIO()
     segno.make(text).save(drawn, kind="png", scale=8)
     table = Image.new("RGB", (900, 700), (190, 180, 170))
     table.paste(Image.open(drawn).convert("RGB"), (250, 180))

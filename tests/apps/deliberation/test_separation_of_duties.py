@@ -65,7 +65,8 @@ def test_who_wrote_done_does_not_enter_the_judgement(story: Story) -> None:
 
 
 def test_who_wrote_accepted_does_not_enter_the_judgement(story: Story) -> None:
-    now, unit = timezone.now(), Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
+    now = timezone.now()
+    unit = Viewer(ref="login:unit", groups=frozenset({str(story.unit.uuid)}))
     deliver(story, unit)
     evaluations.record_evaluation(
         voice=story.matter, how="phone", by=staff("callback"), now=now, **(SOLVED | {"solved": False})
@@ -94,7 +95,8 @@ def test_nor_as_a_neighbour_with_her_card_slip_or_seat(story: Story) -> None:
     wang = Person.objects.get(name="王桂芳")
     Login.objects.filter(username="yx-worker").update(person=wang)
     deliver(story, staff("yx-worker"))
-    card, slip = Viewer(ref="login:card", person=str(wang.uuid)), Viewer(slips=frozenset({story.matter}))
+    card = Viewer(ref="login:card", person=str(wang.uuid))
+    slip = Viewer(slips=frozenset({story.matter}))
     for how, by in (("card", card), ("slip", slip), ("phone", staff("callback"))):
         with pytest.raises(Refusal, match="不参加评议"):
             evaluations.record_evaluation(voice=story.matter, how=how, by=by, now=timezone.now(), **SOLVED)
@@ -114,7 +116,8 @@ def test_who_reported_a_duty_done_does_not_enter_its_appraisal(story: Story) -> 
 def test_nor_from_a_seat_taken_by_name_or_for_the_unit(story: Story) -> None:
     Login.objects.filter(username="gh-worker").update(display_name="白小雨")
     deliver(story, staff("gh-worker"))
-    judgement, duty = appraisal(story), Duty.objects.filter(number=story.matter).earliest("pk")
+    judgement = appraisal(story)
+    duty = Duty.objects.filter(number=story.matter).earliest("pk")
     how = {"number": judgement["number"], "by": story.keeper, "now": judgement["now"]}
     for seat in (
         meetings.sign_in_attendee(name="白小雨", **how),

@@ -51,7 +51,8 @@ def test_two_thirds_are_counted_without_those_who_stand_aside():
 
 
 def test_sheets_given_out_and_hands_together_are_no_more_than_those_with_a_vote():
-    meeting, paper = with_one_aside().meeting, ChannelCount("paper", 1, 1, 0, issued=4)
+    meeting = with_one_aside().meeting
+    paper = ChannelCount("paper", 1, 1, 0, issued=4)
     made = vote_counts.compute_motion_vote_result(meeting, 1, OPENED, (hand(3), paper))
     assert (made.passed, vote_counts.count_non_voters(made)) == (True, 2)
     with pytest.raises(Refusal, match="一共 8 人，多于有表决权的 7 人"):

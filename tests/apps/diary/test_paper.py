@@ -131,7 +131,8 @@ def test_a_long_year_is_bound_in_parts(world: World, monkeypatch: pytest.MonkeyP
 def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: World, written: DiaryEntry) -> None:
     entries.append_to_diary_entry(uuid=written.uuid, text="李志强来问过", by=world.worker, now=later(days=3))
     kept_back = wrote(world.worker, "王桂芳的家事", later(minutes=1), community=world.gh)
-    page, there = own(world), f"/desk/diary/about/{world.wang.uuid}/"
+    page = own(world)
+    there = f"/desk/diary/about/{world.wang.uuid}/"
     assert there in page.get(f"/desk/diary/{written.uuid}/").content.decode()
     shown = page.get(there).content.decode()
     assert str(kept_back.uuid) in shown
@@ -151,7 +152,8 @@ def test_what_is_copied_for_one_person_names_nobody_else_and_is_a_look(world: Wo
 
 def test_a_colleagues_entries_are_not_in_ones_copy(world: World, written: DiaryEntry) -> None:
     theirs = wrote(world.colleague, "王桂芳摔了一跤", community=world.gh)
-    page, there = own(world), f"/desk/diary/about/{world.wang.uuid}/"
+    page = own(world)
+    there = f"/desk/diary/about/{world.wang.uuid}/"
     assert "摔了一跤" not in page.get(there).content.decode()
     assert "摔了一跤" not in words(page.post(there, {"entry": [str(theirs.uuid), str(written.uuid)]}))
 

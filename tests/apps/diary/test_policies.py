@@ -33,7 +33,8 @@ from tests.access.town import HOUR, NOW, TODAY
     ],
 )
 def test_entry(town):
-    worker, handed = town.ref("worker"), NOW - 2 * HOUR
+    worker = town.ref("worker")
+    handed = NOW - 2 * HOUR
     town.make(DiaryHandOver, author=worker, successor=town.ref("other_worker"), at=handed)
     town.make(DiaryHandOver, author=worker, successor=town.ref("office"), at=handed, ended_at=NOW)
     return {

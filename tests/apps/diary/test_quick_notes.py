@@ -15,7 +15,8 @@ from mulin.apps.voice.models import Voice
 from tests.browsers import signed_in
 from tests.world import World, photo
 
-NOTE, SEND = "/desk/diary/note/", "/desk/diary/note/send/"
+NOTE = "/desk/diary/note/"
+SEND = "/desk/diary/note/send/"
 
 
 @pytest.fixture

@@ -36,7 +36,8 @@ def test_only_the_author_hears_a_note(world: World, kept_as: str) -> None:
 
 
 def test_a_report_takes_the_recording_and_erasing_it_erases_both(world: World) -> None:
-    worker, name = signed_in("gh-worker", "worker", world.gh), str(uuid4())
+    worker = signed_in("gh-worker", "worker", world.gh)
+    name = str(uuid4())
     for _time in range(2):
         assert worker.post(SEND, aloud(world, wav(), keep_as="report", uuid=name)).status_code == 200
     voice = Voice.objects.get()

@@ -46,7 +46,8 @@ class Poll:
     """An election today, whose list hung in time."""
 
     def __init__(self, group: Group, code="representatives", *, by=SYSTEM, deputies=0, members=4, days=0):
-        self.now, self.today = timezone.now(), timezone.localdate()
+        self.now = timezone.now()
+        self.today = timezone.localdate()
         self.row = scheduling.open_election(
             group=group,
             code=code,

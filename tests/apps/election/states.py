@@ -16,7 +16,8 @@ from mulin.core.refusals import Refusal
 from mulin.engines import tally
 
 iso = date.fromisoformat
-DAY, LISTED = "2026-12-20", 20
+DAY = "2026-12-20"
+LISTED = 20
 
 
 def moment(day: str) -> datetime:

@@ -282,6 +282,7 @@ def test_offices_run_five_years_from_the_day_the_result_hangs_and_old_ones_end_t
 
 
 def test_the_calendar_holds_an_election_from_its_first_moment_and_not_at_its_last(world):
-    poll, second = Poll(world.committee, "residents"), timedelta(seconds=1)
+    poll = Poll(world.committee, "residents")
+    second = timedelta(seconds=1)
     spans = ((poll.now, poll.now + second), (poll.now - second, poll.now), (poll.now + second, poll.now + 2 * second))
     assert [public.list_elections_between(first, last, world.gh.path).count() for first, last in spans] == [1, 0, 0]

@@ -55,7 +55,8 @@ def test_preparing_an_election(s: Scene) -> None:
     poll = Poll(s.world.committee, "residents", days=25).register(3, hung=None)
     nominate_a_resident(s, poll)
     s.party("voter", poll.people[0])
-    do, (first, second, third) = partial(s.do, number=poll.number, by=s.secretary), poll.lines
+    do = partial(s.do, number=poll.number, by=s.secretary)
+    (first, second, third) = poll.lines
     do(scheduling.reschedule_election, starts_at=s.now + timedelta(days=30), room="礼堂")
     do(voters.register_voters, people=[s.world.li], ground="hukou")
     do(voters.remove_voter, voter=third)

@@ -20,7 +20,8 @@ from tests.world import build
 
 
 def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_another(db: None) -> None:
-    world, hall = build(), room("议事厅", None)
+    world = build()
+    hall = room("议事厅", None)
     poll = Poll(world.committee, "residents", days=30).nominate(world.li)
     ring(world.li, poll.now)
 
@@ -29,7 +30,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
         return [task.text for task in records_tasks.list_open_tasks(world.clerk, now=poll.now, only="election.setback")]
 
     assert tasks() == []
-    secretary, page = signed_in("gh-colleague", "secretary", world.gh), f"/desk/nearby/facilities/{hall.uuid}/close/"
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    page = f"/desk/nearby/facilities/{hall.uuid}/close/"
     assert "桂花新村居委会换届选举" in secretary.get(page).text
     assert secretary.post(page).status_code == 302
     assert tasks() == ["桂花新村居委会换届选举 · 场地已停用"]
@@ -43,7 +45,8 @@ def test_closing_the_room_names_the_election_warns_its_candidates_and_asks_for_a
 
 
 def test_unregistered_candidates_of_one_name_each_hear_of_a_change(db: None) -> None:
-    world, hall = build(), room("议事厅", None)
+    world = build()
+    hall = room("议事厅", None)
     poll = Poll(world.committee, "residents", days=30)
     for note in ("", "1970 年生"):
         candidates.nominate_candidate(who="马兰", posts=["member"], woman=True, proposer="party", note=note, **poll.how)

@@ -15,7 +15,8 @@ from mulin.core.meetings import rule_kinds
 from mulin.engines.tally import Share
 
 CODES = ("residents", "households", "representatives", "villagers", "party")
-OVER_HALF, THIRD = Share(1, 2, strictly=True), Share(1, 3)
+OVER_HALF = Share(1, 2, strictly=True)
+THIRD = Share(1, 3)
 ARTICLE_19 = "《城市居民委员会组织法》第 19 条"
 FIGURES = {
     "starts_on": (date(2026, 1, 1),) * 5,

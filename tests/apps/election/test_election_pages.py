@@ -61,10 +61,8 @@ def test_a_code_opens_one_seat_on_one_device_until_the_count_ends(hall):
 
 def test_whoever_uses_anothers_code_is_noticed_and_only_the_scrutineer_undoes_it(hall, world):
     hall.seven().print().open(41).table()
-    code, tables = (
-        counting.compute_counting_seat_access_code(hall.seats["first"]),
-        reverse("election:tables", args=[hall.number]),
-    )
+    code = counting.compute_counting_seat_access_code(hall.seats["first"])
+    tables = reverse("election:tables", args=[hall.number])
     keeper = signed_in("office-1", "office", world.street)
     assert code in keeper.get(tables).text
     _keeper, page = seated(hall, "first", keeper)
@@ -125,7 +123,8 @@ def test_a_rare_character_is_printed_or_named_before_printing(hall, world):
     for name in reversed(rare):
         hall.nominate(name)
     hall.print()
-    office, address = signed_in("office-1", "office", world.street), reverse("election:ballots", args=[hall.number, 45])
+    office = signed_in("office-1", "office", world.street)
+    address = reverse("election:ballots", args=[hall.number, 45])
     assert "字体里没有“𪚥”" in office.get(address, follow=True).text
     printed = "".join(text_of(office.get(address + "?anyway=1").content).split())
     assert sorted(rare, key=printed.index) == rare
@@ -145,7 +144,8 @@ def test_the_published_sums_give_the_result_again(hall):
     hall.seven().print().open(41).count(FOUR_WIN[:25]).count(FOUR_WIN[25:], [f"{name}乙" for name in CREW])
     results.announce_vote_result(**hall.how)
     published = Client().get(reverse("election:sums", args=[hall.number])).json()
-    (vote,), votes = published["votes"], Counter()
+    (vote,) = published["votes"]
+    votes = Counter()
     for line in (line for pile in vote["piles"] for line in pile["lines"]):
         votes[published["candidates"][line["name"]]["name"]] += line["yes"]
     assert len(vote["piles"]) == 2
@@ -178,7 +178,8 @@ def counting_town(world):
 
 
 def test_no_page_sends_a_query_per_row(counting_town, world):
-    poll, office = counting_town, signed_in("office-1", "office", world.street)
+    poll = counting_town
+    office = signed_in("office-1", "office", world.street)
     names = ("election", "wall", "mine", "keep", "register", "candidates", "day", "tables")
     pages = [(office, reverse(f"election:{name}", args=[poll.number])) for name in names]
     for client, path in (*pages, seated(poll, "first"), seated(poll, "scrutineer")):
@@ -203,7 +204,8 @@ def test_every_paper_can_be_made_and_only_private_ones_name_voters(counting_town
 def test_printing_a_list_of_voters_is_logged_for_those_on_it(counting_town, world):
     keeper = signed_in("office-1", "office", world.street)
     people = dict(counting_town.file.row.voters.values_list("uuid", "person__uuid"))
-    everybody, by_proxy = set(people.values()), {people[line] for line in counting_town.lines[:2]}
+    everybody = set(people.values())
+    by_proxy = {people[line] for line in counting_town.lines[:2]}
     for name, named in (("list", everybody), ("signing", everybody), ("proxies", by_proxy), ("forms", set())):
         earlier = list(Look.objects.values_list("pk", flat=True))
         assert keeper.get(reverse("election:paper", args=[counting_town.number, name])).status_code == 200

@@ -49,8 +49,10 @@ def test_a_candidate_and_her_household_cannot_keep_the_meeting_that_elects(world
 
 
 def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_her_colleagues(world):
-    poll, clerk = Poll(world.committee), world.clerk
-    colleague, hold = replace(world.worker, grants=clerk.grants), "meetings.hold"
+    poll = Poll(world.committee)
+    clerk = world.clerk
+    colleague = replace(world.worker, grants=clerk.grants)
+    hold = "meetings.hold"
     signed_in("office-1", "office", world.street)  # a task is only in the name of somebody who holds the role
     electing = poll.row.meeting.thread.number
     other = Poll(Group.objects.get(key="YX:committee")).row.meeting.thread.number
@@ -75,7 +77,8 @@ def test_a_candidate_gets_no_task_of_the_electing_meeting_and_keeps_none_from_he
 
 
 def test_the_room_and_the_election_lead_to_each_other(hall, world):
-    office, meeting = signed_in("office-1", "office", world.street), hall.row.meeting.thread.number
+    office = signed_in("office-1", "office", world.street)
+    meeting = hall.row.meeting.thread.number
     day = office.get(reverse("election:day", args=[hall.seven().print().number])).text
     assert "还没有宣布开会" in day
     back = f'href="{reverse("election:election", args=[hall.number])}"'
@@ -90,7 +93,8 @@ def test_notices_that_hold_nothing_up_are_named_when_they_are_due(world):
     poll.hang("day").hang("candidates")
     assert schedule.list_overdue_notices(poll.state, poll.today) == []
     poll.nominate("丁一")
-    office, keep = signed_in("office-1", "office", world.street), reverse("election:keep", args=[poll.number])
+    office = signed_in("office-1", "office", world.street)
+    keep = reverse("election:keep", args=[poll.number])
     assert "待张贴：候选人公告。" in office.get(keep).text
     page = office.get(keep, {"do": "notice"}).text
     assert f"选民名单（最迟 {format_short_date(poll.state.day - timedelta(days=20))}）" in page
@@ -106,7 +110,8 @@ def test_each_box_says_how_many_sign_there_and_when_more_were_issued(town, world
     assert {box.name: n for box, n in sizes.items()} == {"礼堂": 9, "上门": 3}
     town.hang("proxies").seven().print(15)
     ballot_boxes.record_ballot_box_custody(box=2, seal="2", keepers="甲一、乙二、丙三", **town.how)
-    office, day = signed_in("office-1", "office", world.street), reverse("election:day", args=[town.number])
+    office = signed_in("office-1", "office", world.street)
+    day = reverse("election:day", args=[town.number])
     for issued in (3, 4):
         town.open(issued, box=2, seal="2")
         assert ("发出的比领票的人多" in office.get(day).text) == (issued == 4)
@@ -156,7 +161,8 @@ def test_a_check_is_made_again_when_its_maker_or_her_household_is_nominated(hall
 
 def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_from_the_count(world):
     poll = Poll(world.committee, "residents").register(2, hung=None)
-    name, son = "阿依古丽·买买提", add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
+    name = "阿依古丽·买买提"
+    son = add_person(name="艾力", place=world.door, by=SYSTEM, now=poll.now)
     she = add_person(name=name, place=world.door, birth_year=1960, by=SYSTEM, now=poll.now)
     voters.register_voters(people=[she], ground="hukou", **poll.how)
     ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
@@ -168,7 +174,8 @@ def test_a_voter_who_is_written_in_and_stands_again_is_told_checked_and_kept_fro
     assert "还是候选人" in heard(she)[-1]
     with pytest.raises(Refusal, match=f"{name} 是选票上另选的"):
         poll.print()
-    office, hers = signed_in("office-1", "office", world.street), reverse("election:candidate", args=[poll.number, 8])
+    office = signed_in("office-1", "office", world.street)
+    hers = reverse("election:candidate", args=[poll.number, 8])
     assert hers in office.get(reverse("election:candidates", args=[poll.number])).content.decode()
     assert "登记资格审查" in office.get(hers).content.decode()
     assert office.post(hers, {"do": "check", "checker": son.name}).status_code == 422

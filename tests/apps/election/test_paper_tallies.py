@@ -34,14 +34,17 @@ SUMS = PaperSums(41, 1, {"head": 0, "member": 0}, [30, 10, 40, 30, 30, 20, 10], 
 @pytest.mark.parametrize("role", ["secretary", "election"])
 def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(world, role):
     Place.objects.filter(pk=world.gh.pk).update(kind="village")
-    now, today, home = timezone.now(), timezone.localdate(), {"place": world.gh, "place_path": world.gh.path}
+    now = timezone.now()
+    today = timezone.localdate()
+    home = {"place": world.gh, "place_path": world.gh.path}
     villagers = Person.objects.bulk_create(
         Person(name=f"村民{n}", name_key=f"村民{n}", birth_year=1970, added_at=now, **home)
         for n in range(200 - Person.objects.filter(place_path__startswith=world.gh.path).count())
     )
     for one in villagers:
         search.index_person(one)
-    secretary, sent = signed_in("gh-colleague", role, world.gh), []
+    secretary = signed_in("gh-colleague", role, world.gh)
+    sent = []
 
     def send(client, url, **fields):
         answer = client.post(url, {"key": uuid4().hex, **fields})
@@ -77,7 +80,8 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
     codes = dict(re.findall(r'data-code="(\w+)">([^<]+)', secretary.get(follow("查看计票进度")).text))
     sheet = {"papers": 180, "void": 2, "spoiled_head": 1, "no1": 5, "member": "赵九 3"}
     sheet |= {f"yes{n}": votes for n, votes in enumerate((120, 50, 60, 110, 150, 140, 100, 95))}
-    first, second = Client(), Client()
+    first = Client()
+    second = Client()
     send(first, send(first, "/count/", code=codes["first"]), **sheet)
     seat = send(second, "/count/", code=codes["second"])
     send(second, seat, **sheet | {"yes0": 102})
@@ -150,7 +154,8 @@ def test_a_reopened_table_takes_both_entries_anew(hall):
 def test_spellings_are_joined_only_when_asked_and_the_result_says_so(hall, world):
     papers = [Reading("o-ooo--", (("member", name),)) for name in ["赵桂芳"] * 15 + ["赵贵方"] * 10 + ["赵桂兰"] * 16]
     hall.seven().print().open(41).count(papers)
-    office, url = signed_in("office-1", "office", world.street), f"/desk/elections/{hall.number}/?do=announce"
+    office = signed_in("office-1", "office", world.street)
+    url = f"/desk/elections/{hall.number}/?do=announce"
     assert re.findall(r'name="joins" value="([^"]+)"', office.get(url).text) == ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]
     assert office.post(url, {"joins": ["赵桂芳 +赵贵方", "赵贵方 +赵桂芳"]}).status_code == 422
     with pytest.raises(Refusal, match="读音相近"):

@@ -42,7 +42,8 @@ def stand(town, phase="preparing", **candidate):
     ),
 )
 def test_who_stands_or_lives_with_a_candidate_runs_nothing(town):
-    her, neighbour = town.people["secretary"], town.people["neighbour"]
+    her = town.people["secretary"]
+    neighbour = town.people["neighbour"]
     gone = town.add_person("office", left_on=YESTERDAY)
     return {
         "the neighbour stands": stand(town, person=neighbour, name="neighbour"),

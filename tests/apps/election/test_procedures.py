@@ -28,7 +28,8 @@ from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 
-STREET, OWN = "/desk/procedures/residents/", "/desk/procedures/residents/GH/"
+STREET = "/desk/procedures/residents/"
+OWN = "/desk/procedures/residents/GH/"
 
 
 @pytest.fixture
@@ -42,7 +43,8 @@ def change(client, address, source="省选举办法", **figures):
 
 
 def test_a_running_election_keeps_its_copy_and_the_next_takes_the_new_rules(world, office):
-    running, secretary = Poll(world.committee, "residents"), signed_in("gh-worker", "secretary", world.gh)
+    running = Poll(world.committee, "residents")
+    secretary = signed_in("gh-worker", "secretary", world.gh)
     assert change(office, STREET, proxies=2, void="whole").status_code == 302
     assert change(secretary, OWN, "居民会议", list_days=25, margin="each").status_code == 302
     assert running.state.rules == SHIPPED["residents"]
@@ -87,7 +89,8 @@ def test_the_former_addresses_lead_on(office):
 
 @pytest.mark.django_db(transaction=True)
 def test_stored_versions_move_to_the_procedures_and_back():
-    now, shipped = timezone.now(), SHIPPED["villagers"]
+    now = timezone.now()
+    shipped = SHIPPED["villagers"]
     first = replace(
         shipped, starts_on=date(2026, 5, 1), proxies=2, sources={**shipped.sources, "proxies": "省选举办法"}
     )
@@ -102,7 +105,8 @@ def test_stored_versions_move_to_the_procedures_and_back():
         }
         for one in (first, second)
     ]
-    executor, others = MigrationExecutor(connection), ProcedureVersion.objects.count()
+    executor = MigrationExecutor(connection)
+    others = ProcedureVersion.objects.count()
     migration = executor.loader.get_migration("election", "0003_rules_among_procedures")
     before = executor.loader.project_state(migration.dependencies)
     old = before.apps.get_model("election", "RuleVersion").objects
@@ -118,7 +122,8 @@ def test_stored_versions_move_to_the_procedures_and_back():
     assert first in list_app_rules_in_force(rule_kinds.get_rule_kind("villagers"), date(2026, 5, 31))
     assert ProcedureVersion.objects.get(starts_on=first.starts_on, code="villagers").ends_on == date(2026, 5, 31)
     run(migration.unapply)
-    back, left = list(old.order_by("starts_on").values(*rows[0])), ProcedureVersion.objects.count()
+    back = list(old.order_by("starts_on").values(*rows[0]))
+    left = ProcedureVersion.objects.count()
     run(migration.apply)
     assert (back, left) == (rows, others)
 

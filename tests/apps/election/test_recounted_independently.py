@@ -26,7 +26,8 @@ def fill(votes, seats, least):
 
 def work_out(entries):
     """Who is elected, and whether they are in office. It uses nothing of Mulin."""
-    votes, in_office = [], False
+    votes = []
+    in_office = False
     for verb, fact in entries:
         if verb == "election_opened":
             seats = fact["seats"]
@@ -96,7 +97,8 @@ def take(poll, step, chance):
 
 @pytest.mark.parametrize("seed", range(4))
 def test_the_entries_alone_give_the_same_people_after_every_step(world, seed):
-    chance, poll = random.Random(seed), Poll(world.committee).representatives(12, 12)  # noqa: S311
+    chance = random.Random(seed)  # noqa: S311
+    poll = Poll(world.committee).representatives(12, 12)
     for name, post in SEVEN.items():  # all women, so that no seat is kept
         candidates.nominate_candidate(
             who=name, posts=[post], woman=True, proposer="party", checker="选举委员会", **poll.how

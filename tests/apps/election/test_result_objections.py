@@ -33,7 +33,8 @@ def holders(world, day):
 
 def test_a_recount_changes_the_winner_and_both_counts_stay_public(hall, world):
     hall.seven().vote(DING_WINS)
-    secretary, record = signed_in("gh-colleague", "secretary", world.gh), f"/desk/elections/{hall.number}/"
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    record = f"/desk/elections/{hall.number}/"
     resident = Client()
     resident.force_login(get_or_create_resident_login(world.wang, now=hall.now))
     assert "结果哪里不对" in resident.get(f"/elections/{hall.number}/voters/").text

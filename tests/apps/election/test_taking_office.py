@@ -94,7 +94,8 @@ def test_an_office_given_by_hand_meets_the_same_guards(world, branch):
 
 
 def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approved_offices(world, branch):
-    poll, office = Poll(branch, "party", members=2), signed_in("office-1", "office", world.street)
+    poll = Poll(branch, "party", members=2)
+    office = signed_in("office-1", "office", world.street)
 
     def follow(label):
         button, href = read_filled_button(office.get(f"/desk/elections/{poll.number}/").text)
@@ -168,7 +169,8 @@ def test_with_self_nomination_the_vote_needs_no_full_slate(nominating):
 
 
 def test_the_office_sets_the_way_of_nomination_from_a_day_on(world):
-    office, day = signed_in("office-1", "office", world.street), NOON.date().replace(year=2040)
+    office = signed_in("office-1", "office", world.street)
+    day = NOON.date().replace(year=2040)
     url = office.get("/desk/elections/rules/villagers/")["Location"]
     form = office.get(url).context["form"]
     fields = {one.name: one.value() for one in form if one.value() is not None}

@@ -166,7 +166,8 @@ def test_an_erasure_leaves_the_figures(world):
 
 def test_an_election_and_its_meeting_move_together(world):
     poll = Poll(world.committee, by=world.clerk, days=30)
-    later, meeting = poll.now + timedelta(days=31), poll.row.meeting
+    later = poll.now + timedelta(days=31)
+    meeting = poll.row.meeting
     meetings.call_meeting(starts_at=later, room="礼堂", **poll.how | {"number": meeting.thread.number})
     assert (poll.state.starts_at, poll.state.room) == (later, "礼堂")
     scheduling.reschedule_election(starts_at=poll.now, room="食堂", **poll.how)

@@ -93,7 +93,8 @@ def test_a_box_keeps_its_own_seal_until_it_is_opened():
 
 
 def test_a_box_is_opened_on_election_day_at_the_earliest_but_a_recommendation_before():
-    state, papers = seal(printed(ready())), (12, 1, 12, 11)
+    state = seal(printed(ready()))
+    papers = (12, 1, 12, 11)
     with refused("还没到选举日"):
         open_box(state, papers, today="2026-12-19")
     for before, day in ((state, DAY), (state, "2026-12-21"), (printed(ready("party")), "2026-12-01")):

@@ -26,7 +26,9 @@ SIGNER = "voice.record or signer"
     }
 )
 def test_demanding_a_meeting(s: Scene) -> None:
-    do, wang, li = partial(s.do, by=s.worker), s.world.wang, s.world.li
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
+    li = s.world.li
     for number in range(30):  # so that two signatures are not enough
         person(s.world, f"居民{number:02}")
     s.party("signer", wang)
@@ -53,11 +55,10 @@ def test_demanding_a_meeting(s: Scene) -> None:
     }
 )
 def test_mandates_and_ratings(s: Scene) -> None:
-    do, place = partial(s.do, by=s.secretary), s.world.gh
-    subject, term = (
-        next(iter(mandates.list_topics_assembly_may_delegate(place.kind))),
-        {"starts_on": s.today, "ends_on": s.today},
-    )
+    do = partial(s.do, by=s.secretary)
+    place = s.world.gh
+    subject = next(iter(mandates.list_topics_assembly_may_delegate(place.kind)))
+    term = {"starts_on": s.today, "ends_on": s.today}
     mandate = do(mandates.record_mandate, place=place, subjects=[subject], record="居民会议记录", **term)
     do(mandates.end_mandate, number=mandate.thread.number, reason="收回")
     planned = meetings.create_meeting(procedure="delegates", title="年会", place=place, **s.system).thread.number

@@ -17,7 +17,8 @@ from tests.apps.governance.meeting_setup import Sitting, person, serve, supervis
 from tests.core.street_setup import NOW, TODAY, client, later, viewer
 from tests.open_tasks import list_tasks_starting_with
 
-UNFIT, HALF_UNFIT = (2, 0, 4), (3, 0, 3)
+UNFIT = (2, 0, 4)
+HALF_UNFIT = (3, 0, 3)
 
 
 def appraisal(town, chair, days=0):

@@ -102,7 +102,8 @@ def test_the_committee_cannot_stop_a_demand(town, people):
 
 
 def test_a_sheet_is_taken_whole_and_the_public_sees_only_numbers(town, people):
-    address, worker = f"/demands/{start(town, people[0])}/", client("worker", town.gh)
+    address = f"/demands/{start(town, people[0])}/"
+    worker = client("worker", town.gh)
     assert worker.post(address, {"do": "sheet", "names": "王乙\n查无此人"}).status_code == 422
     assert missing()["adults"] == 2
     assert "新登记 1 位" in worker.post(address, {"do": "sheet", "names": "1. 王乙 3-101\n\n王甲"}, follow=True).text

@@ -85,7 +85,8 @@ def test_the_page_changes_new_meetings_and_shows_everybody_why(town):
     form = ProcedureForm(procedure=held(town))
     typed = {one.name: one.value() for one in form} | {"notice_days": "１５", "starts_on": TODAY, "source": SOURCE}
     with time_machine.travel(NOW):
-        desk, address = client("secretary", town.gh), f"/desk/procedures/assembly/{town.gh.code}/"
+        desk = client("secretary", town.gh)
+        address = f"/desk/procedures/assembly/{town.gh.code}/"
         assert address in desk.get("/procedures/assembly/").text
         assert desk.get(address.replace("assembly", "village_assembly")).status_code == 404
         assert SOURCE in desk.post(address, typed, follow=True).text

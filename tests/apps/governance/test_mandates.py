@@ -62,7 +62,8 @@ def test_impossible_mandates_of_a_village_are_refused(town, wrong):
 
 def test_the_meetings_page_leads_to_what_is_missing(town):
     keep = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 2).number}/"
-    secretary, address = client("secretary", town.gh), f"{keep}items/1/subject/"
+    secretary = client("secretary", town.gh)
+    address = f"{keep}items/1/subject/"
     assert address in secretary.get(keep).text
     assert secretary.post(address, {"subject": "charter", "party_record": "支委会"}).status_code == 422
     assert secretary.post(address, {"subject": "everyday"}).status_code == 302

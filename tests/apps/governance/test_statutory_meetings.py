@@ -73,7 +73,8 @@ def test_short_notice_needs_a_reason(town):
 
 
 def test_a_child_attends_an_assembly_only_as_a_guest(town):
-    sitting, child = Sitting(town.gh, "assembly", "resident", 1), person("小孩", town.door, birth_year=2009)
+    sitting = Sitting(town.gh, "assembly", "resident", 1)
+    child = person("小孩", town.door, birth_year=2009)
     with pytest.raises(Refusal, match="不满 18"):
         actions.add_to_meeting_roll(
             lines=[actions.NewRollLine("resident", name="小孩")], **sitting.how | {"by": town.secretary}
@@ -84,10 +85,8 @@ def test_a_child_attends_an_assembly_only_as_a_guest(town):
 
 
 def test_a_list_shorter_than_the_register_is_pointed_out(town):
-    keep, secretary = (
-        f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/",
-        client("secretary", town.gh),
-    )
+    keep = f"/desk/meetings/{Sitting(town.gh, 'assembly', 'resident', 1).number}/"
+    secretary = client("secretary", town.gh)
     person("王甲", town.door)
     assert "按居民登记应到" not in secretary.get(keep).text
     person("王乙", town.door)

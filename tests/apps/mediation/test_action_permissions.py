@@ -29,7 +29,9 @@ OUTSIDER = "matter.open but not first party or second party or family"
     }
 )
 def test_a_case(s: Scene) -> None:
-    wang, li, everybody = s.world.wang, s.world.li, [1, 2, 3]
+    wang = s.world.wang
+    li = s.world.li
+    everybody = [1, 2, 3]
     s.party("first party", wang)
     s.party("second party", li)
     s.party("family", s.person("王小芳", s.world.door))

@@ -138,7 +138,8 @@ def test_when_a_party_is_gone_the_mediator_has_a_task_and_the_other_is_warned_of
     def tasks():
         return [task.text for task in records_tasks.list_open_tasks(town.secretary, now=NOW, only="mediation.gone")]
 
-    li, acting = person("李建国", town.door, phone="00000001002"), {"by": town.secretary, "now": NOW}
+    li = person("李建国", town.door, phone="00000001002")
+    acting = {"by": town.secretary, "now": NOW}
     case = actions.open_mediation_case(place=town.gh, first=wang, second=li, text="楼上漏水", mediator="老和", **acting)
     how = {"number": case.thread.number, **acting}
     drafted(how, "public")
@@ -164,7 +165,8 @@ def test_a_mediation_meeting_leads_to_its_file(town, wang):
     number = meetings.create_meeting(procedure="mediation", title="协调", place=town.gh, **ACTING).thread.number
     with pytest.raises(Refusal, match="各方都同意"):
         meetings.call_meeting(number=number, starts_at=later(days=2), room="二楼", **ACTING)
-    secretary, address = client("secretary", town.gh), f"/desk/mediation/new/?meeting={number}"
+    secretary = client("secretary", town.gh)
+    address = f"/desk/mediation/new/?meeting={number}"
     assert address in secretary.get(f"/desk/meetings/{number}/call/").text
     typed = {"first": "王桂芳", "second": "王桂芳", "text": "漏水", "mediator": "老和", "place": town.gh.path}
     assert secretary.post(address, typed).status_code == 422
@@ -183,7 +185,9 @@ def test_a_party_is_led_to_her_case_while_it_runs(town, how, wang):
 
 
 def test_a_worker_is_led_from_step_to_step(town, how):
-    secretary, page, today = client("secretary", town.gh), f"/mediation/{how['number']}/", timezone.localdate()
+    secretary = client("secretary", town.gh)
+    page = f"/mediation/{how['number']}/"
+    today = timezone.localdate()
     steps = (
         ("登记答复", {"party": 1, "answer": "private"}),
         ("登记答复", {"party": 2, "answer": "private"}),
@@ -215,7 +219,8 @@ def test_an_outsider_with_a_telephone_is_asked_and_hears_of_a_moved_sitting(town
     secretary = client("secretary", town.gh)
     form = {"first": "王桂芳", "second": typed, "text": "漏水", "mediator": "老和", "place": town.gh.path}
     assert "<small>来宾</small>" in secretary.post("/desk/mediation/new/", form, follow=True).text
-    party, now = Party.objects.get(order=2), timezone.now()
+    party = Party.objects.get(order=2)
+    now = timezone.now()
     assert (str(party), party.person.guest) == ("马兰", True)
     assert "马兰" in secretary.get("/desk/told/").text
     assert ring(party.person, now) == ["社区想为您调解一件纠纷，请告诉我们同意不同意。"]

@@ -54,7 +54,8 @@ UNCHECKED = {
     }
 )
 def test_facilities(s: Scene) -> None:
-    do, path = partial(s.do, by=s.worker), s.world.gh.path
+    do = partial(s.do, by=s.worker)
+    path = s.world.gh.path
     said = facilities.FacilityDetails("pharmacy", "桂花药店", path, source="看过", **street_map.at(600))
     facility = do(facilities.add_facility, said=said)
     do(facilities.update_facility, facility=facility, said=replace(said, phone="000-1234"))
@@ -89,7 +90,9 @@ def test_facilities(s: Scene) -> None:
     }
 )
 def test_ways_and_studies(s: Scene) -> None:
-    do, place, point = partial(s.do, by=s.worker), s.world.gh, tuple(street_map.at(600).values())
+    do = partial(s.do, by=s.worker)
+    place = s.world.gh
+    point = tuple(street_map.at(600).values())
     corners = [{"id": n, "lon7": street_map.LON + n * 600 * street_map.METRE, "lat7": street_map.LAT} for n in (1, 2)]
     raw = reach.from_tables(corners, [{"points": [1, 2], "name": "桂花路"}])
     do(path_network.save_walking_network, raw=raw, source="走过一遍", credit="", place=place)
@@ -120,7 +123,8 @@ def test_ways_and_studies(s: Scene) -> None:
     }
 )
 def test_map_files(s: Scene) -> None:
-    do, place = partial(s.do, by=s.steward), s.world.street
+    do = partial(s.do, by=s.steward)
+    place = s.world.street
     street_map.survey()
     row = do(map_files.upload_map, file=ContentFile(b'<osm version="0.6"></osm>', "map.osm"), place=place)
     do(map_files.reclip_map_file, row=row, where="东湖", radius_km=2)

@@ -63,7 +63,8 @@ def test_a_mark_far_from_any_way_is_refused(worker: Client) -> None:
 def test_a_point_can_be_given_by_door_number(worker: Client) -> None:
     house = Place.objects.filter(kind=Kind.BUILDING, lon_e7__isnull=False).earliest("path")
     point = format_map_points([(house.lon_e7, house.lat_e7)])
-    there, said = reverse("nearby:mark", args=["path"]), {"community": "GH", "source": "去看过", "zoom": "same"}
+    there = reverse("nearby:mark", args=["path"])
+    said = {"community": "GH", "source": "去看过", "zoom": "same"}
     shown = worker.post(there, {**said, "points": f"{house.code}幢；{point}"})
     assert shown.context["form"]["points"].value() == f"{point}; {point}"
     assert shown.context["placing"].at == point

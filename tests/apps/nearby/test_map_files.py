@@ -42,7 +42,8 @@ def write_towns(*towns: tuple[str, float]) -> bytes:
     return f'<?xml version="1.0" encoding="UTF-8"?>\n<osm version="0.6">{nodes}{ways}</osm>'.encode()
 
 
-SMALL, PROVINCE = write_towns(("东湖", 120.0)), write_towns(("东湖", 120.0), ("西山", 121.0))
+SMALL = write_towns(("东湖", 120.0))
+PROVINCE = write_towns(("东湖", 120.0), ("西山", 121.0))
 
 
 @pytest.fixture

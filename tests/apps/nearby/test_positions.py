@@ -34,7 +34,8 @@ def address(row: Place | Facility) -> str:
 
 
 def test_one_after_another_by_pointing(worker: Client) -> None:
-    home, library = Place.objects.get(path="BG/GH/3/"), Facility.objects.get()
+    home = Place.objects.get(path="BG/GH/3/")
+    library = Facility.objects.get()
     assert worker.get(reverse("nearby:place")).context["row"] == home
     assert worker.post(address(home), VIEW).status_code == 422, "nothing was pointed at"
     pin = worker.post(address(home), VIEW | {"spot560.x": "560", "spot560.y": "280"}).context["placing"].text

@@ -142,7 +142,8 @@ def test_the_wishes_come_from_a_survey_by_its_number(world: World) -> None:
     names = ("阅览室", "卫生站", "乒乓球室", "课堂")
     rooms = Question("", "budget", "哪几间？", names, costs=(500, 400, 200, 100), money=800, unit="m²", rule="ticks")
     number = finished(world.street, world.clerk, 30, questions=(*QUESTIONS, rooms)).thread.number
-    office, address = signed_in("office-1", "office", world.street), reverse("nearby:new_centre")
+    office = signed_in("office-1", "office", world.street)
+    address = reverse("nearby:new_centre")
     page = office.get(address, {"number": number.lower()})
     taken = [page.context["form"][name].value() for name in ("clinic", "reading", "course", "canteen", "source")]
     assert taken == [FIRST, WANTED, LEFT_OUT, MAY, number]

@@ -72,7 +72,8 @@ def worked_out(world: World, asked: SitingQuestion) -> Study:
 def test_no_other_choice_is_better_and_the_proof_says_so(aim: str, count: int) -> None:
     draw = np.random.default_rng(count)
     for _again in range(10):
-        seconds, weight = draw.integers(60, 1500, (14, 9)), draw.integers(1, 9, 14)
+        seconds = draw.integers(60, 1500, (14, 9))
+        weight = draw.integers(1, 9, 14)
         task = SitingProblem(aim, count, seconds, weight)
         plan = task.solve()
         every = [
@@ -217,7 +218,8 @@ def test_what_moves_away_is_not_counted_on(world: World) -> None:
 
 @pytest.mark.django_db
 def test_a_site_put_elsewhere_by_hand_gives_what_asking_for_it_gives(world: World) -> None:
-    study, known = worked_out(world, SitingQuestion("canteen", who="old")), walking_network.load_walking_map(NOON)
+    study = worked_out(world, SitingQuestion("canteen", who="old"))
+    known = walking_network.load_walking_map(NOON)
     assert known
     at = street_map.at(1300)
     spot = at["lon_e7"], at["lat_e7"]

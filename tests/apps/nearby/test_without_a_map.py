@@ -46,7 +46,8 @@ def house(name: str, *more: str) -> str:
 
 def crawl(client: Client, *starts: str) -> dict[str, int]:
     """Follow every link within the app; return the status of each address."""
-    seen, waiting = dict[str, int](), list(starts)
+    seen = dict[str, int]()
+    waiting = list(starts)
     while waiting:
         if (url := waiting.pop()) not in seen:
             answer = client.get(url, follow=True)
@@ -105,7 +106,8 @@ def test_an_unplaced_facility_is_not_said_to_be_missing(world: World, worker: Cl
 
 def test_a_building_gets_its_minutes_as_soon_as_it_is_placed(world: World) -> None:
     street_map.build(world.gh)
-    home, now = Place.objects.get(path="BG/GH/3/"), timezone.now()
+    home = Place.objects.get(path="BG/GH/3/")
+    now = timezone.now()
     assert "样走十分钟就到" in Client().get(house("building")).text
     set_place_location(place=home, lat_e7=None, lon_e7=None, by=SYSTEM, now=now)
     assert "这幢楼还没有标到地图上" in Client().get(house("building")).text

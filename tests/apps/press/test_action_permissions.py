@@ -64,7 +64,8 @@ UNCHECKED = {
     }
 )
 def test_articles(s: Scene) -> None:
-    do, taken = partial(s.do, by=s.worker), photos.PhotoDetails("新灯", "小周")
+    do = partial(s.do, by=s.worker)
+    taken = photos.PhotoDetails("新灯", "小周")
     s.party("author", s.worker)
     uuid = do(articles.create_article, said=STORY, place=s.world.gh).uuid
     do(articles.update_article_draft, uuid=uuid, said=replace(STORY, deck="等了两个月"), based_on=1)
@@ -120,12 +121,12 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
     shot = issue_composition.PiecePhoto(str(file.uuid), "灯", "灯")
     piece = issue_composition.ComposedPiece(key="a", section="", title="灯亮了", text=("好。",), photo=shot, page=1)
     issue.refresh_from_db()
-    issue.content, issue.sheet, issue.laid = (
-        issue_composition.dump_newspaper_pieces([piece]),
-        b"%PDF-1.4 %%EOF",
-        issue.version,
-    )
-    issue.permit, issue.licence, issue.state = permit, permit.licence, Issue.State.PROOF
+    issue.content = issue_composition.dump_newspaper_pieces([piece])
+    issue.sheet = b"%PDF-1.4 %%EOF"
+    issue.laid = issue.version
+    issue.permit = permit
+    issue.licence = permit.licence
+    issue.state = Issue.State.PROOF
     issue.save()
 
 
@@ -144,7 +145,8 @@ def lay_out(s: Scene, issue: Issue, permit: Permit) -> None:
     }
 )
 def test_the_newspaper(s: Scene) -> None:
-    do, shape = partial(s.do, by=s.secretary), issues.IssueSettings(name="桂花情况", day=s.today, pages=2)
+    do = partial(s.do, by=s.secretary)
+    shape = issues.IssueSettings(name="桂花情况", day=s.today, pages=2)
     term = {"starts_on": s.today, "ends_on": s.today + timedelta(days=300), "readers": "居民", "copies": 500}
     permit = Permit(place=s.world.gh, kind="internal", name="桂花情况", number="001", printer="印刷厂", **term)
     do(permits.create_printing_permit, permit=permit)
@@ -189,7 +191,8 @@ def test_the_newspaper(s: Scene) -> None:
     }
 )
 def test_methods_identity_and_signs(s: Scene) -> None:
-    do, place = partial(s.do, by=s.secretary), s.world.gh
+    do = partial(s.do, by=s.secretary)
+    place = s.world.gh
     number = do(working_methods.create_working_method, card=CARD, place=place).thread.number
     do(working_methods.update_working_method, number=number, card=replace(CARD, title="听证会"), based_on=1)
     do(working_methods.publish_working_method, number=number)

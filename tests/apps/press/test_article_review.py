@@ -78,8 +78,10 @@ def test_who_added_a_photo_does_not_publish_the_article(world: World) -> None:
 
 
 def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
-    row, issue = out(world), paper.begun(world)
-    key, edit = f"article:{row.thread.number}", PieceEdit(text="灯全都亮了。")
+    row = out(world)
+    issue = paper.begun(world)
+    key = f"article:{row.thread.number}"
+    edit = PieceEdit(text="灯全都亮了。")
     paper.change(world, issue, key, edit)
     articles.correct_article(
         uuid=row.uuid, said=replace(SAID, deck="又灭了"), correction="灭了", based_on=1, by=other(world), now=NOON
@@ -99,7 +101,8 @@ def test_who_rewrote_a_piece_does_not_print_it(world: World) -> None:
 
 @pytest.mark.parametrize("name", ["title", "deck"])
 def test_a_rewritten_title_or_deck_holds_120_characters(world: World, name: str) -> None:
-    row, issue = out(world), paper.begun(world)
+    row = out(world)
+    issue = paper.begun(world)
     key = f"article:{row.thread.number}"
     with pytest.raises(Refusal, match="最多 120 个字"):
         paper.change(world, issue, key, PieceEdit(**{name: "灯" * 121}))

@@ -97,7 +97,8 @@ def test_pages_get_its_colours_and_its_mark_and_may_keep_them(world: World, clie
 
 def test_papers_for_one_resident_wear_the_face_of_her_community(world: World) -> None:
     chosen(world)
-    desk, phone = signed_in("gh-worker", "worker", world.gh), by_card(world.wang)
+    desk = signed_in("gh-worker", "worker", world.gh)
+    phone = by_card(world.wang)
     with mock.patch.object(typeset, "sheet", wraps=typeset.sheet) as printed:
         desk.get(reverse("timebank:slip_pdf", args=[planned(world).uuid]))
         phone.get(reverse("access:looks_sheet"))

@@ -87,7 +87,8 @@ def test_what_was_published_stands_on_the_pages_and_is_printed_once(world: World
 
 
 def test_two_editors_on_one_issue_lose_nothing(world: World) -> None:
-    one, two = published(world, "楼道灯亮了"), published(world, "水管换了新的")
+    one = published(world, "楼道灯亮了")
+    two = published(world, "水管换了新的")
     issue = begun(world)
     change(world, issue, one, PieceEdit(title="灯亮了，夜里不怕了"))
     change(world, issue, two, PieceEdit(weight=9))
@@ -130,7 +131,8 @@ def test_long_titles_long_texts_and_rare_signs_are_named_not_lost(world: World) 
         "关于做好冬季取暖安全检查工作并请各楼栋居民互相提醒照看独居老人以及行动不便的邻居的第三次通知和办理情况的说明书"
     )
     long = published(world, "九千字", SAID * 250)
-    wide, odd = published(world, title), published(world, f"{rare}家的灯")
+    wide = published(world, title)
+    odd = published(world, f"{rare}家的灯")
     issue = laid(begun(world))
     assert "请删短" in slot(issue, long).why
     assert "U+2FFFD" in "".join(issue.noted)
@@ -207,10 +209,8 @@ def test_a_correction_comes_back_with_its_words(world: World) -> None:
     key = published(world, "楼道灯亮了")
     issue = laid(begun(world))
     issue_publishing.publish_newspaper_issue(uuid=issue.uuid, version=issue.version, by=world.clerk, now=later(days=2))
-    browser, send = (
-        signed_in("gh-colleague", "secretary", world.gh),
-        reverse("press:issue_act", args=[issue.uuid, "correct"]),
-    )
+    browser = signed_in("gh-colleague", "secretary", world.gh)
+    send = reverse("press:issue_act", args=[issue.uuid, "correct"])
     wrong = browser.post(send, {"piece": "", "text": "是四幢，不是三幢"})
     assert (wrong.status_code, issue.corrections.count()) == (422, 0)
     assert "是四幢，不是三幢</textarea>" in wrong.content.decode()

@@ -179,6 +179,7 @@ def test_who_added_a_photo_is_not_offered_to_publish(worker: Client, office: Cli
     worker.post(at("write", row), {"do": "send"})
     before = office.get(at("write", row))
     assert "do=publish" in before.text
-    taken, by = photos.PhotoDetails("灯", "李敏"), before.wsgi_request.viewer
+    taken = photos.PhotoDetails("灯", "李敏")
+    by = before.wsgi_request.viewer
     photos.add_article_photo(uuid=row.uuid, data=photo(), taken=taken, by=by, now=timezone.now())
     assert "do=publish" not in office.get(at("write", row)).text

@@ -58,7 +58,8 @@ def pictured(world: World) -> str:
 
 
 def test_caption_and_name_leave_every_edition(world: World) -> None:
-    article, issue = pictured(world), printed(world)
+    article = pictured(world)
+    issue = printed(world)
     assert "照片上：王桂芳" in on_paper(issue)[0]
     assert "照片上：王桂芳" in Client().get(article).text
     withdraw_consent(person=world.wang, purpose="photo", by=world.worker, now=later(days=4))
@@ -123,8 +124,10 @@ def test_the_photo_of_a_matter_names_who_is_on_it_and_goes_with_her_consent(worl
     Issue.objects.update(site="https://mulin.example")
     issue = laid(issue)
     assert any("上面有谁" in remark for remark in issue.noted)
-    slot, editor = issue.slots.get(key=f"matter:{number}"), signed_in("gh-worker", "secretary", world.gh)
-    page, sent = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/", {"version": slot.version, "shown": "王桂芳 3-201"}
+    slot = issue.slots.get(key=f"matter:{number}")
+    editor = signed_in("gh-worker", "secretary", world.gh)
+    page = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
+    sent = {"version": slot.version, "shown": "王桂芳 3-201"}
     assert "都同意才能用" in editor.post(page, sent).text
     assert editor.post(page, sent | {"people": "agreed"}).status_code == 302
     issue.refresh_from_db()

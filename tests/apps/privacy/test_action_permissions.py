@@ -21,7 +21,8 @@ RULES = "rules.set anywhere"
     }
 )
 def test_sheets(s: Scene) -> None:
-    do, answers = partial(s.do, by=s.clerk), dict.fromkeys(QUESTIONS[SheetKind.AUDIT], "查过了")
+    do = partial(s.do, by=s.clerk)
+    answers = dict.fromkeys(QUESTIONS[SheetKind.AUDIT], "查过了")
     do(actions.set_data_controller, name="百果街道办事处", address="桂花路 1 号", contact="000-1234", recipients="")
     sheet = do(
         actions.create_compliance_sheet, kind=SheetKind.AUDIT, subject="年度审计", year=s.today.year, answers=answers

@@ -22,10 +22,8 @@ def test_a_report(s: Scene) -> None:
         "name": "王桂芳",
         "by": s.world.callback,
     }
-    first, second = (
-        s.do(actions.create_mandatory_report, **noticed),
-        actions.create_mandatory_report(**noticed, now=s.now),
-    )
+    first = s.do(actions.create_mandatory_report, **noticed)
+    second = actions.create_mandatory_report(**noticed, now=s.now)
     s.party("witness", s.world.callback)
     s.party("family", s.person("王小芳", s.world.door))
     s.do(

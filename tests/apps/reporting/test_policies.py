@@ -30,7 +30,8 @@ def test_report(town):
     def note(person, role, at=NOW):
         return town.make(Report, person=person, noted_by=town.ref(role), noted_at=at)
 
-    housemate, secretary = town.add_person(lives_with=town.people["worker"]), town.people["secretary"]
+    housemate = town.add_person(lives_with=town.people["worker"])
+    secretary = town.people["secretary"]
     secretary.household = None
     secretary.save()
     moved = town.logins["other_secretary"]

@@ -18,7 +18,8 @@ from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
 ASKING = BriefText("四楼以上的灯", "区住建局", "请把老小区楼道灯列入明年的改造。")
-QUOTED, PRIVATE = "晚上一个人不敢下楼，灯坏了半年", "我家在三楼，别说是我讲的"
+QUOTED = "晚上一个人不敢下楼，灯坏了半年"
+PRIVATE = "我家在三楼，别说是我讲的"
 
 
 def deputy(world: World) -> Viewer:

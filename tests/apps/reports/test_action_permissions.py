@@ -26,7 +26,8 @@ AUTHOR_OR_OFFICE = "author and brief.write or office.see and brief.write"
     }
 )
 def test_briefs_and_the_month(s: Scene) -> None:
-    author, place = s.party("author", deputy(s.world)), s.world.gh
+    author = s.party("author", deputy(s.world))
+    place = s.world.gh
     matters = [a_matter(s.world, "灯坏了", Speaker(person=one)) for one in (s.world.wang, s.world.li)]
     row = s.do(brief.create_brief, asking=ASKING, place=place, by=author)
     do = partial(s.do, number=row.thread.number, by=author)

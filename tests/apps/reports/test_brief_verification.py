@@ -84,7 +84,8 @@ def test_head_state_and_figures_belong_together(one: Brief, change: dict[str, st
 
 
 def test_one_character_of_an_answer_is_found(one: Brief, world: World) -> None:
-    number, at = one.thread.number, later(days=9)
+    number = one.thread.number
+    at = later(days=9)
     brief.record_brief_answer(number=number, text="已列入明年", on=to_local_date(at), by=deputy(world), now=at)
     assert not found()
     Brief.objects.filter(pk=one.pk).update(answer="已列入后年")

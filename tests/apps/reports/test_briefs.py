@@ -246,7 +246,8 @@ def test_a_deputy_composes_with_filters_and_ticks_and_opens_nothing_else(world: 
 
 def test_answered_once_with_the_day(world: World) -> None:
     one, _numbers = published(world)
-    number, day = one.thread.number, to_local_date(later(days=9))
+    number = one.thread.number
+    day = to_local_date(later(days=9))
     for on in (to_local_date(later(days=7)), to_local_date(later(days=12))):
         with pytest.raises(Refusal):
             brief.record_brief_answer(number=number, text="已列入", on=on, by=deputy(world), now=later(days=10))

@@ -21,7 +21,8 @@ def record_request(world: World, words: str) -> str:
 
 def test_a_petition_is_not_listed_for_a_secretary_who_stands_aside(db: None) -> None:
     world = build()
-    ordinary, petition = record_request(world, "灯不亮"), record_request(world, "反映书记的问题")
+    ordinary = record_request(world, "灯不亮")
+    petition = record_request(world, "反映书记的问题")
     voice = Voice.objects.get(thread__number=petition)
     Petition.objects.create(voice=voice, stage=Petition.Stage.RECEIVED, aside=world.colleague.ref)
     grant_role(Login.objects.get(username="gh-colleague"), role="secretary", place=world.gh, by=SYSTEM, now=NOON)

@@ -292,7 +292,8 @@ def test_only_the_office_and_only_real_months(world: World, office: Client) -> N
 
 
 def test_a_secretary_has_the_report_of_her_own_community_only(world: World, office: Client) -> None:
-    secretary, address = sign_in_secretary(world.yx), "/office/month/2026-03/"
+    secretary = sign_in_secretary(world.yx)
+    address = "/office/month/2026-03/"
     page = secretary.get(address).text
     assert "2026年3月，银杏里社区收到诉求1条。" in page
     assert "桂花新村" not in page
@@ -315,7 +316,8 @@ def test_a_secretary_has_the_report_of_her_own_community_only(world: World, offi
 
 
 def test_the_offices_comment_on_hot_topics_is_kept_from_the_secretary(world: World, office: Client) -> None:
-    secretary, address = sign_in_secretary(world.yx), "/office/month/2026-03/?place=BG/YX/"
+    secretary = sign_in_secretary(world.yx)
+    address = "/office/month/2026-03/?place=BG/YX/"
     said = {"section": "topics", "text": "五户反映同一位邻居", "version": "0"}
     assert office.post(address, said).status_code == 302
     assert "五户反映同一位邻居" in office.get(f"{address}&do=note&section=topics").text
@@ -325,7 +327,8 @@ def test_the_offices_comment_on_hot_topics_is_kept_from_the_secretary(world: Wor
 
 
 def test_a_comment_that_is_too_long_keeps_its_old_version(office: Client) -> None:
-    address, said = "/office/month/2026-03/", {"section": "late", "text": "电梯公司月底到", "version": "0"}
+    address = "/office/month/2026-03/"
+    said = {"section": "late", "text": "电梯公司月底到", "version": "0"}
     assert office.post(address, said).status_code == 302
     refused = office.post(address, said | {"text": "长" * (LONGEST_NOTE + 1)})
     assert (refused.status_code, refused.context["form"]["version"].value()) == (422, "0")

@@ -59,7 +59,8 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
 
 def test_a_watch_cannot_be_merged_away_and_ends_with_the_matter(world: World) -> None:
     said = asked(world, days=0) | {"now": later(hours=2)}
-    number, other = said["number"], a_matter(world, "也不亮", intake.ANONYMOUS)
+    number = said["number"]
+    other = a_matter(world, "也不亮", intake.ANONYMOUS)
     reminders.supervise_matter(**said, by=world.clerk)
     reminders.supervise_matter(**said | {"due": date(2026, 3, 27)}, by=world.clerk)
     assert tasks(world.clerk, 1) == [("voice.watched", date(2026, 3, 27))]

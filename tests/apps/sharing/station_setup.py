@@ -38,7 +38,8 @@ def own(person: Person) -> Viewer:
 
 
 def with_card(person: Person) -> Client:
-    client, issued = Client(), issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
+    client = Client()
+    issued = issue_neighbour_card(person, by=SYSTEM, now=timezone.now())
     assert client.post("/card/", {"number": issued.card.number, "pin": issued.pin}).status_code == 302
     return client
 
@@ -126,7 +127,8 @@ class Town:
 
 @prebuilt
 def town() -> Town:
-    world, now = build(), timezone.now()
+    world = build()
+    now = timezone.now()
     team = create_group(key="YX:readers", kind="team", name="书屋小组", place=world.yx, by=SYSTEM, now=now)
     keeper = add_person(name="周守书", place=world.yx, birth_year=1955, by=SYSTEM, now=now)
     appoint_to_office(group=team, title="组长", person=keeper, starts_on=date(2020, 1, 1), by=SYSTEM, now=now)

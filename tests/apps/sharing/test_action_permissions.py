@@ -36,7 +36,8 @@ UNCHECKED = {
 def open_station(s: Scene) -> Station:
     """A station that a team keeps: its officer holds no verb, and neither does the one before her."""
     team = create_group(key="GH:readers", kind="team", name="书屋小组", place=s.world.gh, **s.system)
-    keeper, former = s.person("周守书"), s.person("老组长")
+    keeper = s.person("周守书")
+    former = s.person("老组长")
     appoint_to_office(
         group=team, title="组长", person=former, starts_on=date(2020, 1, 1), ends_on=date(2021, 1, 1), **s.system
     )
@@ -64,7 +65,8 @@ def open_station(s: Scene) -> Station:
     }
 )
 def test_keeping_a_station(s: Scene) -> None:
-    do, station = partial(s.do, by=s.worker), open_station(s)
+    do = partial(s.do, by=s.worker)
+    station = open_station(s)
     other = do(stations.open_lending_station, facility=facility("东门书架", s.world.gh), group=s.world.committee)
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
     do(stations.set_lending_rule, station=station, starts_on=s.today, **rule)
@@ -100,7 +102,9 @@ def test_keeping_a_station(s: Scene) -> None:
     }
 )
 def test_lending_a_book(s: Scene) -> None:
-    do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
+    do = partial(s.do, by=s.worker)
+    station = open_station(s)
+    wang = s.world.wang
     s.party("borrower", wang)
     copy = cataloguing.add_catalogue_item(facts=ItemDetails("三国演义"), station=station, **s.system)
     do(
@@ -128,7 +132,9 @@ def test_lending_a_book(s: Scene) -> None:
     }
 )
 def test_reserving_a_tool(s: Scene) -> None:
-    do, station, wang = partial(s.do, by=s.worker), open_station(s), s.world.wang
+    do = partial(s.do, by=s.worker)
+    station = open_station(s)
+    wang = s.world.wang
     s.party("borrower", wang)
     reserve = partial(do, reservations.reserve_item, person=wang)
     ladder, drill, saw = (

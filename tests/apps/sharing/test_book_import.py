@@ -26,7 +26,9 @@ LIST = """题名,责任者,出版日期,ISBN,索书号,条码号,册数
 
 
 def bring(town: Town):
-    sheet, kind, how = read_spreadsheet(LIST), IMPORT_TYPES["books"], {"by": town.world.worker, "now": town.now}
+    sheet = read_spreadsheet(LIST)
+    kind = IMPORT_TYPES["books"]
+    how = {"by": town.world.worker, "now": town.now}
     source = history.create_import_record(kind="books", name="书.csv", data=LIST, **how)
     plan = import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), leave_out=True, source=source, **how)
     history.mark_import_done(source)
@@ -48,7 +50,8 @@ def test_broken_rows_are_named_nothing_comes_twice_and_what_is_lent_stays(town: 
 
 
 def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town: Town) -> None:
-    head, by = "书名,条码,册数,馆藏状态\n", town.world.worker
+    head = "书名,条码,册数,馆藏状态\n"
+    by = town.world.worker
     import_runner.bring("books", f"{head}老街,B101,,在馆\n新街,B102,,在馆\n小巷,,2,在馆\n", by=by)
     town.lend(Copy.objects.get(barcode="B102"), town.world.wang)
     rows = "老街,B101,,丢失\n新街,B102,,丢失\n小巷,,1,丢失\n河边,,2,剔旧\n河边,,1,在馆\n山上,,3,丢失1本\n"
@@ -64,7 +67,8 @@ def test_lost_and_withdrawn_copies_come_in_as_such_once_and_are_taken_back(town:
 
 
 def test_a_second_list_that_counts_from_one_gets_new_labels(town: Town) -> None:
-    second, by = "登录号,书名\n001,河边\n002,山上\n", town.world.worker
+    second = "登录号,书名\n001,河边\n002,山上\n"
+    by = town.world.worker
     import_runner.bring("books", "登录号,书名\n001,老街\n002,新街\n", by=by)
     assert (import_runner.bring("books", second, by=by), import_runner.bring("books", second, by=by)) == (
         (2, 0, 0),

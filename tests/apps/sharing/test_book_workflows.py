@@ -37,9 +37,12 @@ def states() -> list[tuple[str, str]]:
 
 
 def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) -> None:
-    book, wang, li = town.add("老街"), town.world.wang, town.world.li
+    book = town.add("老街")
+    wang = town.world.wang
+    li = town.world.li
     town.lend(book, town.keeper)
-    first, _second = ask(town, book, wang), ask(town, book, li)
+    first = ask(town, book, wang)
+    _second = ask(town, book, li)
     assert ask(town.after(hours=1), book, wang) == first
     with pytest.raises(Refusal, match="有读者在等"):
         lending.renew_loan(loan=Loan.objects.get(state="out"), by=own(town.keeper), now=town.after(days=20).now)
@@ -64,7 +67,9 @@ def test_a_book_on_the_shelf_that_is_lent_comes_back_first(town: Town) -> None:
 @pytest.mark.django_db(transaction=True)
 def test_of_two_in_the_same_second_one_has_it_and_the_other_waits_first() -> None:
     town = station_setup.town()
-    people, at_the_desk, from_home = (town.world.wang, town.world.li), town.add("甲"), town.add("乙")
+    people = (town.world.wang, town.world.li)
+    at_the_desk = town.add("甲")
+    from_home = town.add("乙")
     at_once(lambda turn: town.lend(at_the_desk, people[turn]), 2)
     at_once(lambda turn: ask(town, from_home, people[turn]), 2)
     found = sorted(Loan.objects.values_list("item__title", "state"))
@@ -72,7 +77,9 @@ def test_of_two_in_the_same_second_one_has_it_and_the_other_waits_first() -> Non
 
 
 def test_the_most_specific_rule_holds_alone_from_its_day(town: Town) -> None:
-    book, atlas, today = town.add("老街").item, town.add("地图册").item, to_local_date(town.now)
+    book = town.add("老街").item
+    atlas = town.add("地图册").item
+    today = to_local_date(town.now)
 
     def rule(days: int, starts_on: date = today, **more: object) -> None:
         figures = {"most": 2, "renewals": 0, "least_age": 0, "source": f"定了{days}"}
@@ -150,7 +157,9 @@ def test_books_for_one_door_are_one_errand_without_titles(town: Town) -> None:
 
 def test_thirty_days_after_the_return_nobody_knows_who_it_was(town: Town) -> None:
     town.now = town.now.replace(month=3, day=1)
-    book, ladder, kept = town.add("老街"), town.add("梯子", kind="tool"), town.add("渡口")
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
+    kept = town.add("渡口")
     ask(town, book, town.world.wang)
     for copy in (book, ladder, kept):
         town.lend(copy, town.world.wang)

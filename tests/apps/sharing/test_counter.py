@@ -29,7 +29,8 @@ class Desk:
     """Follows the line as a browser does."""
 
     def __init__(self, client: Client) -> None:
-        self.client, self.path = client, "/desk/lend/"
+        self.client = client
+        self.path = "/desk/lend/"
 
     def scan(self, code: str = "", **more: Any) -> str:
         answer = self.client.post(self.path, {"code": code, **more}, follow=True)
@@ -57,7 +58,8 @@ def desk(town: Town) -> Desk:
 
 
 def test_two_scans_lend_and_one_brings_back(town: Town, desk: Desk) -> None:
-    book, ladder = town.add("老街", town.village), town.add("梯子", town.village, kind="tool")
+    book = town.add("老街", town.village)
+    ladder = town.add("梯子", town.village, kind="tool")
     assert "借给王桂芳" in desk.scan(card(town.world.wang))
     assert "借出：《老街》" in desk.scan(book.barcode)
     assert "本来就在" in desk.scan(book.barcode)
@@ -148,7 +150,8 @@ def test_labels_can_be_scanned(town: Town, desk: Desk) -> None:
 
 
 def test_who_moved_away_is_on_the_list_and_on_no_page_of_her_neighbours(town: Town, desk: Desk) -> None:
-    wang, book = town.world.wang, town.add("老街", town.village)
+    wang = town.world.wang
+    book = town.add("老街", town.village)
     town.lend(book, wang)
     record_departure(person=wang, **town.how)
     path = reverse("sharing:sheet", args=[town.village.uuid, "late"])

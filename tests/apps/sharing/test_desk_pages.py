@@ -47,8 +47,10 @@ def test_several_loans_are_renewed_at_once_and_a_refusal_names_its_book(town: To
 
 
 def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
-    book, kept = town.add("老街"), town.add("新街")
-    city, village = signed_in("gh-worker", "worker", town.world.gh), with_card(town.keeper)
+    book = town.add("老街")
+    kept = town.add("新街")
+    city = signed_in("gh-worker", "worker", town.world.gh)
+    village = with_card(town.keeper)
     address = city.post(reverse("sharing:boxes", args=[town.city.uuid]), {"target": town.village.uuid, "fill": 0}).url
     city.post(address, {"do": "pack", "code": f"{book.barcode}\n{kept.barcode}"})
     city.post(address, {"do": "unpack", "code": kept.barcode})
@@ -61,7 +63,8 @@ def test_a_box_is_packed_sent_and_taken_in_from_its_record(town: Town) -> None:
 
 
 def test_a_stocktake_is_scanned_and_finished(town: Town) -> None:
-    book, keeper = town.add("老街", town.village), with_card(town.keeper)
+    book = town.add("老街", town.village)
+    keeper = with_card(town.keeper)
     address = reverse("sharing:stocktake", args=[town.village.uuid])
     keeper.post(address, {"do": "scan", "code": book.barcode})
     assert keeper.get(address, {"do": "finish"}).status_code == 200

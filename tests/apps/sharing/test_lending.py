@@ -38,7 +38,8 @@ def test_a_book_is_lent_for_30_days_a_tool_for_7_and_a_vehicle_for_2(town: Town,
 
 
 def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(town: Town) -> None:
-    wang, books = town.world.wang, [town.add(f"书{n}") for n in range(7)]
+    wang = town.world.wang
+    books = [town.add(f"书{n}") for n in range(7)]
     town.lend(town.add("梯子", kind="tool"), wang)
     town.ask(town.add("等的书"), wang)
     town.lend(town.add("书4"), town.world.li)
@@ -55,7 +56,8 @@ def test_the_sixth_book_is_refused_and_only_her_own_books_that_are_out_count(tow
 
 
 def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
-    ladder, tricycle = town.add("梯子", kind="tool"), town.add("三轮车", kind="vehicle")
+    ladder = town.add("梯子", kind="tool")
+    tricycle = town.add("三轮车", kind="vehicle")
     young = town.lend(ladder, town.person("小满", 2014))
     assert (young.loan, young.cannot_override) == (None, False)
     assert town.lend(ladder, town.person("小雪", 2013)).loan.state == "out"
@@ -65,7 +67,8 @@ def test_a_tool_is_lent_from_14_and_a_vehicle_from_18(town: Town) -> None:
 
 
 def test_a_second_scan_within_five_seconds_is_no_return(town: Town) -> None:
-    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
     for copy in (book, ladder):
         town.lend(copy, town.world.wang)
     town.at("2027-03-01 10:00:04.999")
@@ -107,7 +110,8 @@ def test_renewing_never_shortens_a_loan_and_does_nothing_on_its_first_day(town: 
 
 
 def test_only_a_reader_who_waits_at_the_same_station_stops_a_renewal(town: Town) -> None:
-    here, there = town.add("老街"), town.add("老街", town.village)
+    here = town.add("老街")
+    there = town.add("老街", town.village)
     loan = town.lend(here, town.world.wang).loan
     town.lend(there, town.keeper)
     town.ask(there, town.world.li)
@@ -193,7 +197,8 @@ def test_a_return_ends_only_the_loan_of_that_copy(town: Town) -> None:
 
 
 def test_only_an_agreed_request_is_handed_over_and_only_its_own_thing(town: Town) -> None:
-    ladder, drill = town.add("梯子", kind="tool"), town.add("电钻", kind="tool")
+    ladder = town.add("梯子", kind="tool")
+    drill = town.add("电钻", kind="tool")
     (asked,) = town.reserve(drill, town.world.li, "2027-03-01")
     (agreed,) = town.promise(ladder, town.world.wang, "2027-03-01")
     for loan in (asked, agreed):
@@ -212,13 +217,15 @@ def test_what_went_out_is_looked_over_and_damage_needs_a_word(town: Town) -> Non
 
 
 def test_a_book_is_returned_anywhere_and_a_tool_only_at_home(town: Town) -> None:
-    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
     assert town.back(book, town.village).copy.station == town.village
     assert refusal_of(town.back, ladder, town.village) == "“梯子”是桂花图书室的，要在那里借还。"
 
 
 def test_nothing_withdrawn_is_lent_and_nothing_to_somebody_who_left(town: Town) -> None:
-    book, gone = town.add("老街"), town.world.li
+    book = town.add("老街")
+    gone = town.world.li
     gone.left_on = day("2027-02-01")
     assert town.lend(book, gone).objections == ["登记上李志强已经不在这里住了。"]
     Copy.objects.update(state="withdrawn")

@@ -32,7 +32,8 @@ def undo(town: Town, person: Person) -> list[str]:
 
 
 def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
-    book, wang = town.add("老街"), town.world.wang
+    book = town.add("老街")
+    wang = town.world.wang
     town.ask(book, wang)
     town.after(minutes=1).ask(book, town.world.li)
     town.promise(town.add_room("活动室"), wang, "2027-03-05", hours=(9, 11), weeks=3)
@@ -46,8 +47,11 @@ def test_her_kept_book_and_her_agreed_days_are_hers_again(town: Town) -> None:
 
 
 def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
-    book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
-    waits, (agreed,) = town.ask(book, wang), town.promise(ladder, wang, "2027-03-06")
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
+    waits = town.ask(book, wang)
+    (agreed,) = town.promise(ladder, wang, "2027-03-06")
     record_departure(person=wang, **town.after(minutes=5).how)
     town.lend(book, town.world.li)
     town.promise(ladder, town.world.li, "2027-03-06")
@@ -59,7 +63,8 @@ def test_what_was_given_to_another_meanwhile_stays_given(town: Town) -> None:
 
 
 def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> None:
-    room, team = town.add_room("活动室"), town.village.group
+    room = town.add_room("活动室")
+    team = town.village.group
     wish = reservations.RequestedPeriod(*[day("2027-03-05")] * 2, time(9), time(11))
     reservations.reserve_item(item=room.item, person=town.world.wang, group=team, wish=wish, **town.how)
     record_departure(person=town.world.wang, **town.how)
@@ -70,7 +75,9 @@ def test_a_group_hears_that_its_room_went_with_whoever_booked_it(town: Town) -> 
 
 
 def test_a_merge_leaves_one_turn_and_the_freed_copy_goes_to_the_next(town: Town) -> None:
-    book, wang, twin = town.add("老街", count=2), town.world.wang, town.person("王桂芳")
+    book = town.add("老街", count=2)
+    wang = town.world.wang
+    twin = town.person("王桂芳")
     first, second, third = (town.after(minutes=1).ask(book, one) for one in (twin, wang, town.world.li))
     merge_people(keep=wang, other=twin, **town.how)
     assert [stored(one).state for one in (first, second, third)] == ["ready", "dropped", "ready"]

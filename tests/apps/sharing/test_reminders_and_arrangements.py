@@ -66,7 +66,8 @@ def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town:
 
 def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
-    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
     assert "3月3日才能来拿" in refusal_of(town.reserve, ladder, wang, "2027-03-02")
     (loan,) = town.promise(ladder, wang, "2027-03-09")
     assert "请3月6日来拿，3月10日还" in ring(wang, town.now)[0]
@@ -82,7 +83,8 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     time_machine.move_to(town.now)
     set_facility(town.city, hours="Mo-Su 09:00-17:00; PH off")
     out = [town.lend(town.add(title), town.world.wang).loan for title in ("老街", "渡口")]
-    client, due = signed_in("office-1", "office", town.world.street), out[0].due_on
+    client = signed_in("office-1", "office", town.world.street)
+    due = out[0].due_on
     typed = {"year": 2027, "days": f"{due}，放假，庙会", "source": "街道的通知"}
     moved = "桂花图书室 3月30日 → 3月31日 × 2"
     assert moved in client.post("/desk/calendar/", typed | {"trial": "on"}).text
@@ -93,12 +95,11 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
 
 
 def test_new_hours_and_a_new_holiday_move_the_days_and_she_is_told(town: Town) -> None:
-    wang, li = town.world.wang, town.world.li
+    wang = town.world.wang
+    li = town.world.li
     out = [town.lend(town.add(title), wang).loan for title in ("老街", "渡口")]
-    kept, (ladder,) = (
-        town.ask(town.add("河"), town.keeper),
-        town.promise(town.add("梯子", kind="tool"), li, "2027-03-09"),
-    )
+    kept = town.ask(town.add("河"), town.keeper)
+    (ladder,) = town.promise(town.add("梯子", kind="tool"), li, "2027-03-09")
     ring(li, town.now)
     set_facility(town.city, hours=TWICE_A_WEEK)
     assert hears(town, wang) == ["您在桂花图书室借的2本书，原定的那天不开门，改到3月31日到期，请在那天关门以前还。"]
@@ -125,7 +126,8 @@ def test_she_is_warned_when_no_open_day_is_left_to_fetch_it(town: Town) -> None:
 
 
 def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town: Town) -> None:
-    wang, book = town.world.wang, town.add("老街")
+    wang = town.world.wang
+    book = town.add("老街")
     loan = town.lend(book, wang).loan
     assert hears(town, wang, "2027-03-26 23:59") == []
     assert hears(town, wang, "2027-03-27 00:00") == ["您在桂花图书室借的1本书，3月30日到期，请在那天关门以前还。"]
@@ -143,7 +145,8 @@ def test_she_is_reminded_before_and_after_the_day_and_again_after_a_renewal(town
 
 
 def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
-    wang, book = town.world.wang, town.add("老街")
+    wang = town.world.wang
+    book = town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     town.back(book)
@@ -155,7 +158,8 @@ def test_a_kept_book_waits_until_she_has_been_told(town: Town) -> None:
 
 
 def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
-    wang, book = town.world.wang, town.add("老街")
+    wang = town.world.wang
+    book = town.add("老街")
     loan = waiting_list.request_book(
         item=book.item, person=wang, station=town.city, to_door=True, by=own(wang), now=town.now
     )
@@ -164,7 +168,8 @@ def test_a_book_that_nobody_brought_to_her_door_stays_hers(town: Town) -> None:
 
 
 def test_her_book_comes_back_next_door(town: Town) -> None:
-    wang, book = town.world.wang, town.add("老街")
+    wang = town.world.wang
+    book = town.add("老街")
     town.lend(book, town.world.li)
     loan = town.ask(book, wang)
     assert town.back(book, town.village).home_station_request == loan
@@ -178,7 +183,8 @@ def test_her_book_comes_back_next_door(town: Town) -> None:
 
 
 def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(town: Town) -> None:
-    wang, book = town.world.wang, town.add("老街")
+    wang = town.world.wang
+    book = town.add("老街")
     out = town.lend(book, town.world.li).loan
     town.ask(book, wang)
     assert hears(town, wang, "2027-04-02 09:00") == []
@@ -189,7 +195,9 @@ def test_who_waits_for_a_book_hears_that_it_is_late_and_then_that_it_is_lost(tow
 
 
 def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mended(town: Town) -> None:
-    wang, li, ladder = town.world.wang, town.world.li, town.add("梯子", kind="tool", count=2)
+    wang = town.world.wang
+    li = town.world.li
+    ladder = town.add("梯子", kind="tool", count=2)
     for person in (wang, li):
         town.after(minutes=1).promise(ladder, person, "2027-03-09", weeks=3)
         ring(person, town.now)
@@ -200,7 +208,8 @@ def test_of_two_ladders_one_breaks_and_who_asked_last_is_warned_until_it_is_mend
 
 
 def test_the_borrower_before_her_is_late(town: Town) -> None:
-    li, ladder = town.world.li, town.add("梯子", kind="tool")
+    li = town.world.li
+    ladder = town.add("梯子", kind="tool")
     town.lend(ladder, town.world.wang)
     town.promise(ladder, li, "2027-03-15")
     ring(li, town.now)
@@ -212,7 +221,8 @@ def test_the_borrower_before_her_is_late(town: Town) -> None:
 
 
 def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: Town) -> None:
-    li, ladder = town.world.li, town.add("梯子", kind="tool")
+    li = town.world.li
+    ladder = town.add("梯子", kind="tool")
     loan = town.lend(ladder, town.world.wang).loan
     town.promise(ladder, li, "2027-03-08")
     ring(li, town.now)
@@ -223,7 +233,8 @@ def test_a_keeper_sees_who_is_next_before_she_extends_a_loan_over_her_day(town: 
 
 
 def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
-    wang, li = town.world.wang, town.world.li
+    wang = town.world.wang
+    li = town.world.li
     town.lend(town.add("老街"), wang)
     kept = town.ask(book := town.add("渡口"), li)
     set_facility(town.city, ends_on=date(2027, 2, 28))
@@ -267,7 +278,8 @@ def test_a_weekly_taker_loses_her_room_only_after_she_was_asked(town: Town) -> N
 
 
 def test_the_dates_of_a_room_that_was_closed_by_mistake_are_asked_for_again(town: Town) -> None:
-    wang, hall = town.world.wang, town.add_room("活动室")
+    wang = town.world.wang
+    hall = town.add_room("活动室")
     rows = town.promise(hall, wang, "2027-03-06", hours=(14, 16), weeks=2)
     ring(wang, town.now)
     Facility.objects.filter(name="活动室").update(ends_on=date(2027, 2, 28))

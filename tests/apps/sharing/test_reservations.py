@@ -51,7 +51,8 @@ def test_what_can_be_wished(first: str, last: str, hours: tuple[str, ...], weeks
 
 
 def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
-    now, first = moment("2027-03-01 07:00"), day("2027-03-02")
+    now = moment("2027-03-01 07:00")
+    first = day("2027-03-02")
     assert RequestedPeriod(first, day("2027-03-03")).list_spans(now) == [(moment("2027-03-02"), moment("2027-03-04"))]
     assert RequestedPeriod(first, first, time(14), time(16), weeks=3).list_spans(now) == [
         (moment("2027-03-02 14:00"), moment("2027-03-02 16:00")),
@@ -61,7 +62,8 @@ def test_a_wish_covers_whole_days_or_its_hours_every_seven_days() -> None:
 
 
 def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town) -> None:
-    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
     assert "一次最多借 7 天" in refusal_of(town.reserve, ladder, wang, "2027-03-10", "2027-03-17")
     (loan,) = town.reserve(ladder, wang, "2027-03-10", "2027-03-16")
     assert (loan.due_on, loan.ends_at, loan.overruled) == (day("2027-03-16"), moment("2027-03-17"), False)
@@ -77,7 +79,8 @@ def test_a_tool_is_reserved_for_at_most_seven_days_both_ends_counted(town: Town)
 
 
 def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(town: Town) -> None:
-    ladder, wang = town.add("梯子", kind="tool"), town.world.wang
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
     town.reserve(town.add("三轮车", kind="vehicle"), wang, "2027-03-02")
     town.reserve(ladder, town.world.li, "2027-03-02")
     weekly = town.reserve(ladder, wang, "2027-03-02", weeks=4)
@@ -90,7 +93,8 @@ def test_three_requests_for_tools_are_open_at_once_and_a_weekly_one_counts_once(
 
 
 def test_a_day_is_missed_once_the_last_copy_is_promised_and_counts_once(town: Town) -> None:
-    ladder, wang = town.add("梯子", kind="tool", count=2), town.world.wang
+    ladder = town.add("梯子", kind="tool", count=2)
+    wang = town.world.wang
     for person in (town.keeper, town.world.li):
         assert town.promise(ladder, person, "2027-03-10", "2027-03-11")[0].state == "ready"
     days = ("2027-03-09", "2027-03-10", "2027-03-11", "2027-03-11", "2027-03-12")
@@ -112,7 +116,8 @@ def test_a_room_is_taken_to_the_minute(town: Town) -> None:
 
 
 def test_a_room_is_lent_up_to_its_last_day(town: Town) -> None:
-    hall, wang = town.add_room("礼堂"), town.world.wang
+    hall = town.add_room("礼堂")
+    wang = town.world.wang
     Facility.objects.filter(name="礼堂").update(ends_on=day("2027-03-09"))
     assert "不开了" in refusal_of(town.reserve, hall, wang, "2027-03-03", weeks=2)
     rows = town.promise(hall, wang, "2027-03-02", weeks=2)
@@ -140,7 +145,8 @@ def test_of_equals_the_earlier_request_goes_first(town: Town) -> None:
 
 
 def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> None:
-    ladder, people = town.add("梯子", kind="tool", count=2), (town.world.wang, town.world.li, town.keeper)
+    ladder = town.add("梯子", kind="tool", count=2)
+    people = (town.world.wang, town.world.li, town.keeper)
     Turn.objects.create(item=ladder.item, person=people[0], year=2027)
     last, first, second = (town.reserve(ladder, person, "2027-03-10")[0] for person in people)
     assert reservations.approve_reservation(loan=last, **town.how).behind == [last]
@@ -151,7 +157,9 @@ def test_of_three_who_want_two_ladders_only_the_last_is_behind(town: Town) -> No
 
 
 def test_turns_are_what_a_taker_had_or_was_promised_in_that_year(town: Town) -> None:
-    ladder, wang, li = town.add("梯子", kind="tool"), town.world.wang, town.world.li
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
+    li = town.world.li
     for state in Loan.State.values:
         town.record(ladder, person=wang, state=state, starts_at=moment("2027-06-01"))
     for when in ("2026-12-31 23:59", "2027-01-01 00:00", "2027-12-31 23:59", "2028-01-01 00:00"):
@@ -187,7 +195,8 @@ def test_a_request_ends_the_day_after_its_last_day(town: Town) -> None:
 
 
 def test_a_request_is_to_be_answered_the_next_day_and_its_dates_count_once(town: Town) -> None:
-    ladder, book = town.add("梯子", kind="tool"), town.add("老街")
+    ladder = town.add("梯子", kind="tool")
+    book = town.add("老街")
     town.at("2027-02-20 10:00").lend(book, town.keeper)
     town.ask(book, town.world.wang)
     town.at("2027-03-01 07:00").reserve(ladder, town.world.wang, "2027-03-10", weeks=3)

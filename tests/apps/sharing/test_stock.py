@@ -83,7 +83,8 @@ def test_many_copies_of_one_title_do_not_leave_a_box_short(town: Town) -> None:
 
 def test_a_box_holds_200_books_and_is_to_be_taken_in_within_seven_days(town: Town) -> None:
     town.add("老街", count=200)
-    many, one_more = list(Copy.objects.all()), town.add("渡口")
+    many = list(Copy.objects.all())
+    one_more = town.add("渡口")
     box = boxes.create_book_box(station=town.village, target=town.city, **town.how)
     assert "空的" in refusal_of(boxes.send_or_receive_book_box, box=box, station=town.village, **town.how)
     box = boxes.create_book_box(station=town.city, target=town.village, **town.how)
@@ -109,7 +110,8 @@ def test_a_book_leaves_its_box_when_it_is_scanned_elsewhere_or_on_the_way(town: 
 
 
 def test_what_reached_the_shelf_after_a_stocktake_began_is_not_missing(town: Town) -> None:
-    scanned, missing = town.add("甲"), town.add("乙")
+    scanned = town.add("甲")
+    missing = town.add("乙")
     stocktaking.record_stocktake_scans(station=town.city, scans=[scanned.barcode, "4711"], **town.how)
     town.at("2027-03-01 07:01").add("丙")
     assert list(stocktaking_queries.list_missing_copies(stocktaking_queries.find_running_stocktake(town.city))) == [

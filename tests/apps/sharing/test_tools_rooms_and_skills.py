@@ -63,10 +63,13 @@ def test_a_meeting_a_choir_and_a_wedding_never_share_the_room(town: Town) -> Non
 
 
 def test_who_had_it_less_this_year_gets_it_and_the_page_says_so(town: Town) -> None:
-    ladder, wang, li = town.add("梯子", kind="tool"), town.world.wang, town.world.li
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
+    li = town.world.li
     town.lend(ladder, wang)
     town.back(ladder)
-    hers, his = want(town, ladder, wang, 2), want(town.after(minutes=5), ladder, li, 2)
+    hers = want(town, ladder, wang, 2)
+    his = want(town.after(minutes=5), ladder, li, 2)
     page = signed_in("gh-worker", "worker", town.world.gh).get(reverse("sharing:loan", args=[hers[0].uuid]))
     assert [(loan.person, turns) for loan, turns in page.context["rivals"]] == [(li, 0), (wang, 1)]
     assert agree(town, hers).behind == hers
@@ -97,11 +100,13 @@ def test_a_weekly_taker_says_each_quarter_that_she_still_comes(town: Town) -> No
 
 
 def test_a_child_gets_no_tricycle_and_no_keeper_answers_his_own_request(town: Town) -> None:
-    tricycle, child = town.add("电动三轮车", town.village, kind="vehicle"), town.person("小满", town.now.year - 15)
+    tricycle = town.add("电动三轮车", town.village, kind="vehicle")
+    child = town.person("小满", town.now.year - 15)
     with pytest.raises(Refusal, match="要满 18 岁"):
         want(town, tricycle, child, 1)
     assert town.lend(tricycle, child, override=True).cannot_override
-    his, hers = want(town, tricycle, town.keeper, 1), want(town, tricycle, town.world.wang, 1)
+    his = want(town, tricycle, town.keeper, 1)
+    hers = want(town, tricycle, town.world.wang, 1)
     how: dict[str, Any] = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己"):
         reservations.approve_reservation(loan=his[0], **how)
@@ -124,13 +129,15 @@ def test_handed_over_and_taken_back_broken_with_a_photo(town: Town) -> None:
 
 
 def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -> None:
-    his, said = with_card(town.keeper), {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
+    his = with_card(town.keeper)
+    said = {"key": "a", "called": "老周", "service": "repairs", "words": "修收音机"}
     assert his.post("/hours/skills/", said).status_code == 422
     assert his.post("/hours/skills/", said | {"agreed": "on", "words": "打１３８００００１２３４"}).status_code == 422
     his.post("/hours/skills/", said | {"agreed": "on"})
     page = Client().get("/hours/skills/").content.decode()
     assert ("修收音机" in page, "周守书" in page) == (True, False)
-    path, hers = reverse("timebank:skill", args=[Skill.objects.get().uuid]), with_card(town.world.wang)
+    path = reverse("timebank:skill", args=[Skill.objects.get().uuid])
+    hers = with_card(town.world.wang)
     for key in "bc":
         hers.post(path, {"key": key})
     assert Help.objects.values_list("state", "helper", "served").get() == ("asked", town.keeper.pk, town.world.wang.pk)
@@ -139,7 +146,8 @@ def test_a_skill_is_shown_with_her_yes_and_wanted_as_ordinary_help(town: Town) -
 
 def test_a_worker_asks_for_her_own_residents_at_any_station(town: Town) -> None:
     path = reverse("sharing:item", args=[town.add("石臼", town.village, kind="tool").item.uuid])
-    desk, day = signed_in("gh-worker", "worker", town.world.gh), to_local_date(town.now) + DAY
+    desk = signed_in("gh-worker", "worker", town.world.gh)
+    day = to_local_date(town.now) + DAY
     sent = [desk.post(path, {"reader": who, "first": day}) for who in ("王桂芳", card(town.keeper))]
     assert [answer.status_code for answer in sent] == [302, 422]
     assert Loan.objects.get().person == town.world.wang
@@ -150,7 +158,9 @@ def told(person: Person) -> str:
 
 
 def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> None:
-    book, ladder, wang = town.add("老街"), town.add("梯子", kind="tool"), town.world.wang
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
+    wang = town.world.wang
     waiting_list.request_book(item=book.item, person=wang, station=town.city, by=own(wang), now=town.now)
     agree(town, want(town, ladder, wang, 0))
     for copy, thing in ((book, "图书"), (ladder, "“梯子”")):
@@ -159,7 +169,8 @@ def test_she_is_told_when_what_was_kept_for_her_goes_to_another(town: Town) -> N
 
 
 def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> None:
-    ladder, wang = town.add("梯子", town.village, kind="tool"), town.world.wang
+    ladder = town.add("梯子", town.village, kind="tool")
+    wang = town.world.wang
     (hers,), (his,) = (want(town, ladder, person, 2) for person in (wang, town.keeper))
     how = {"by": own(town.keeper), "now": town.now}
     with pytest.raises(Refusal, match="您自己也要借"):
@@ -171,7 +182,8 @@ def test_a_keeper_cancels_no_rival_of_his_own_and_none_unheard(town: Town) -> No
 
 
 def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> None:
-    room, wang = hall(town), town.world.wang
+    room = hall(town)
+    wang = town.world.wang
     agree(town, want(town, room, wang, 1, 9, 11, weeks=3))
     Facility.objects.filter(name="礼堂").update(ends_on=to_local_date(town.now) + DAY)
     with pytest.raises(Refusal, match="不开了"):
@@ -184,6 +196,7 @@ def test_a_room_that_closed_is_not_lent_and_its_takers_are_told(town: Town) -> N
 def test_who_writes_a_promised_thing_off_is_led_to_its_takers(town: Town) -> None:
     ladder = town.add("梯子", kind="tool")
     agree(town, want(town, ladder, town.world.wang, 2))
-    sent, desk = {"do": "copy", "copy": ladder.uuid, "state": "broken"}, signed_in("gh-worker", "worker", town.world.gh)
+    sent = {"do": "copy", "copy": ladder.uuid, "state": "broken"}
+    desk = signed_in("gh-worker", "worker", town.world.gh)
     page = desk.post(reverse("sharing:edit", args=[ladder.item.uuid]), sent, follow=True).text
     assert ("后面还有人约好了" in page, "王桂芳" in page) == (True, True)

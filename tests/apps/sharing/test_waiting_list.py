@@ -26,7 +26,8 @@ def standing(loan: Loan) -> tuple[str, str]:
 
 def test_a_free_copy_is_kept_for_ten_days_and_then_for_the_next_reader(town: Town) -> None:
     book = town.add("老街")
-    first, second = town.ask(book, town.world.wang), town.ask(book, town.world.li)
+    first = town.ask(book, town.world.wang)
+    second = town.ask(book, town.world.li)
     request_expiry.expire_loan_requests(now=moment("2027-03-11 23:59"))
     assert [standing(first), standing(second)] == [("ready", "2027-03-11"), ("asked", "2027-05-30")]
     request_expiry.expire_loan_requests(now=moment("2027-03-12 00:00"))
@@ -62,7 +63,8 @@ def test_the_30_days_of_a_kept_book_begin_when_it_is_fetched(town: Town) -> None
 
 
 def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> None:
-    here, there = town.add("老街"), town.add("老街", town.village)
+    here = town.add("老街")
+    there = town.add("老街", town.village)
     town.lend(here, town.keeper)
     town.lend(there, town.person("小雪"))
     second = town.at("2027-03-02 10:01").ask(here, town.world.wang)
@@ -76,7 +78,8 @@ def test_each_station_has_its_own_queue_in_the_order_of_asking(town: Town) -> No
 
 
 def test_a_reader_waits_for_at_most_five_books_unless_a_keeper_asks_for_her(town: Town) -> None:
-    wang, books = town.world.wang, [town.add(f"书{n}") for n in range(7)]
+    wang = town.world.wang
+    books = [town.add(f"书{n}") for n in range(7)]
     town.lend(books[6], wang)
     assert [refusal_of(town.ask, book, wang) for book in books[:5]] == [""] * 5
     assert "已经有 5 件，一次最多 5 件" in refusal_of(town.ask, books[5], wang)
@@ -104,7 +107,8 @@ def undo_leaving(town: Town, person: Person, when: str) -> None:
 
 
 def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town) -> None:
-    wang, ladder = town.world.wang, town.add("梯子", kind="tool")
+    wang = town.world.wang
+    ladder = town.add("梯子", kind="tool")
     rows = [town.reserve(ladder, wang, on)[0] for on in ("2027-03-04", "2027-03-05")]
     mark_as_left(town, wang)
     assert [(stored(loan).state, stored(loan).why) for loan in rows] == [("dropped", "left")] * 2
@@ -116,7 +120,8 @@ def test_undoing_a_departure_restores_the_requests_that_are_not_over(town: Town)
 def test_a_reader_wrongly_marked_as_gone_waits_ninety_days_for_the_book_kept_for_her(
     town: Town, undone: str, due: str
 ) -> None:
-    book, wang = town.add("老街"), town.world.wang
+    book = town.add("老街")
+    wang = town.world.wang
     loan = town.ask(book, wang)
     mark_as_left(town, wang)
     town.lend(book, town.world.li)

@@ -8,7 +8,8 @@ from mulin.core.records import figures, retention
 from tests.apps.sharing.station_setup import Town, stored
 from tests.boundary_values import day, moment
 
-CITY, VILLAGE = "BG/GH/", "BG/YX/"
+CITY = "BG/GH/"
+VILLAGE = "BG/YX/"
 JUNE = moment("2027-06-01")
 
 
@@ -19,7 +20,8 @@ def test_sums_below_ten_are_hidden() -> None:
 def test_a_year_is_summed_by_community_and_by_direction(town: Town) -> None:
     town.world.yx.kind = "village"
     town.world.yx.save()
-    book, ladder = town.add("老街"), town.add("梯子", kind="tool")
+    book = town.add("老街")
+    ladder = town.add("梯子", kind="tool")
     town.record(book, 10, from_path=CITY, to_path=CITY, out_at=JUNE)
     town.record(book, 11, from_path=CITY, to_path=VILLAGE, out_at=JUNE)
     town.record(book, 12, from_path=CITY, to_path=VILLAGE, out_at=JUNE, state="lost")
@@ -49,7 +51,8 @@ def test_the_figure_of_loans_counts_both_its_days_at_the_lending_place(town: Tow
 
 
 def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> None:
-    book, kept = town.add("老街"), retention.find_retention_category("sharing.borrowers")
+    book = town.add("老街")
+    kept = retention.find_retention_category("sharing.borrowers")
     loan = town.at("2027-02-01 10:00").lend(book, town.world.wang).loan
     town.at("2027-03-01 10:00").back(book)
     assert [
@@ -59,7 +62,8 @@ def test_a_borrower_is_forgotten_thirty_days_after_the_return(town: Town) -> Non
 
 
 def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_year(town: Town) -> None:
-    ladder, hers = town.add("梯子", kind="tool"), {"person": town.world.wang, "closed_at": moment("2027-01-03")}
+    ladder = town.add("梯子", kind="tool")
+    hers = {"person": town.world.wang, "closed_at": moment("2027-01-03")}
     town.record(ladder, 2, starts_at=moment("2027-01-01 00:00"), **hers)
     town.record(ladder, starts_at=moment("2026-12-31 23:59"), **hers)
     town.record(ladder, starts_at=moment("2027-01-02"), state="missed", **hers)
@@ -70,7 +74,8 @@ def test_a_forgotten_loan_leaves_a_turn_only_if_she_had_the_thing_herself_this_y
 
 
 def test_turns_go_a_day_after_their_year(town: Town) -> None:
-    item, kept = town.add("梯子", kind="tool").item, retention.find_retention_category("sharing.turns")
+    item = town.add("梯子", kind="tool").item
+    kept = retention.find_retention_category("sharing.turns")
     Turn.objects.bulk_create(Turn(item=item, person=town.world.wang, year=year) for year in (2027, 2028))
     assert [
         retention.delete_expired_batch(kept, now=moment(when)) for when in ("2028-01-01 23:59", "2028-01-02 00:00")

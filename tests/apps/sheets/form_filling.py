@@ -29,13 +29,15 @@ def build_sheet(
     book = openpyxl.Workbook()
     sheet = book.active
     table = [[None if one == "_" else one for one in row.split()] if isinstance(row, str) else row for row in rows]
-    width, last = len(table[0]), len(table) + 1 + free
+    width = len(table[0])
+    last = len(table) + 1 + free
     sheet["A1"] = title
     for number in range(2, last + 1):
         values = table[number - 2] if number - 2 < len(table) else ()
         for column in range(width):
             cell = sheet.cell(number, column + 1, values[column] if column < len(values) else None)
-            cell.border, cell.protection = RULED, Protection(locked=bool(values))
+            cell.border = RULED
+            cell.protection = Protection(locked=bool(values))
     sheet.cell(last + 1, 1, note or "负责人：            填表人：")
     for row in (1, last + 1):
         sheet.merge_cells(start_row=row, end_row=row, start_column=1, end_column=width)
@@ -66,7 +68,8 @@ class Desk:
     """A browser that is signed in, and the fill that it has open."""
 
     def __init__(self, client: Client) -> None:
-        self.client, self.url = client, ""
+        self.client = client
+        self.url = ""
 
     def send(self, data: bytes, name: str = "表.xlsx", **more: object) -> Any:
         return self.client.post("/desk/sheets/", {"do": "upload", "file": SimpleUploadedFile(name, data), **more})

@@ -10,7 +10,8 @@ from tests.actions.scenarios import Scene, who_may
 from tests.apps.sheets.form_filling import build_sheet
 
 UPLOAD = fills.Upload("名单.xlsx", build_sheet("高龄老人名单", "序号 姓名"))
-MAKER, OFFICE = "maker and people.edit", "office.see at street"
+MAKER = "maker and people.edit"
+OFFICE = "office.see at street"
 
 
 def read(s: Scene, fill: Fill, by) -> dict[str, Fill | OpenForm | None]:

@@ -24,7 +24,9 @@ BY_COMMUNITY = build_sheet(
     merges=("A2:A3", "B2:B3", "C2:F2"),
     note=JUNE,
 )
-HB, GH, QS = "河埠头 1 1 0 1 0 1", "桂花新村社区 10 7 4 2 5 2", "青石桥社区 _ _ _ _ _ _"
+HB = "河埠头 1 1 0 1 0 1"
+GH = "桂花新村社区 10 7 4 2 5 2"
+QS = "青石桥社区 _ _ _ _ _ _"
 
 
 def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):

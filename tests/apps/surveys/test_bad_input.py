@@ -176,10 +176,8 @@ def test_who_wants_to_change_her_answer_rings_up_and_it_is_changed(world: World,
     sent = {"code": code, "age": "3", "q1": "1"}
     assert [Client().post(page, {**sent, "instead": wish}).status_code for wish in ("", "on")] == [302, 422]
     at = f"/desk/survey/{survey.thread.number}/stack/7d3f7c1e-2f43-4d26-9f0a-53a1c9b7c003/"
-    client, typed = (
-        signed_in("office-1", "office", world.street),
-        {"door": "phone", "code": code, "age": "3", "q1": "2"},
-    )
+    client = signed_in("office-1", "office", world.street)
+    typed = {"door": "phone", "code": code, "age": "3", "q1": "2"}
     refused = client.post(at, typed).content.decode()
     assert "已经答过一次" in refused
     assert 'name="instead"' in refused
@@ -193,7 +191,8 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
     world = build()
     surveys.homes(6)
     survey = surveys.drawn(world, 6)
-    code, said = surveys.codes(survey)[0], []
+    code = surveys.codes(survey)[0]
+    said = []
 
     def press() -> None:
         try:
@@ -216,7 +215,8 @@ def test_one_code_at_the_same_moment_counts_once() -> None:
 
 
 def test_a_form_sent_again_does_not_clear_the_count_of_wrong_codes(survey: Survey) -> None:
-    page, client = f"/survey/{survey.thread.number}/answer/", Client()
+    page = f"/survey/{survey.thread.number}/answer/"
+    client = Client()
     accepted = {"code": surveys.codes(survey)[0], "age": "3", "q1": "1", "key": "a" * 32}
     wrong = {**accepted, "code": "AAAA-AAAA", "key": "b" * 32}
     assert client.post(page, accepted).status_code == 302

@@ -82,10 +82,8 @@ def test_from_phone_and_paper_to_the_published_result(world: World) -> None:
             give(survey, code, typed=True, q1="23", q2="1 2")
     assert priorities.list_budget_results(survey.thread.number, ANONYMOUS) == []
     survey = publish(survey, world)
-    page, wall = (
-        Client().get(address).text,
-        "".join(text_of(Client().get(address + "results.pdf").content).split()),
-    )
+    page = Client().get(address).text
+    wall = "".join(text_of(Client().get(address + "results.pdf").content).split())
     assert "再多 11 个勾就排上了。要用剩下的办，还差 3 元" in page
     assert "再多11个勾" in wall
     for text in (page, wall):

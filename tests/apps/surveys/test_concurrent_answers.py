@@ -46,10 +46,12 @@ def press(number: str, code: str, filled: FilledForm, key: str) -> str:
 
 
 def at_once(many: int) -> None:
-    world, twice = build(), many // 10
+    world = build()
+    twice = many // 10
     surveys.homes(many // 2)
     survey = surveys.drawn(world, many)
-    number, ages = survey.thread.number, rules.list_age_groups(18, 120)
+    number = survey.thread.number
+    ages = rules.list_age_groups(18, 120)
     codes = surveys.codes(survey)
     assert len(set(codes)) == many
     work = [(code, ages[turn % 4], 1 + turn % 3) for turn, code in enumerate(codes)]

@@ -73,7 +73,8 @@ def test_a_question_is_deleted_only_after_its_page_has_named_it(world: World, of
 
 
 def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, office: Client) -> None:
-    at, worker = f"/desk/survey/{surveys.drawn(world, 8).thread.number}/", signed_in("gh-worker", "worker", world.gh)
+    at = f"/desk/survey/{surveys.drawn(world, 8).thread.number}/"
+    worker = signed_in("gh-worker", "worker", world.gh)
     assert "?do=" not in worker.get(at).text.partition("<main")[2]
     assert [worker.get(f"{at}?do={name}").status_code for name in ("close", "extend", "add")] == [404] * 3
 
@@ -94,7 +95,8 @@ def test_a_door_is_marked_with_one_press_and_the_list_keeps_its_filter(world: Wo
 
 def test_a_comment_becomes_a_request_only_with_consent(world: World, office: Client) -> None:
     survey = surveys.drawn(world, 8)
-    number, filled = survey.thread.number, FilledForm("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
+    number = survey.thread.number
+    filled = FilledForm("60-74", {"q1": [2]}, {"q7": "想有个食堂"})
     answers.record_survey_answer(
         number=number, code=surveys.codes(survey)[0], filled=filled, door="web", by=ANONYMOUS, now=later(days=2)
     )

@@ -29,7 +29,8 @@ def office(world: World) -> Client:
 
 def test_a_survey_whose_days_are_past_is_given_new_ones_and_opens(world: World, office: Client) -> None:
     survey = surveys.made(world)
-    at, today = f"/desk/survey/{survey.thread.number}/", to_local_date(timezone.now())
+    at = f"/desk/survey/{survey.thread.number}/"
+    today = to_local_date(timezone.now())
     assert "请先改日子" in office.post(f"{at}do/open/", follow=True).content.decode()
     form = office.get(f"{at}change/").context["form"]
     sent = {name: form[name].value() for name in form.fields} | {"named": "", "open_door": "", "title": " 您要什么"}
@@ -63,7 +64,8 @@ def test_a_question_moves_up_but_not_before_the_one_it_hangs_on(world: World, of
 def test_people_get_some_days_more_and_never_fewer(world: World, office: Client) -> None:
     surveys.homes(2)
     survey = surveys.drawn(world, 2)
-    at, last = f"/desk/survey/{survey.thread.number}/change/", survey.closes_on
+    at = f"/desk/survey/{survey.thread.number}/change/"
+    last = survey.closes_on
     assert "只能往后延" in office.post(at, {"closes_on": last}).content.decode()
     assert office.post(at, {"closes_on": last + timedelta(days=7)}).status_code == 302
     survey.refresh_from_db()
@@ -86,7 +88,8 @@ def test_a_slip_of_the_pen_is_put_right_at_the_desk(world: World, office: Client
 def test_doors_still_to_be_knocked_at_stand_first(world: World) -> None:
     surveys.homes(4)
     survey = surveys.drawn(world, 4)
-    number, (first, *_more) = survey.thread.number, surveys.codes(survey)
+    number = survey.thread.number
+    (first, *_more) = surveys.codes(survey)
     filled = FilledForm("60-74", {"q1": [1]})
     answers.record_survey_answer(number=number, code=first, filled=filled, door="web", by=ANONYMOUS, now=later(days=2))
     last = survey.invitations.last()

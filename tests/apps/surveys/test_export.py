@@ -25,7 +25,8 @@ ASKED = (
     Question("q2", "one", "?", options=("近", "远", "说不准"), when="q1", among=(1, 4)),
     Question("q3", "many", "?", options=("菜场", "药店", "公园"), most=3),
 )
-AGES, PLACES = ("18-34", "35-59", "60-74", "75+"), ("A/", "B/", "C/")
+AGES = ("18-34", "35-59", "60-74", "75+")
+PLACES = ("A/", "B/", "C/")
 GROUPS = {"age": lambda one: one.age, "place": lambda one: one.place}
 
 
@@ -38,7 +39,8 @@ def answered(seed: int) -> list[CountedAnswer]:
         values = {"q1": [first], "q3": sorted(chance.sample((1, 2, 3), chance.choices((1, 2, 3), (6, 3, 1))[0]))}
         if first in {1, 4}:
             values["q2"] = [chance.choices((1, 2, 3), (8, 4, 1))[0]]
-        age, place = chance.choices(AGES, (30, 40, 12, 5))[0], chance.choices(PLACES, (60, 25, 6))[0]
+        age = chance.choices(AGES, (30, 40, 12, 5))[0]
+        place = chance.choices(PLACES, (60, 25, 6))[0]
         found.append(CountedAnswer(place, "all", age, values, weight=1_000_000))
     return found
 
@@ -149,14 +151,16 @@ def test_of_several_neither_the_few_who_chose_nor_the_few_who_did_not(seed: int)
                 for part in (count, sizes[place] - count)
             )
             if hidden and len(hidden) < len(line):
-                yes, whole = sum(counts[place] for place in hidden), sum(sizes[place] for place in hidden)
+                yes = sum(counts[place] for place in hidden)
+                whole = sum(sizes[place] for place in hidden)
                 assert len(hidden) > 1
                 assert min(yes, whole - yes) >= MIN_CELL_SIZE
 
 
 def test_two_cells_in_which_nearly_all_chose_hide_a_third() -> None:
     """Of 23 people in the two, 21 chose: who knows that knows that hardly anybody did not."""
-    sizes, chose = {"18-34": 12, "35-59": 11, "60-74": 40}, {"18-34": 11, "35-59": 10, "60-74": 20}
+    sizes = {"18-34": 12, "35-59": 11, "60-74": 40}
+    chose = {"18-34": 11, "35-59": 10, "60-74": 20}
     given = [
         CountedAnswer("A/", "all", age, {"q3": [1] if n < chose[age] else [2]}, weight=1_000_000)
         for age, size in sizes.items()

@@ -145,7 +145,8 @@ def test_a_person_survey_asks_how_many_she_was_picked_among(world: World) -> Non
     surveys.homes(20)
     survey = surveys.drawn(world, 24, counting="person")
     Survey.objects.filter(pk=survey.pk).update(closes_on="2099-01-01")
-    address, code = f"/survey/{survey.thread.number}/answer/", surveys.codes(survey)[0]
+    address = f"/survey/{survey.thread.number}/answer/"
+    code = surveys.codes(survey)[0]
     assert "下一个过生日的那位" in Client().get(address).content.decode()
     for typed in ("", "零", "21", "很多"):
         page = Client().post(address, {"code": code, "age": "2", "q1": "1", "adults": typed})

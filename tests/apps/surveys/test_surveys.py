@@ -188,7 +188,8 @@ def test_who_wants_an_answer_to_her_words_has_a_number_and_a_slip_and_stays_unkn
 ) -> None:
     """At home, signed in by her card: the survey asks for no names, so the voice has none."""
     Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
-    number, client = survey.thread.number, Client()
+    number = survey.thread.number
+    client = Client()
     client.force_login(Login.objects.create(username="wang", kind="resident", person=world.wang, created_at=later()))
     told = {"code": surveys.codes(survey)[0], "age": "2", "q1": "1", "q7": "想有个食堂", "reply": "on", "key": "k"}
     sent = client.post(f"/survey/{number}/answer/", told)
@@ -206,10 +207,8 @@ def test_who_ticks_on_paper_that_she_wants_an_answer_gets_one(world: World, surv
     Survey.objects.update(closes_on=to_local_date(timezone.now()) + timedelta(days=3))
     rows = zip(surveys.codes(survey), survey.invitations.order_by("pk"), strict=True)
     code = next(code for code, row in rows if row.place_path.startswith("BG/GH/"))
-    worker, address = (
-        signed_in("gh-worker", "worker", world.gh),
-        f"/desk/survey/{survey.thread.number}/stack/{uuid4()}/",
-    )
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = f"/desk/survey/{survey.thread.number}/stack/{uuid4()}/"
     told = {"door": "paper", "code": code, "age": "2", "q1": "1", "q7": "想有个食堂", "reply": "on", "key": "k"}
     assert worker.post(address, told).status_code == 302
     assert f"/desk/voice/{Voice.objects.get().thread.number}/" in worker.get(address).content.decode()
@@ -224,7 +223,8 @@ def test_the_list_of_a_whole_street_says_where_each_door_is(world: World, survey
 
 def test_whoever_runs_it_finds_it_by_its_number(world: World, survey: Survey) -> None:
     number = survey.thread.number
-    office, passer_by = signed_in("office-1", "office", world.street), Client()
+    office = signed_in("office-1", "office", world.street)
+    passer_by = Client()
     assert office.get("/search/", {"q": number})["Location"] == f"/desk/survey/{number}/"
     assert passer_by.get("/search/", {"q": number})["Location"] == f"/survey/{number}/"
 

@@ -23,7 +23,8 @@ def to_publish(world: World) -> bool:
 def test_reopened_the_codes_work_and_nobody_answers_twice(world: World) -> None:
     surveys.homes(6)
     survey = surveys.drawn(world, 12)
-    how, (first, second, *_rest) = {"number": survey.thread.number, "by": world.clerk}, surveys.codes(survey)
+    how = {"number": survey.thread.number, "by": world.clerk}
+    (first, second, *_rest) = surveys.codes(survey)
     say(survey, first)
     page = signed_in("office-1", "office", world.street).get(f"/desk/survey/{survey.thread.number}/?do=close").text
     assert "份数太少" in page
@@ -47,7 +48,8 @@ def test_who_has_seen_the_results_cannot_reopen(world: World) -> None:
     survey = surveys.closed(world.street, world.clerk)
     assert to_publish(world)
     Survey.objects.filter(pk=survey.pk).update(closed_at=timezone.now())
-    office, at = signed_in("office-1", "office", world.street), f"/desk/survey/{survey.thread.number}/"
+    office = signed_in("office-1", "office", world.street)
+    at = f"/desk/survey/{survey.thread.number}/"
     assert "撤回，继续回收" in office.get(f"{at}preview/", follow=True).text
     assert "12 份答了这题" in office.post(f"{at}do/final/", follow=True).text
     assert "不能撤回" in office.post(f"{at}do/back/", follow=True).text

@@ -87,7 +87,10 @@ def earn(s: Scene, **people: Person) -> Help:
 )
 def test_asking_and_helping(s: Scene) -> None:
     name_the_parties(s)
-    do, wang, li, path = partial(s.do, by=s.worker), s.world.wang, s.world.li, s.world.gh.path
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
+    li = s.world.li
+    path = s.world.gh.path
     do(
         helping.cancel_help,
         row=do(helping.request_or_offer_help, person=wang, service="visit", words="说说话", is_offer=False),
@@ -167,7 +170,9 @@ def test_deciding_on_claims(s: Scene) -> None:
 )
 def test_a_card(s: Scene) -> None:
     name_the_parties(s)
-    do, li, first = partial(s.do, by=s.worker), s.world.li, earn(s)
+    do = partial(s.do, by=s.worker)
+    li = s.world.li
+    first = earn(s)
     card = Holder.objects.get(person=li)
     do(accounts.freeze_or_thaw_account, row=card, kind="freeze")
     do(accounts.freeze_or_thaw_account, row=card, kind="thaw", allowed="hours.keep but not helper")

@@ -21,14 +21,16 @@ pytestmark = pytest.mark.django_db
 
 
 def plan(world: World, starts: str, minutes: int, helper: Person | None = None, **more: object) -> Help:
-    helper, begins = helper or world.li, moment(starts)
+    helper = helper or world.li
+    begins = moment(starts)
     other = world.li if helper == world.wang else world.wang
     said = HelpPlan("visit", helper, other, begins, begins + timedelta(minutes=minutes), from_card="row" in more)
     return helping.schedule_help_session(plan=said, place_path=world.gh.path, by=world.worker, now=NOON, **more)
 
 
 def credit(world: World, row: Help, *, early: int = 0, late: int = 0) -> Help:
-    began, ended = row.planned_from - timedelta(minutes=early), row.planned_until + timedelta(minutes=late)
+    began = row.planned_from - timedelta(minutes=early)
+    ended = row.planned_until + timedelta(minutes=late)
     helping.record_help_given(row=row, began=began, ended=ended, signed=True, by=world.worker, now=ended)
     return claims.approve_help(row=row, by=world.clerk, now=ended)
 
@@ -66,7 +68,8 @@ def test_real_times_touch_the_plan_and_are_over(began: str, ended: str, refusal:
 
 
 def test_help_counts_on_the_day_somebody_left_and_not_after() -> None:
-    row, now = Help(helper=Person(name="李志强", left_on=day("2026-03-03"))), moment("2026-03-04 01:00")
+    row = Help(helper=Person(name="李志强", left_on=day("2026-03-03")))
+    now = moment("2026-03-04 01:00")
     assert refusal_of(helping.validate_help_times, row, moment("2026-03-03 23:59"), now, now) == ""
     assert "不在这里住了" in refusal_of(helping.validate_help_times, row, moment("2026-03-04 00:00"), now, now)
 
@@ -91,7 +94,8 @@ def test_ten_requests_are_open_at_once_and_each_is_due_in_a_week(world: World) -
 
 
 def test_an_appointment_is_asked_about_and_can_be_objected_to_once_it_is_over(world: World) -> None:
-    row, times = plan(world, "2026-03-03 09:00", 120), ("2026-03-03 11:00", "2026-03-03 11:01")
+    row = plan(world, "2026-03-03 09:00", 120)
+    times = ("2026-03-03 11:00", "2026-03-03 11:01")
     assert [due_days(world, "hours.record", now) for now in times] == [[], ["2026-03-17"]]
     assert [objections.can_object_to_help(row, moment(now)) for now in times] == [False, True]
 

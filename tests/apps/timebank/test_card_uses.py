@@ -46,7 +46,9 @@ def balance(number: int) -> int:
 
 
 def test_time_is_donated_and_used_but_never_twice(world: World, card: Holder) -> None:  # noqa: F811
-    key, now, by = str(uuid.uuid4()), later(days=3), as_resident(world.li)
+    key = str(uuid.uuid4())
+    now = later(days=3)
+    by = as_resident(world.li)
     for _ in range(2):
         transfers.donate_minutes_to_public_pool(holder=card, minutes=30, by=by, now=now, key=key)
     transfers.redeem_hours(holder=card, minutes=10, by=world.worker, now=now, key="use")
@@ -77,7 +79,8 @@ def test_a_card_of_somebody_who_moved_away_is_paused_then_closed(world: World, c
 
 def test_nobody_opens_a_card_for_who_has_died(world: World) -> None:  # noqa: F811
     Person.objects.filter(pk=world.wang.pk).update(left_on=NOON.date())
-    desk, address = signed_in("gh-worker", "worker", world.gh), reverse("timebank:account", args=[world.wang.uuid])
+    desk = signed_in("gh-worker", "worker", world.gh)
+    address = reverse("timebank:account", args=[world.wang.uuid])
     assert "?do=open" not in desk.get(address).content.decode()
     assert desk.post(address, {"do": "open"}).status_code == 422
     assert not Holder.objects.filter(person=world.wang).exists()

@@ -28,7 +28,8 @@ class Town:
     """Li had two hours on his card, his own neighbour card, and things arranged; then he died, and the desk knows."""
 
     def __init__(self, world: World, clock: list[datetime]) -> None:  # noqa: F811
-        self.world, self.clock = world, clock
+        self.world = world
+        self.clock = clock
         claims.approve_help(row=confirmed(world), by=world.colleague, now=later(days=2))
         self.card = Holder.objects.select_related("person").get(person=world.li)
         self.phone = by_card(world.li)
@@ -67,7 +68,8 @@ def _said(client: Client, address: str, data: dict[str, object]) -> str:
 
 
 def test_nobody_uses_it_any_more(town: Town) -> None:
-    lines, wang = Posting.objects.count(), town.world.wang
+    lines = Posting.objects.count()
+    wang = town.world.wang
     for what in ("donate", "redeem", "gift", "grant"):
         more = {"to": wang.name, "relation": "spouse"} if what == "gift" else {}
         address = reverse("timebank:use_desk", args=[town.world.li.uuid, what])

@@ -49,7 +49,8 @@ def test_the_list_follows_its_search(world: World) -> None:
 
 
 def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card: Holder) -> None:
-    worker, address = signed_in("gh-worker", "worker", world.gh), reverse("timebank:account", args=[world.li.uuid])
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = reverse("timebank:account", args=[world.li.uuid])
     worker.post(f"{address}donate/", {"key": "k", "hours": 1, "minutes": 0})
     line = worker.get(address).context["card"].lines[0]
     colleague = signed_in("office-1", "office", world.street)
@@ -63,7 +64,8 @@ def test_a_donation_is_reversed_and_a_lost_card_replaced_once(world: World, card
 
 def test_a_member_joins_and_leaves_a_team(world: World) -> None:
     team = groups.create_group(key="GH:team", kind="team", name="义工队", place=world.gh, by=SYSTEM, now=later())
-    worker, address = signed_in("gh-worker", "secretary", world.gh), reverse("timebank:team", args=[team.uuid])
+    worker = signed_in("gh-worker", "secretary", world.gh)
+    address = reverse("timebank:team", args=[team.uuid])
     assert worker.post(address, {"name": "王桂芳"}).status_code == 302
     assert len(worker.get(address).context["page"]) == 1
     assert worker.post(address, {"leave": world.wang.uuid}).status_code == 302
@@ -76,8 +78,10 @@ def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(worl
     )
     for place in (world.gh, world.yx):
         row.signatures.create(place=place)
-    address, office = reverse("timebank:clearing", args=[row.uuid]), signed_in("office-1", "office", world.street)
-    city, village = signed_in("gh-worker", "worker", world.gh), signed_in("yx-worker", "worker", world.yx)
+    address = reverse("timebank:clearing", args=[row.uuid])
+    office = signed_in("office-1", "office", world.street)
+    city = signed_in("gh-worker", "worker", world.gh)
+    village = signed_in("yx-worker", "worker", world.yx)
     assert (next_step(city, address), next_step(office, address)) == ("核对签字", "")
     assert city.post(address, {"do": "sign", "path": "BG/YX/"}).status_code == 422
     assert city.post(address, {"do": "discard"}).status_code == 404

@@ -51,7 +51,8 @@ def confirmed(world: World, hours: int = 2, start: int = 24, early: int = 0) -> 
     """Given as it was planned, or so many minutes `early`."""
     row = planned(world, hours, start)
     assert row.planned_from
-    begun, over = row.planned_from - timedelta(minutes=early), row.planned_until
+    begun = row.planned_from - timedelta(minutes=early)
+    over = row.planned_until
     helping.record_help_given(row=row, began=begun, ended=over, by=as_resident(world.li), now=over)
     return helping.confirm_help(row=row, by=as_resident(world.wang), now=over)
 
@@ -75,8 +76,12 @@ def test_help_between_neighbours_becomes_minutes_on_the_card(world: World) -> No
 
 
 def test_a_pile_is_approved_at_once_and_each_is_judged_for_itself(world: World) -> None:
-    fine, same_hours, too_much = confirmed(world), confirmed(world, 1, 26, early=30), confirmed(world, 8, 48)
-    waits, own, over = planned(world, 1, 90), planned(world, 1, 72), later(days=4)
+    fine = confirmed(world)
+    same_hours = confirmed(world, 1, 26, early=30)
+    too_much = confirmed(world, 8, 48)
+    waits = planned(world, 1, 90)
+    own = planned(world, 1, 72)
+    over = later(days=4)
     more = confirmed(world, 1, 57)
     pile = [row.uuid for row in (fine, same_hours, too_much, more, waits, own)]
     helping.record_help_given(
@@ -166,7 +171,8 @@ def test_a_day_without_rules_is_said_when_it_is_arranged(world: World, monkeypat
     (pair,) = paired(world)
     monkeypatch.setattr(timezone, "now", lambda: NOON)
     said = {"minutes": 30, "service": "company"}
-    address, desk = f"/desk/care/pairs/{pair.uuid}/", signed_in("gh-worker", "worker", world.gh)
+    address = f"/desk/care/pairs/{pair.uuid}/"
+    desk = signed_in("gh-worker", "worker", world.gh)
     for day, warned in ((5, False), (8, True)):  # somebody is visited all the same
         page = desk.post(address, {**said, "starts_at": f"2026-03-{day:02}T18:00"}, follow=True).content.decode()
         assert "约好了。" in page
@@ -182,8 +188,10 @@ def test_what_she_asked_for_is_what_is_arranged(world: World) -> None:
 
 
 def test_times_that_cannot_be_are_refused_when_they_are_typed(world: World) -> None:
-    row, seen = planned(world), later(days=4)
-    agreed, over = row.planned_from, row.planned_until
+    row = planned(world)
+    seen = later(days=4)
+    agreed = row.planned_from
+    over = row.planned_until
     assert agreed
     assert over
     wrong = (
@@ -219,7 +227,8 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
 
 def test_a_slip_entered_twice_counts_once(world: World) -> None:
     row = planned(world)
-    begun, over = row.planned_from, row.planned_until
+    begun = row.planned_from
+    over = row.planned_until
     for desk in (world.worker, world.colleague, world.worker):
         row = helping.record_help_given(row=row, began=begun, ended=over, by=desk, now=over, signed=True)
     assert (row.state, row.recorder) == (State.CONFIRMED, world.worker.ref.removeprefix("login:"))
@@ -271,7 +280,8 @@ def test_wrong_times_are_taken_back_whole_and_earned_anew(world: World) -> None:
 
 
 def test_a_street_lays_down_its_own_figures_and_says_where(world: World) -> None:
-    day, own = later(days=10).date(), {"day_cap": 60, "expiry_days": 2 * 365}
+    day = later(days=10).date()
+    own = {"day_cap": 60, "expiry_days": 2 * 365}
     with pytest.raises(Refusal, match="哪次会议"):
         rule_sets.adopt_time_bank_rule_pack(
             pack="nanjing", starts_on=day, own=own, decided=" ", by=world.clerk, now=NOON

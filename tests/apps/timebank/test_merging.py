@@ -39,8 +39,10 @@ def apart(world: World) -> None:  # noqa: F811
 
 
 def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
-    first, again = earned(world), person(world, "李大爷")
-    li, world.li = world.li, again
+    first = earned(world)
+    again = person(world, "李大爷")
+    li = world.li
+    world.li = again
     second = earned(world, start=30)
     before = {name: rows for name, rows in everything().items() if name not in LEDGER}
     merge(world, li, again)
@@ -60,7 +62,8 @@ def test_hours_go_over_and_come_back(world: World) -> None:  # noqa: F811
 
 
 def test_a_card_of_the_second_record_alone_goes_over(world: World) -> None:  # noqa: F811
-    account, again = earned(world), person(world, "李大爷")
+    account = earned(world)
+    again = person(world, "李大爷")
     lines = Posting.objects.count()
     merge(world, again, world.li)
     assert Holder.objects.get(person=again).account == account
@@ -77,7 +80,8 @@ def test_whoever_helped_the_other_is_another(world: World) -> None:  # noqa: F81
 
 def test_one_certificate_covers_the_hours_of_both_records(world: World) -> None:  # noqa: F811
     earned(world)
-    li, world.li = world.li, person(world, "李大爷")
+    li = world.li
+    world.li = person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
     proof = certificates.issue_hours_certificate(person=li, year=2026, by=world.worker, now=later(days=5))
@@ -88,7 +92,8 @@ def test_a_team_counts_the_hours_of_both_records_as_one_helper(world: World) -> 
     team = groups.create_group(key="t", kind="team", name="桂花义工队", place=world.gh, by=world.clerk, now=NOON)
     groups.add_group_member(group=team, person=world.li, by=world.clerk, now=NOON)
     earned(world)
-    li, world.li = world.li, person(world, "李大爷")
+    li = world.li
+    world.li = person(world, "李大爷")
     earned(world, start=30)
     merge(world, li, world.li)
     assert totals.compute_team_totals(2026, [team]) == [(team, 1, totals.HoursTotal(2, 240, 1))]

@@ -24,7 +24,8 @@ from tests.access.tables import access_table
     given=lambda viewer: helps.select_help_records_in_state(viewer, "given"),
 )
 def test_help(town):
-    resident, neighbour = town.resident, town.people["neighbour"]
+    resident = town.resident
+    neighbour = town.people["neighbour"]
     return {
         "asked for": town.make(Help, state="asked", served=resident),
         "offered": town.make(Help, state="offered", helper=neighbour),

@@ -28,7 +28,8 @@ from tests.browsers import signed_in
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
-NOW, OVER = later(days=3), later(days=4, hours=1)
+NOW = later(days=3)
+OVER = later(days=4, hours=1)
 
 
 @pytest.fixture
@@ -153,7 +154,8 @@ def test_changing_the_time_starts_from_the_agreed_one_and_leaves_the_people(worl
 
 def test_the_question_who_is_meant_lets_a_retyped_name_through(world: World, booked: Help) -> None:
     desk = signed_in("office-1", "office", world.street)
-    page, said = reverse("timebank:help", args=[give(world, booked).uuid]), {"do": "people", "served": "李志强"}
+    page = reverse("timebank:help", args=[give(world, booked).uuid])
+    said = {"do": "people", "served": "李志强"}
     for _namesake in range(2):
         person(world, "孙师傅")
     assert "required" not in str(desk.post(page, said | {"helper": "孙师傅"}).context["form"]["helper_is"])

@@ -49,7 +49,8 @@ def test_each_community_signs_its_own_line(world: World) -> None:
     row = settlements.create_settlement(by=world.clerk, now=NOW)
     street = replace(third(world), grants=world.clerk.grants)
     everywhere = world.worker.grants + world.stranger.grants + world.clerk.grants
-    signer, drawer = replace(world.worker, grants=everywhere), replace(world.clerk, grants=everywhere)
+    signer = replace(world.worker, grants=everywhere)
+    drawer = replace(world.clerk, grants=everywhere)
     settlements.sign_settlement(row=row, path=world.gh.path, by=signer, now=NOW)
     assert [len(tasks(who, "hours.clearing")) for who in (world.worker, world.stranger, street)] == [0, 1, 1]
     for who, refused in ((street, Http404), (world.colleague, Http404), (signer, Refusal), (drawer, Refusal)):

@@ -51,7 +51,9 @@ class Days:
         """Read the entries since the last time and compare what they touched, and who is late altogether."""
         touched = set()
         for row in Entry.objects.filter(seq__gt=self.seen).order_by("seq").select_related("thread"):
-            self.seen, number, fact = row.seq, row.thread.number, json.loads(row.payload)
+            self.seen = row.seq
+            number = row.thread.number
+            fact = json.loads(row.payload)
             if row.verb == "opened":
                 self.klass[number] = fact["class"]
             if row.verb == "reopened":
@@ -65,7 +67,8 @@ class Days:
             self._late(now)
 
     def _read(self, row: Entry, number: str, fact: dict[str, object]) -> None:
-        mine, on = self.owed.setdefault(number, {}), row.at.astimezone(ZONE).date()
+        mine = self.owed.setdefault(number, {})
+        on = row.at.astimezone(ZONE).date()
         if row.verb == "promised":
             day = date.fromisoformat(str(fact["due"]))
             assert day <= on + timedelta(days=AHEAD[self.klass[number]]), "further ahead than the class allows"
@@ -80,14 +83,17 @@ class Days:
         day = date.fromisoformat(str(fact.get("due", one.day)))
         if row.verb == "brought_forward":
             assert day < one.day, "a unit put its own day off"
-            one.day, one.asked = day, None
+            one.day = day
+            one.asked = None
         elif row.verb == "date_proposed":
             assert day > one.day
             one.asked = day
         elif row.verb == "date_agreed":
             assert one.asked == day, "agreed to a day that nobody asked for"
             assert not row.on_behalf_of, "somebody agreed in the name of a unit"
-            one.day, one.asked, self.later = day, None, self.later + 1
+            one.day = day
+            one.asked = None
+            self.later = self.later + 1
         elif row.verb == "date_refused":
             one.asked = None
         elif row.verb == "delivered":

@@ -55,7 +55,8 @@ class Door(ABC):
     refused = "说的太多了"
 
     def __init__(self, world: World, folder: Path) -> None:
-        self.world, self.folder = world, folder
+        self.world = world
+        self.folder = folder
         self.prepare()
 
     @abstractmethod
@@ -80,7 +81,8 @@ class Door(ABC):
 class Line(Door):
     """The line at the counter; how the words came is chosen on it."""
 
-    module, channel = "apps.voice.desk.intake", Channel.COUNTER
+    module = "apps.voice.desk.intake"
+    channel = Channel.COUNTER
     address = "/desk/say/"
 
     def prepare(self) -> None:
@@ -117,8 +119,11 @@ class ChatGroup(Line):
 class PastedChat(Line):
     """A message that is pasted, previewed and ticked."""
 
-    module, channel = "apps.voice.desk.pasted_chat", Channel.GROUP
-    address, longest, asks_back = "/desk/say/chat/", "30000", False
+    module = "apps.voice.desk.pasted_chat"
+    channel = Channel.GROUP
+    address = "/desk/say/chat/"
+    longest = "30000"
+    asks_back = False
 
     def say(self, words: str, name: str = "") -> Answer:
         text = f"{name}:\n{words}" if name else words
@@ -148,7 +153,8 @@ class TypedForm(Line):
 class HotlineTicket(Line):
     """A hotline's ticket, typed in."""
 
-    module, channel = "apps.voice.actions.tickets", Channel.PHONE
+    module = "apps.voice.actions.tickets"
+    channel = Channel.PHONE
     address = "/desk/tickets/"
 
     def fields(self) -> dict[str, str]:
@@ -158,10 +164,13 @@ class HotlineTicket(Line):
 class Diary(Line):
     """An entry, and the voice drawn from it."""
 
-    module, channel, has_name = "apps.diary.actions.entries", Channel.DIARY, False
+    module = "apps.diary.actions.entries"
+    channel = Channel.DIARY
+    has_name = False
 
     def say(self, words: str, name: str = "") -> Answer:
-        uuid, at = str(uuid4()), timezone.localtime().strftime("%Y-%m-%dT%H:%M")
+        uuid = str(uuid4())
+        at = timezone.localtime().strftime("%Y-%m-%dT%H:%M")
         sent = {"uuid": uuid, "text": words, "community": "BG/GH/", "heard_at": at}
         written = self.send(self.client, "/desk/diary/", sent)
         if not written.taken:
@@ -174,7 +183,9 @@ class Diary(Line):
 class Web(Door):
     """One's own phone, without an account."""
 
-    module, channel, bound = "apps.voice.views.intake", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
+    module = "apps.voice.views.intake"
+    channel = Channel.WEB
+    bound = "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
 
     def prepare(self) -> None:
         self.client = Client()
@@ -190,7 +201,8 @@ class SignedIn(Web):
     has_name = False
 
     def prepare(self) -> None:
-        self.client, person = Client(), self.world.wang
+        self.client = Client()
+        person = self.world.wang
         kind = Login.Kind.RESIDENT
         login = Login.objects.create(username="wang", kind=kind, person=person, created_at=NOON, password="!")
         self.client.force_login(login)
@@ -199,7 +211,9 @@ class SignedIn(Web):
 class UnitSays(Door):
     """A unit of the territory speaks up."""
 
-    module, channel, bound = "apps.voice.desk.units", Channel.WEB, "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
+    module = "apps.voice.desk.units"
+    channel = Channel.WEB
+    bound = "mulin.apps.voice.views.rate_limit.DAILY_LIMIT"
     has_name = False
 
     def prepare(self) -> None:
@@ -212,7 +226,9 @@ class UnitSays(Door):
 class FreeWords(Door):
     """Free words of a survey's answer; with her consent they become a voice."""
 
-    module, channel, longest = "apps.surveys.actions.answers", Channel.SURVEY, "2000"
+    module = "apps.surveys.actions.answers"
+    channel = Channel.SURVEY
+    longest = "2000"
 
     def prepare(self) -> None:
         surveys.homes(12)
@@ -249,13 +265,16 @@ class FreeWordsAtHome(FreeWords):
 class FromFile(Door):
     """A file of messages; what cannot come in is handed back in a file."""
 
-    module, channel, asks_back = "project.imports.voices", Channel.IMPORT, False
+    module = "project.imports.voices"
+    channel = Channel.IMPORT
+    asks_back = False
 
     def prepare(self) -> None:
         self.lines = 0
 
     def say(self, words: str, name: str = "") -> Answer:
-        path, back = self.folder / "in.csv", self.folder / "back.csv"
+        path = self.folder / "in.csv"
+        back = self.folder / "back.csv"
         self.lines += 1
         with path.open("w", encoding="utf-8", errors="ignore", newline="") as file:
             csv.writer(file).writerows([["编号", "用户", "内容"], [self.lines, name, words]])
@@ -269,14 +288,18 @@ class FromFile(Door):
 class Program(Door):
     """GeoReport v2. What is refused was never taken from the program: its words stay where they are."""
 
-    module, channel, asks_back = "apps.voice.actions.open311_intake", Channel.OPEN311, False
-    bound, refused = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE", "递得太多了"
+    module = "apps.voice.actions.open311_intake"
+    channel = Channel.OPEN311
+    asks_back = False
+    bound = "mulin.apps.voice.views.open311.endpoints.POSTS_PER_MINUTE"
+    refused = "递得太多了"
     gives_back = False
 
     def prepare(self) -> None:
         Place.objects.filter(pk=self.world.street.pk).update(shape=square(121.1, 31.1, 0.04))
         Place.objects.filter(pk=self.world.gh.pk).update(shape=square(121.1, 31.1, 0.01))
-        self.key, self.posts = token(ApiKey.Scope.POST), 0
+        self.key = token(ApiKey.Scope.POST)
+        self.posts = 0
 
     def say(self, words: str, name: str = "") -> Answer:
         self.posts += 1  # the same post twice is one voice: this neighbour's program numbers them
@@ -290,11 +313,9 @@ class Program(Door):
 class OfficialAccount(Door):
     """Messages to the official account, each long after the one before."""
 
-    module, channel, bound = (
-        "apps.voice.wechat.receiving",
-        Channel.ACCOUNT,
-        "mulin.apps.voice.wechat.receiving.DAILY_LIMIT",
-    )
+    module = "apps.voice.wechat.receiving"
+    channel = Channel.ACCOUNT
+    bound = "mulin.apps.voice.wechat.receiving.DAILY_LIMIT"
     has_name = gives_back = False
 
     def prepare(self) -> None:

@@ -202,7 +202,8 @@ def test_urgency_and_later_words(s: Scene) -> None:
     }
 )
 def test_opening_and_joining(s: Scene) -> None:
-    do, number = partial(s.do, by=s.worker), hear(s)
+    do = partial(s.do, by=s.worker)
+    number = hear(s)
     matter = do(matters.open_matter, number=number, **WORDING)
     version = Matter.objects.get().version
     do(matters.edit_matter_text, number=number, title="楼道的灯", description="不亮", based_on=version)
@@ -253,7 +254,9 @@ def test_opening_and_joining(s: Scene) -> None:
     }
 )
 def test_answering(s: Scene) -> None:
-    number, unit, day = open_matter(s), s.world.unit, s.today + timedelta(days=3)
+    number = open_matter(s)
+    unit = s.world.unit
+    day = s.today + timedelta(days=3)
     do = partial(s.do, number=number, by=unit)
     do(unit_actions.accept_matter, by=s.worker)
     do(unit_actions.undo_matter_acceptance)
@@ -328,7 +331,9 @@ def test_answering(s: Scene) -> None:
     }
 )
 def test_judging(s: Scene) -> None:
-    other, number, callback = hear(s, s.world.li), open_matter(s), s.world.callback
+    other = hear(s, s.world.li)
+    number = open_matter(s)
+    callback = s.world.callback
     linking.link_voice_to_matter(voice=other, matter=number, by=s.worker, now=s.now)
     unit_actions.explain_why_matter_unsolvable(
         number=number, text="不归我们管", ground="物业合同", by=s.world.unit, now=s.now
@@ -370,7 +375,8 @@ def test_judging(s: Scene) -> None:
     }
 )
 def test_petitions_and_local_rules(s: Scene) -> None:
-    do, number = partial(s.do, by=s.clerk), hear(s)
+    do = partial(s.do, by=s.clerk)
+    number = hear(s)
     do(petitions.receive_petition, number=number, by=s.worker)
     do(petitions.recuse_petition_staff, number=number, aside=[s.party("concerned", s.colleague).ref])
     do(petitions.issue_petition_letter, number=number, verb=petition.ACCEPTED, allowed="matter.steer but not concerned")

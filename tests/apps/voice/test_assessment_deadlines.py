@@ -27,7 +27,9 @@ from tests.browsers import signed_in
 from tests.pending_notifications import ring, waiting_for
 from tests.world import NOON, World, later
 
-WINDOW_ENDS, LATEST, SECOND = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
+WINDOW_ENDS = end_of_day(date(2026, 3, 9))
+LATEST = end_of_day(date(2026, 6, 7))
+SECOND = timedelta(seconds=1)
 STILL = "“3 幢楼道灯不亮”：{}您还可以评，结果会重新算。凭回执，或者告诉社区都行。"
 
 
@@ -200,7 +202,8 @@ def test_she_assesses_on_her_slip_after_the_case_closed(world, time_machine):
     (slip,) = report_done(world, Speaker())
     close()
     time_machine.move_to(later(days=20))
-    number, browser = slip.voice.thread.number, Client()
+    number = slip.voice.thread.number
+    browser = Client()
     page = browser.post("/slip/", {"number": number, "secret": slip.secret}, follow=True).text
     assert "所以您还可以评" in page
     assert "6月7日" in page.replace(" ", "")
@@ -214,7 +217,8 @@ def test_the_worker_who_reaches_her_records_her_answer(world, time_machine):
     (slip,) = report_done(world)
     close()
     time_machine.move_to(later(days=10))
-    worker, number = signed_in("gh-colleague", "worker", world.gh), slip.voice.thread.number
+    worker = signed_in("gh-colleague", "worker", world.gh)
+    number = slip.voice.thread.number
     form = reverse("voice:judge_desk", args=[number])
     assert form in worker.get(reverse("voice:hers", args=[number])).text
     assert "仍可登记" in worker.get(form).text

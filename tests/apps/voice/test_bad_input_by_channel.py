@@ -15,9 +15,12 @@ from tests.apps.voice.intake_channels import DOORS, Door, SignedIn, Stack, Web, 
 from tests.apps.voice.test_matter_workflow import heard, opened
 from tests.world import World
 
-EMOJI, NUMBER = "🏮👵🏽‍🦳🇨🇳", "138 0000 1234"
-LONG, BROKEN = "楼道灯不亮" * 10_000, "\x00楼道灯\ud83d坏了\x00"
-MANY, BOUND = 6, 4
+EMOJI = "🏮👵🏽‍🦳🇨🇳"
+NUMBER = "138 0000 1234"
+LONG = "楼道灯不亮" * 10_000
+BROKEN = "\x00楼道灯\ud83d坏了\x00"
+MANY = 6
+BOUND = 4
 
 
 @pytest.fixture(params=DOORS, ids=lambda kind: kind.__name__)

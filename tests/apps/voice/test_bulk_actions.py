@@ -18,7 +18,8 @@ from tests.browsers import signed_in
 from tests.world import World
 
 pytestmark = pytest.mark.django_db
-PILE, MATTERS = "/desk/voices/", "/desk/matters/"
+PILE = "/desk/voices/"
+MATTERS = "/desk/matters/"
 
 
 @pytest.fixture
@@ -32,7 +33,8 @@ def say(world: World, *words: str, **more: Any) -> list[str]:
 
 
 def opened(world: World, *titles: str) -> list[str]:
-    numbers, text = say(world, *titles), {"description": "坏了", "category": "shared", "klass": "ordinary"}
+    numbers = say(world, *titles)
+    text = {"description": "坏了", "category": "shared", "klass": "ordinary"}
     for number, title in zip(numbers, titles, strict=True):
         matters.open_matter(number=number, title=title, by=world.worker, now=timezone.now(), **text)  # type: ignore[arg-type]
     return numbers
@@ -63,7 +65,8 @@ def test_a_ticked_heap_is_answered_whole_and_the_sentence_is_kept(world: World, 
 def test_ticked_voices_become_one_matter_and_others_join_it(world: World, worker: Client) -> None:
     first, second, *rest = say(world, "楼道灯坏了三天", "晚上看不见", "太黑", "摔了一跤", category="safety")
     page = worker.get(PILE, {"n": [second, first], "do": "open"}, follow=True)
-    form, action = page.context["form"], f"/desk/voice/{first}/open/?together={second}"
+    form = page.context["form"]
+    action = f"/desk/voice/{first}/open/?together={second}"
     assert page.redirect_chain == [(f"/desk/voice/{first}/?do=open&together={second}", 302)]
     sent = {name: form[name].value() for name in ("category", "klass", "together")}
     worker.post(action, {**sent, "title": "楼道照明维修", "ask": world.property.uuid})

@@ -19,7 +19,8 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture
 def town() -> Town:
-    town, now = settle(), timezone.now()
+    town = settle()
+    now = timezone.now()
     linking.link_voice_to_matter(voice=town.second, matter=town.first, reason="同一件", by=town.world.worker, now=now)
     done = {"commitment": Commitment.objects.get().uuid, "text": "换了", "photos": [unit_actions.Photo(photo())]}
     unit_actions.deliver_commitment(number=town.first, by=town.world.unit, now=now, **done)
@@ -91,7 +92,8 @@ def test_a_call_for_a_unit_waits_on_today_and_has_the_number_beside_its_form() -
     call = unit_actions.request_call_to_reporting_resident(
         number=town.first, text="几点在家", by=town.world.unit, now=timezone.now()
     )
-    worker, done = signed_in("gh-worker", "worker", town.world.gh), f"/desk/calls/{call.pk}/"
+    worker = signed_in("gh-worker", "worker", town.world.gh)
+    done = f"/desk/calls/{call.pk}/"
     assert done in worker.get("/desk/").text
     page = worker.post(f"/desk/phone/{town.first}/", {"call": call.pk}).text
     assert page.index("tel:00000001001") < page.index(f'action="{done}"')

@@ -42,7 +42,8 @@ def test_who_died_is_not_asked_for_her_judgement_until_it_is_taken_back(world: W
 def test_nor_is_she_when_she_spoke_without_her_card(world: World) -> None:
     number = a_matter(world, "三幢门口台阶坏了", Speaker(name="王桂芳", phone=f"+86 {world.wang.phone}"))
     unit_actions.explain_why_matter_unsolvable(number=number, text="等拆迁", ground="征收公告", by=world.unit, now=NOON)
-    caller, worker = signed_in("callback", "callback", world.street), signed_in("gh-worker", "worker", world.gh)
+    caller = signed_in("callback", "callback", world.street)
+    worker = signed_in("gh-worker", "worker", world.gh)
     assert "王桂芳" in names(caller)
     assert "王桂芳" in worker.get("/desk/told/").text
     record_departure(person=world.wang, by=world.worker, now=NOON)

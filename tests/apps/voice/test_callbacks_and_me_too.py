@@ -60,7 +60,8 @@ def test_another_number_than_the_registered_one_is_rung_about_these_words(world:
 def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    client, door = Client(), f"/say/?about={number}"
+    client = Client()
+    door = f"/say/?about={number}"
     assert f'href="{door}"' in client.get(f"/t/{number}/").content.decode()
     page = client.get(door).content.decode()
     assert "我这里也一样。" in page

@@ -115,7 +115,8 @@ def test_she_sees_a_speaker_until_her_own_work_on_it_is_over(world: World, numbe
 
 
 def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: World, numbers: Numbers) -> None:
-    caller, holder = caller_of(world), Viewer(slips=frozenset({numbers.first}))
+    caller = caller_of(world)
+    holder = Viewer(slips=frozenset({numbers.first}))
     evaluations.record_evaluation(
         voice=numbers.first, heard=True, solved=True, satisfied=5, how="slip", by=holder, now=timezone.now()
     )
@@ -128,7 +129,8 @@ def test_a_speaker_who_judged_meanwhile_leaves_the_list_with_a_reason(world: Wor
 
 
 def test_she_deletes_a_follow_up_on_a_page_of_its_own(world: World, numbers: Numbers) -> None:
-    caller, address = caller_of(world), f"/desk/judge/{numbers.first}/"
+    caller = caller_of(world)
+    address = f"/desk/judge/{numbers.first}/"
     assert caller.post(address, SOLVED).status_code == 302
     assert f'href="{address}undo/"' in caller.get(address).text
     assert "不能撤回" in caller.get(f"{address}undo/").text

@@ -25,7 +25,8 @@ from tests.browsers import signed_in
 from tests.world import NOON, World, later, photo
 
 pytestmark = pytest.mark.django_db
-FENCE, BED = "先把断凳围起来", "重砌花坛"
+FENCE = "先把断凳围起来"
+BED = "重砌花坛"
 PHOTO = Photo(photo())
 
 
@@ -197,7 +198,8 @@ def test_a_unit_is_late_by_what_it_promised_itself(world: World, two: str) -> No
     duty = "7b0e51f6-37a5-4d3c-8e0d-2f5a4c8b7a10"
     publish_event(ResolutionInForce("R", duty, two, str(world.water.uuid), "接水管", on(50), world.clerk.ref, NOON))
     now = later(days=3)
-    holder, other = (world.property.pk,), (world.water.pk,)
+    holder = (world.property.pk,)
+    other = (world.water.pk,)
     assert [count_unit_matters(units, now=now)["late"] for units in (holder, other)] == [1, 0]
     column = build_matter_list_columns(now)[-1]
     assert [column.build_cell(list_unit_matters(units).get()).value for units in (holder, other)] == [on(1), on(50)]
@@ -221,8 +223,11 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     unit_actions.propose_commitment_date(
         number=number, due=date(2027, 1, 20), text="没货", by=world.unit, now=start + timedelta(days=4)
     )
-    both, worker = "答应 12月12日，现在 2027年1月20日", signed_in("gh-worker", "worker", world.gh)
-    unit, anybody, speaker = signed_in("unit-gh-property", None, world.gh), Client(), Client()
+    both = "答应 12月12日，现在 2027年1月20日"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    unit = signed_in("unit-gh-property", None, world.gh)
+    anybody = Client()
+    speaker = Client()
     slip = intake.record_voice(by=world.worker, now=start, words="灯还是不亮", channel="counter", place=world.door)
     hers = slip.voice.thread.number
     linking.link_voice_to_matter(voice=hers, matter=number, by=world.worker, now=start)
@@ -284,7 +289,8 @@ def test_entries_of_earlier_versions_mean_what_they_meant() -> None:
     )  # fmt: skip
     first = line("promised", id="1", owner="u", what="围", due="2026-03-03")
     second = line("promised", id="2", owner="u", what="砌", due="2026-04-11")
-    asked, agreed = line("date_proposed", due="2026-05-01", text=""), line("date_agreed", text="")
+    asked = line("date_proposed", due="2026-05-01", text="")
+    agreed = line("date_agreed", text="")
     before = compute_matter_state_from_entries([opened, first, second])
     assert before is not None
     assert to_deadline_day(before.due) == date(2026, 4, 11)
@@ -331,7 +337,8 @@ def test_a_merge_neither_hides_a_missed_day_nor_puts_one_off(world: World, two: 
     def merge(away: str, home: str) -> Matter:
         return matter_merging.merge_matters(number=away, into=home, by=world.worker, now=later(days=5), reason="同一件")
 
-    fresh, promised = opened_at(world, later(days=4)), opened_at(world, later(days=4))
+    fresh = opened_at(world, later(days=4))
+    promised = opened_at(world, later(days=4))
     promise(world, promised, "换长凳", 20, later(days=4))
     sooner = opened_at(world, later(days=4))
     promise(world, sooner, "换长凳", 9, later(days=4))

@@ -65,7 +65,8 @@ def test_a_later_end_starts_the_telling_anew_and_an_earlier_one_does_not():
 
 
 def test_the_result_is_judged_until_the_window_ends():
-    state, fact = deliver(promised(6), "6"), {"voice": "a", "heard": True, "solved": True, "satisfied": 4}
+    state = deliver(promised(6), "6")
+    fact = {"voice": "a", "heard": True, "solved": True, "satisfied": 4}
     assert (state.due, list(step(state, "judged", "10T23:59:59", **fact).judged)) == (None, ["a"])
     with pytest.raises(Refusal, match="已经结束"):
         step(state, "judged", "11T00:00", **fact)
@@ -88,7 +89,8 @@ def link(state, recorded_at, **fact):
 
 
 def test_the_oldest_voice_starts_the_clock_and_never_makes_it_later():
-    older, newer = link(opened(), "01T12:00"), link(opened(), "03T09:00")
+    older = link(opened(), "01T12:00")
+    newer = link(opened(), "03T09:00")
     assert (older.clock_start, older.due) == (march("01T12:00"), march("09T00:00"))
     assert (newer.clock_start, newer.due) == (march("02T12:00"), march("10T00:00"))
     assert link(promised(6), "01T12:00").due == march("07T00:00")

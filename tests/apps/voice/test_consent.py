@@ -57,7 +57,8 @@ def opened(world: World, voice: Voice) -> list[str]:
 
 
 def test_words_agreed_to_on_a_slip_go_when_she_says_no_at_the_counter(world: World) -> None:
-    voice, other = said(world, world.wang, public=True), said(world, world.li, public=True)
+    voice = said(world, world.wang, public=True)
+    other = said(world, world.li, public=True)
     assert opened(world, voice) == [WORDS]
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     page = build_matter_page(voice.links.get().matter, now=timezone.now())
@@ -82,7 +83,8 @@ def test_a_page_that_is_kept_for_others_lets_her_words_go_at_once(
 
 
 def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
-    public, silent = said(world, world.wang, public=True), said(world, world.li, public=False)
+    public = said(world, world.wang, public=True)
+    silent = said(world, world.li, public=False)
     opened(world, public)
     matter = public.links.get().matter
     page = build_matter_page(
@@ -92,7 +94,8 @@ def test_a_page_says_the_same_whoever_opened_it_first(world: World) -> None:
 
 
 def test_a_no_for_one_number_leaves_the_others(world: World) -> None:
-    one, two = said(world, world.wang, public=True), said(world, world.wang, public=True)
+    one = said(world, world.wang, public=True)
+    two = said(world, world.wang, public=True)
     people.withdraw_consent(
         person=world.wang, purpose="words", subject=one.thread.number, by=world.worker, now=timezone.now()
     )
@@ -142,7 +145,8 @@ def test_a_number_is_not_shown_once_she_took_it_back(world: World) -> None:
 
 def test_who_deals_with_a_voice_that_waits_can_ring_her_and_come_back(world: World) -> None:
     voice = said(world, world.wang, public=False)
-    worker, here = signed_in("gh-worker", "worker", world.gh), f"/desk/voice/{voice.thread.number}/"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    here = f"/desk/voice/{voice.thread.number}/"
     ring = f'action="/desk/phone/{voice.thread.number}/"'
     assert ring in worker.get(here).content.decode()
     page = worker.post(f"/desk/phone/{voice.thread.number}/").content.decode()

@@ -263,7 +263,8 @@ def test_danger_is_told_the_minute_it_is_late(world: World) -> None:
 
 @pytest.mark.parametrize("done", [True, False])
 def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(world: World, *, done: bool) -> None:
-    number, answer = opened(world), {"by": world.unit, "now": NOON}
+    number = opened(world)
+    answer = {"by": world.unit, "now": NOON}
     if done:
         unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), **answer)
         promise = get(number).commitments.get().uuid
@@ -272,7 +273,9 @@ def test_an_answer_is_judged_for_seven_days_and_called_broken_for_ninety_more(wo
         )
     else:
         unit_actions.explain_why_matter_unsolvable(number=number, text="办不了", ground="没钱", **answer)
-    end, last, second = end_of_day(date(2026, 3, 9)), end_of_day(date(2026, 6, 7)), timedelta(seconds=1)
+    end = end_of_day(date(2026, 3, 9))
+    last = end_of_day(date(2026, 6, 7))
+    second = timedelta(seconds=1)
     assert [evaluations.close_evaluation_windows(now=at) for at in (end - second, end)] == [0, 1]
     assert [can_report_recurrence(get(number), now=at) for at in (last, last + second)] == [True, False]
     again = {"voice": number, "text": "又坏了", "by": world.worker}

@@ -15,7 +15,8 @@ from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World
 
-LONG, SMILES = "灯不亮" * 16_667, "🙂👍🏽🏮"
+LONG = "灯不亮" * 16_667
+SMILES = "🙂👍🏽🏮"
 
 
 @pytest.mark.parametrize(("text", "status", "kept"), [(LONG, 422, 0), (SMILES, 200, 1)])

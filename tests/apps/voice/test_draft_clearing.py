@@ -181,10 +181,12 @@ class Form(HTMLParser):
         if tag == "form":
             self.inside = "data-draft" in given
             if self.inside:
-                self.draft, self.action = given["data-draft"], given.get("action", "")
+                self.draft = given["data-draft"]
+                self.action = given.get("action", "")
         if not self.inside:
             return
-        name, kind = given.get("name", ""), given.get("type", "text")
+        name = given.get("name", "")
+        kind = given.get("type", "text")
         if tag == "input" and name and (kind not in {"radio", "checkbox", "file"} or "checked" in given):
             self.sent[name] = given.get("value", "")
         elif tag == "select":
@@ -219,7 +221,8 @@ def test_what_arrived_is_forgotten(world: World, draft: str, monkeypatch: pytest
     client, page, typed = CASES[draft](world)
     form = Form(client.get(page).content.decode())
     assert form.draft
-    where, done = urljoin(page, form.action), f'data-draft-done="{form.draft}"'
+    where = urljoin(page, form.action)
+    done = f'data-draft-done="{form.draft}"'
     refused = client.post(where, {"key": "a-mistake"})
     assert done not in refused.content.decode()  # nothing arrived: it is kept
     arrived = client.post(where, form.sent | typed, follow=True)

@@ -22,7 +22,9 @@ from tests.pages.samples import WORLD
 from tests.portal.api.sample_data import matter
 from tests.world import NOON, World
 
-UNIT, UNIT_EN, PLACE_EN = "桂花新村物业", "Guihua Property", "Guihua Community"
+UNIT = "桂花新村物业"
+UNIT_EN = "Guihua Property"
+PLACE_EN = "Guihua Community"
 WHO = {"gh-worker": "worker", "office-1": "office"}
 
 

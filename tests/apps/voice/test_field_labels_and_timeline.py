@@ -17,12 +17,14 @@ pytestmark = pytest.mark.django_db
 
 
 def test_boxes_have_names_and_the_first_step_has_the_day_it_was_heard() -> None:
-    world, now = build(), timezone.now()
+    world = build()
+    now = timezone.now()
     heard = now - timedelta(days=3)
     said = intake.record_voice(
         by=world.worker, now=now, heard_at=heard, words="楼道灯坏了", channel="counter", place=world.door
     )
-    number, worker = said.voice.thread.number, signed_in("gh-worker", "worker", world.gh)
+    number = said.voice.thread.number
+    worker = signed_in("gh-worker", "worker", world.gh)
     page = "".join(worker.get(f"/desk/voice/{number}/?do={name}").text for name in ("answer", "refer"))
     labels = re.findall(r'for="id_text">([^<]*)', page)
     assert len(set(labels)) == 2

@@ -108,7 +108,8 @@ def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) ->
     first, second, _third = numbers
     delivered(world, first, start=20)
     for number in numbers:
-        by, at = Viewer(slips=frozenset({number})), later(hours=30)
+        by = Viewer(slips=frozenset({number}))
+        at = later(hours=30)
         evaluations.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=by, now=at)
     matter = Matter.objects.get(thread__number=first)
     assert matter.level > 0
@@ -118,14 +119,17 @@ def test_a_climbed_matter_gives_its_height_to_what_is_split_off(world: World) ->
 
 
 def test_a_merged_matter_is_unmerged_after_the_other_was_delivered(world: World) -> None:
-    one, two = heard(world), heard(world, "二楼的灯", now=later(hours=1))
-    a, b = one.voice.thread.number, two.voice.thread.number
+    one = heard(world)
+    two = heard(world, "二楼的灯", now=later(hours=1))
+    a = one.voice.thread.number
+    b = two.voice.thread.number
     opened(world, a, now=later(hours=2))
     opened(world, b, now=later(hours=2))
     before = [facts(a), facts(b)]
     matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(hours=3), reason="同一盏灯")
     assert Matter.objects.get(thread__number=b).clock_start == NOON
-    worker, there = signed_in("gh-worker", "worker", world.gh), f'href="/desk/matter/{b}/"'
+    worker = signed_in("gh-worker", "worker", world.gh)
+    there = f'href="/desk/matter/{b}/"'
     assert there in worker.get(f"/desk/matter/{a}/").content.decode()
     matter = delivered(world, b, start=4)
     assert matter.phase == Phase.DONE
@@ -163,7 +167,8 @@ def test_a_merge_never_puts_an_answer_off(world: World) -> None:
 def wrongly_merged(world: World) -> tuple[list[Receipt], str, str]:
     """Two lamps taken for one: three spoke of the second, one of the first; the second is mended."""
     slips = [heard(world, f"第{n}盏灯不亮", now=later(minutes=n), speaker=Speaker()) for n in range(4)]
-    a, b = slips[0].voice.thread.number, slips[1].voice.thread.number
+    a = slips[0].voice.thread.number
+    b = slips[1].voice.thread.number
     opened(world, a, now=later(hours=1))
     opened(world, b, now=later(hours=1))
     for slip in slips[2:]:
@@ -375,7 +380,8 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
 def test_nobody_joins_what_is_done_or_elsewhere(world: World) -> None:
     number = heard(world).voice.thread.number
     opened(world, number)
-    here, there = heard(world), heard(world, place=world.yx, by=world.clerk)
+    here = heard(world)
+    there = heard(world, place=world.yx, by=world.clerk)
     mine = Viewer(slips=frozenset({here.voice.thread.number, there.voice.thread.number}))
     with pytest.raises(Refusal, match="别的社区"):
         linking.link_own_voice_to_matter(voice=there.voice.thread.number, matter=number, by=mine, now=later(hours=3))

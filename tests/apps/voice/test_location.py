@@ -65,7 +65,8 @@ def test_matters_of_an_earlier_version_leave_the_door(world: World) -> None:
 
 def test_a_thing_on_the_map_is_spoken_about_from_its_own_page(world: World) -> None:
     bench = facility("rest", "香樟树下的长凳", 40)
-    client, door = Client(), f"/say/?at={bench.uuid}"
+    client = Client()
+    door = f"/say/?at={bench.uuid}"
     assert f'href="{door}"' in client.get(f"/nearby/at/{bench.uuid}/").content.decode()
     page = client.get(door).content.decode()
     assert 'value="香樟树下的长凳"' in page

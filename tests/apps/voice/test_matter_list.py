@@ -32,7 +32,8 @@ def open_matter(world: World, title: str, at: datetime, unit: Group | None = Non
 
 
 def deliver(world: World, number: str, what: str, at: datetime) -> None:
-    promise, proof = Commitment.objects.get(what=what), [unit_actions.Photo(photo())]
+    promise = Commitment.objects.get(what=what)
+    proof = [unit_actions.Photo(photo())]
     unit_actions.deliver_commitment(
         number=number, commitment=promise.uuid, text="好了", photos=proof, by=world.unit, now=at
     )
@@ -118,7 +119,8 @@ def test_only_the_office_urges_several_at_once(world: World) -> None:
 
 
 def test_a_unit_lists_its_own_matters_only(world: World) -> None:
-    own, _other = open_matter(world, "a", NOON, world.property), open_matter(world, "b", NOON, world.water)
+    own = open_matter(world, "a", NOON, world.property)
+    _other = open_matter(world, "b", NOON, world.water)
     unit = signed_in("unit-gh-property", None, world.gh)
     for query, count in (("", 1), ("?state=late", 1), ("?state=asked", 1), ("?state=closed", 0)):
         rows = unit.get(f"/unit/{query}").context["table_rows"]

@@ -29,10 +29,12 @@ def read_button(client: Client, path: str) -> str:
 
 
 def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
-    now, today = timezone.now(), timezone.localdate()
+    now = timezone.now()
+    today = timezone.localdate()
     number = open_matter(world, "灯", now, speaker=Speaker(person=world.wang))
     recorder, colleague = (signed_in(name, "worker", world.gh) for name in ("gh-worker", "gh-colleague"))
-    unit, desk = signed_in("unit-gh-property", None, world.gh), f"/desk/matter/{number}/"
+    unit = signed_in("unit-gh-property", None, world.gh)
+    desk = f"/desk/matter/{number}/"
 
     def read_buttons() -> tuple[str, str]:
         return read_button(colleague, desk), read_button(unit, f"/unit/matter/{number}/")
@@ -85,7 +87,8 @@ def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) 
     number = intake.record_voice(by=world.worker, now=NOON, words="我不敢下楼", **said).voice.thread.number  # type: ignore[arg-type]
     text = {"title": "灯", "description": "灯", "category": "shared", "klass": "ordinary"}
     matters.open_matter(number=number, by=world.worker, now=NOON, ask=world.property, **text)  # type: ignore[arg-type]
-    unit, path = signed_in("unit-gh-property", None, world.gh), f"/unit/matter/{number}/"
+    unit = signed_in("unit-gh-property", None, world.gh)
+    path = f"/unit/matter/{number}/"
     staff_page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/").text
     for private in ("王桂芳", "我不敢下楼", "3 幢 201", f"/desk/phone/{number}/"):
         assert private in staff_page
@@ -95,7 +98,8 @@ def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) 
 
 
 def test_the_line_opened_from_a_residents_page_records_for_her(world: World) -> None:
-    worker, path = signed_in("gh-worker", "worker", world.gh), f"/desk/say/?person={world.wang.uuid}"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    path = f"/desk/say/?person={world.wang.uuid}"
     form = worker.get(path).context["form"]
     sent = {name: form[name].value() for name in ("community", "heard_on", "channel", "door", "name", "person")}
     assert worker.post(path, {**sent, "words": "灯不亮"}).status_code == 302
@@ -105,5 +109,6 @@ def test_the_line_opened_from_a_residents_page_records_for_her(world: World) -> 
 
 def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
     desk = f"/desk/matter/{open_matter(world, '灯', timezone.now(), world.committee)}/"
-    worker, office = signed_in("yx-worker", "worker", world.gh), signed_in("office-1", "office", world.street)
+    worker = signed_in("yx-worker", "worker", world.gh)
+    office = signed_in("office-1", "office", world.street)
     assert [client.get(desk).context["turn"].mine for client in (worker, office)] == [True, False]

@@ -235,8 +235,10 @@ def test_a_second_press_records_once_and_shows_the_same_slip(world: World) -> No
 
 
 def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
-    old, young = heard(world), heard(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
-    a, b = old.voice.thread.number, young.voice.thread.number
+    old = heard(world)
+    young = heard(world, "三楼也不亮", now=later(days=2), speaker=Speaker(person=world.li))
+    a = old.voice.thread.number
+    b = young.voice.thread.number
     opened(world, a)
     opened(world, b, now=later(days=2, hours=1))
     matter = matter_merging.merge_matters(number=a, into=b, by=world.worker, now=later(days=3), reason="同一盏灯")
@@ -251,7 +253,8 @@ def test_merging_keeps_every_slip_and_can_be_undone(world: World) -> None:
 
 
 def test_a_voice_whose_matter_was_merged_leaves_only_with_the_whole_matter(world: World) -> None:
-    first, second = heard(world).voice.thread.number, heard(world).voice.thread.number
+    first = heard(world).voice.thread.number
+    second = heard(world).voice.thread.number
     opened(world, first)
     opened(world, second)
     matter_merging.merge_matters(number=second, into=first, by=world.worker, now=later(hours=2), reason="同一盏灯")

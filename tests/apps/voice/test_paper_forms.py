@@ -140,7 +140,8 @@ def test_sheets_of_another_community_stay_closed(world: World) -> None:
 
 
 def test_who_scans_the_code_is_led_to_what_she_can_do(world: World) -> None:
-    (say,), (judge,) = printed(world), printed(world, Sheet.Form.JUDGE)
+    (say,) = printed(world)
+    (judge,) = printed(world, Sheet.Form.JUDGE)
     passer_by = Client()
     assert passer_by.get(f"/p/{say.code}/").headers["Location"] == "/say/"
     assert passer_by.get(f"/p/{judge.code}/").headers["Location"] == "/slip/"

@@ -126,7 +126,8 @@ def test_the_caller_sees_only_whom_she_has_to_ring(town):
     """,
 )
 def test_staff_who_live_here_still_see_their_own_voices(town):
-    caller, clerk = town.add_person(), town.add_person()
+    caller = town.add_person()
+    clerk = town.add_person()
     town.link_resident("caller", caller)
     town.link_resident("unit", clerk)
     return {

@@ -16,7 +16,8 @@ pytestmark = pytest.mark.django_db
 
 
 def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
-    world, now = build(), timezone.now()
+    world = build()
+    now = timezone.now()
     first, skipped, last = (
         intake.record_voice(
             by=world.worker, now=now, words=words, channel="counter", place=world.door
@@ -75,7 +76,8 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
 
 
 def test_promise_and_result_stand_above_the_question(client) -> None:
-    town, now = settle(), timezone.now()
+    town = settle()
+    now = timezone.now()
     promise = Commitment.objects.get()
     shown = [unit_actions.Photo(photo())]
     unit_actions.deliver_commitment(

@@ -60,7 +60,9 @@ class Street:
     """Everybody doing something at random; illegal moves are tried as often as legal ones."""
 
     def __init__(self, world: World, seed: int) -> None:
-        self.world, self.dice, self.now = world, random.Random(seed), NOON  # noqa: S311 - a die
+        self.world = world
+        self.dice = random.Random(seed)  # noqa: S311 - a die
+        self.now = NOON
         self.tried: Counter[str] = Counter()
         self.done: Counter[str] = Counter()
 
@@ -124,7 +126,8 @@ class Street:
 
     def do_people(self) -> None:
         """Somebody moves, dies, comes back; two records are one person, or two again; it was another's voice."""
-        person, worker = self.person(), self.world.worker
+        person = self.person()
+        worker = self.world.worker
         what = self.dice.randrange(6)
         if what == 5:
             speaker_corrections.reassign_voice_speaker(
@@ -168,7 +171,8 @@ class Street:
     def do_unlink(self) -> None:
         link = self.one(VoiceLink.objects.filter(undone_at__isnull=True, matter__voice_count__gt=1))
         if link is not None:
-            voice, matter = link.voice.thread.number, link.matter.thread.number
+            voice = link.voice.thread.number
+            matter = link.matter.thread.number
             linking.unlink_voice_from_matter(voice=voice, matter=matter, by=self.who(), now=self.now, reason="不是")
 
     def do_merge(self) -> None:
@@ -254,9 +258,11 @@ class Street:
         waiting = Voice.objects.filter(links__undone_at__isnull=True, links__matter__phase__in=["done", "explained"])
         voice = self.one(waiting)
         number = voice.thread.number if voice and self.dice.random() < 0.9 else self.voice()
-        by, how = Viewer(slips=frozenset({number})), "slip"
+        by = Viewer(slips=frozenset({number}))
+        how = "slip"
         if self.dice.random() < 0.3:
-            by, how = self.who(), "phone"
+            by = self.who()
+            how = "phone"
         evaluations.record_evaluation(
             voice=number,
             heard=True,
@@ -288,7 +294,8 @@ class Street:
 
 def audit() -> None:
     """An auditor of another mind: recomputes the chain and a few sums straight from the rows."""
-    head, count = "0" * 64, 0
+    head = "0" * 64
+    count = 0
     judged: dict[str, set[str]] = {}
     for row in Entry.objects.order_by("seq").select_related("thread"):
         count += 1
@@ -303,7 +310,8 @@ def audit() -> None:
         )  # fmt: skip
         head = hashlib.sha256((head + "\n" + text).encode()).hexdigest()
         assert row.hash == head
-        number, fact = row.thread.number, json.loads(row.payload)
+        number = row.thread.number
+        fact = json.loads(row.payload)
         if row.verb in {"delivered", "explained", "reopened"}:
             judged.setdefault(number, set()).clear() if row.verb != "delivered" else None
         if row.verb == "judged":
@@ -338,7 +346,9 @@ def audit() -> None:
 
 
 def live(seed: int, steps: int) -> tuple[Street, Days, People]:
-    street, days, people = Street(build(), seed), Days(), People()
+    street = Street(build(), seed)
+    days = Days()
+    people = People()
     for index in range(steps):
         if street.step():
             days.follow(street.now)

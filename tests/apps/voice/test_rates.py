@@ -186,7 +186,8 @@ def test_what_was_merged_counts_once(street: Street, world: World) -> None:
 
 def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
     """A random month: whole and in every grouping, counts by the engine equal the list behind the link."""
-    dice, end = random.Random(5), later(days=27)  # noqa: S311 - a die
+    dice = random.Random(5)  # noqa: S311 - a die
+    end = later(days=27)
     for index in range(24):
         start = later(hours=index)
         number, voices = street.opened(start, dice.choice([1, 1, 3]), dice.choice(["shared", "noise"]))
@@ -216,7 +217,8 @@ def test_every_figure_is_exactly_its_rows(street: Street, world: World) -> None:
 
 @pytest.mark.django_db
 def test_the_page_shows_no_share_of_few_and_links_lead_to_as_many_rows(world: World, monkeypatch) -> None:
-    street, now = Street(world), later(days=9)
+    street = Street(world)
+    now = later(days=9)
     for _ in range(3):
         number, _voices = street.opened()
         street.promised(number, later(hours=1))

@@ -18,7 +18,8 @@ def world(db: None) -> World:
 def test_a_slip_of_the_former_key_still_opens_its_voice(world: World, settings: Any) -> None:
     said = {"by": world.worker, "now": NOON, "words": "灯不亮", "channel": "counter", "place": world.door}
     before = intake.record_voice(**said)
-    former, settings.SECRET_KEY = settings.SECRET_KEY, "quite another key " * 4
+    former = settings.SECRET_KEY
+    settings.SECRET_KEY = "quite another key " * 4
     assert not receipts.is_receipt_secret_valid(before.voice, before.secret)
     settings.SECRET_KEY_FALLBACKS = ["one in between", former]
     assert receipts.is_receipt_secret_valid(before.voice, before.secret)

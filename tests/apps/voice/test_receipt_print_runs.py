@@ -68,7 +68,8 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
 
 
 def test_a_stack_is_printed_again_only_after_a_page_that_warns(world: World) -> None:
-    worker, stack = signed_in("gh-worker", "worker", world.gh), f"/desk/stack/{uuid.uuid4()}/"
+    worker = signed_in("gh-worker", "worker", world.gh)
+    stack = f"/desk/stack/{uuid.uuid4()}/"
     assert worker.get(stack + "?do=reprint").status_code == 404
     today = timezone.localdate().isoformat()
     line = {

@@ -124,7 +124,8 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
     with pytest.raises(Refusal):
         evaluations.record_evaluation(voice=number, recording=wav(4), by=holder_of(slip), now=later(hours=6), **verdict)
     assert len(list_files()) == 3
-    worker, unit = signed_in("gh-worker", "worker", world.gh), signed_in("unit-gh-property", None, world.gh)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    unit = signed_in("unit-gh-property", None, world.gh)
     urls = list_sources(worker.get(f"/desk/matter/{number}/").text)
     assert sorted(worker.get(url).content for url in urls) == sorted(wav(seconds) for seconds in (1, 2, 3))
     assert set(list_sources(her.get(f"/slip/{number}/").text)) == set(urls)
@@ -138,7 +139,8 @@ def test_no_unit_hears_what_she_said_added_or_judged(world: World) -> None:
 
 def test_broken_again_may_be_said_aloud(world: World) -> None:
     slip = heard(world)
-    number, own = slip.voice.thread.number, {"by": holder_of(slip), "now": later(hours=5)}
+    number = slip.voice.thread.number
+    own = {"by": holder_of(slip), "now": later(hours=5)}
     opened(world, number)
     delivered(world, number)
     evaluations.record_evaluation(voice=number, heard=True, solved=True, satisfied=5, how="slip", **own)
@@ -174,10 +176,12 @@ def test_withdrawing_during_the_conversion_leaves_no_file(
 @pytest.mark.django_db(transaction=True)
 def test_converted_backed_up_and_gone_after_erasure(world: World, tmp_path: Path) -> None:
     slip = heard(world, "", recording=amr(3))
-    number, name = slip.voice.thread.number, Attachment.objects.get().uuid
+    number = slip.voice.thread.number
+    name = Attachment.objects.get().uuid
     opened(world, number)
     run_jobs()
-    row, (file,) = Attachment.objects.get(role=REPORT_RECORDING), list_files()
+    row = Attachment.objects.get(role=REPORT_RECORDING)
+    (file,) = list_files()
     assert (row.uuid, row.content_type, file.read_bytes()[4:8]) == (name, "audio/mp4", b"ftyp")
     assert row.sha256 in Entry.objects.get(verb="recording_converted").payload
     assert list(checks.run_integrity_checks()) == []

@@ -29,7 +29,8 @@ def send_three_times(action: Callable[..., Matter], by: Viewer, key: str) -> Non
 def test_only_who_may_act_gets_the_answer_to_a_replay(world: World) -> None:
     slip = intake.record_voice(by=world.worker, now=NOON, words="灯不亮", channel="counter", place=world.door)
     number = slip.voice.thread.number
-    how, speaker = {"number": number, "now": NOON}, Viewer(slips=frozenset([number]))
+    how = {"number": number, "now": NOON}
+    speaker = Viewer(slips=frozenset([number]))
     text = {"title": "楼道灯", "description": "坏了", "category": "shared", "klass": "ordinary"}
     send_three_times(partial(matters.open_matter, ask=world.property, **text, **how), world.worker, "open")
 

@@ -116,7 +116,8 @@ def test_a_matter_that_is_open_keeps_its_words(world: World) -> None:
 
 
 def test_answered_and_withdrawn_words_go_too(world: World) -> None:
-    answered, taken = say(world, NOON, "一"), say(world, NOON, "二")
+    answered = say(world, NOON, "一")
+    taken = say(world, NOON, "二")
     intake.answer_voice_directly(number=answered.thread.number, text="这样办", by=world.worker, now=NOON)
     intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=later(days=10))
     assert run(later(days=YEARS + 1)) == {"voice.words": 1}
@@ -127,7 +128,8 @@ def test_answered_and_withdrawn_words_go_too(world: World) -> None:
 
 
 def test_files_of_what_was_taken_back_go_after_thirty_days(world: World) -> None:
-    kept, taken = say(world, NOON), say(world, NOON)
+    kept = say(world, NOON)
+    taken = say(world, NOON)
     for voice in (kept, taken):
         with write_to_register(by=world.worker, now=NOON) as writer:
             row = attachments.create_attachment(voice.thread, photo(), role="voice", now=NOON)

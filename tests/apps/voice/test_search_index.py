@@ -80,7 +80,8 @@ def test_a_matter_is_found_by_its_present_wording(world: World) -> None:
 
 
 def test_what_is_shredded_is_found_no_more(world: World) -> None:
-    kept, taken = say(world, "狗叫一"), say(world, "狗叫二")
+    kept = say(world, "狗叫一")
+    taken = say(world, "狗叫二")
     intake.add_voice_supplement(number=taken.thread.number, words="狗叫三", by=world.worker, now=timezone.now())
     intake.withdraw_voice(number=taken.thread.number, by=world.worker, now=timezone.now(), forget=True)
     assert voices("狗叫") == [kept.pk]
@@ -92,7 +93,9 @@ def test_what_is_shredded_is_found_no_more(world: World) -> None:
 
 
 def test_the_check_sees_what_does_not_fit_and_reindex_mends_it(world: World) -> None:
-    one, two, three = say(world, "路灯甲"), say(world, "路灯乙"), say(world, "路灯丙")
+    one = say(world, "路灯甲")
+    two = say(world, "路灯乙")
+    three = say(world, "路灯丙")
     assert not wrong()
     Findable.objects.filter(id=search_index.kinds.compute_search_key_offset(search.VOICE) + one.pk).delete()
     search_index.index_search_text(search.VOICE, two.pk, "别的话")

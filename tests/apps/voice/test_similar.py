@@ -43,7 +43,9 @@ def test_shared_words_are_where_the_other_text_says_them() -> None:
 
 
 def test_an_open_matter_and_a_waiting_voice_are_shown_with_the_words_they_share(world: World) -> None:
-    lamp, waits, other = heard(world), heard(world, "楼道灯不亮，二楼"), heard(world, "水管漏水，天天滴")
+    lamp = heard(world)
+    waits = heard(world, "楼道灯不亮，二楼")
+    other = heard(world, "水管漏水，天天滴")
     opened(world, lamp.voice.thread.number)
     rows = found(world)
     assert {row.number: row.kind for row in rows} == {
@@ -97,7 +99,8 @@ def test_another_register_or_another_day_begins_anew(world: World, monkeypatch: 
     assert keeper._memory is seen
     keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)
     assert keeper._memory is not seen
-    keeper._memory.seq, keeper._memory.head = 1, "another register"
+    keeper._memory.seq = 1
+    keeper._memory.head = "another register"
     assert len(keeper.find_similar(SAID, now=NOON + timedelta(days=1), most=9, least=0.1)) == 1
     assert keeper._memory.head != "another register"
     monkeypatch.setattr(similarity_index, "MAX_INLINE_TEXTS", 1)
@@ -169,7 +172,8 @@ def test_a_matter_is_chosen_from_a_list_without_its_number(world: World) -> None
 
 
 def test_one_press_joins_the_voice_to_the_matter(world: World) -> None:
-    first, second = heard(world), heard(world, SAID)
+    first = heard(world)
+    second = heard(world, SAID)
     opened(world, first.voice.thread.number)
     client: Client = signed_in("gh-worker", "worker", world.gh)
     address = f"/desk/voice/{second.voice.thread.number}/"

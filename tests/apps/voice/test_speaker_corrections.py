@@ -38,7 +38,8 @@ def put(world: World, number: str, person: Person, hours: float = 31, by: Viewer
 
 
 def test_card_slip_and_messages_follow_and_the_register_has_both_references(world: World) -> None:
-    wang, other = world.wang, namesake(world)
+    wang = world.wang
+    other = namesake(world)
     (number,) = matter_of(world, [Speaker(person=wang)], done=False)
     assert Notification.objects.filter(number=number, person=wang, done_at=None).exists()
     voice = put(world, number, other, hours=3)
@@ -57,7 +58,9 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
 
 
 def test_who_was_asked_on_the_telephone_was_somebody_else(world: World) -> None:
-    wang, li, other = world.wang, world.li, namesake(world)
+    wang = world.wang
+    li = world.li
+    other = namesake(world)
     first, _second = matter_of(world, [Speaker(person=wang), Speaker(person=li)])
     say(first, solved=False, how="phone", by=world.callback)
     with pytest.raises(Refusal, match="不是您记的"):  # a displeased word does not go by the way
@@ -137,7 +140,8 @@ def test_what_is_settled_stays_as_it_was_said(world: World) -> None:
 
 
 def test_at_the_counter_the_right_one_is_found_and_chosen(world: World) -> None:
-    other, now = namesake(world), timezone.now()
+    other = namesake(world)
+    now = timezone.now()
     slip = intake.record_voice(by=world.worker, now=now, words="灯不亮", channel="counter", place=world.door,
                          speaker=Speaker(person=world.wang))  # fmt: skip
     number = slip.voice.thread.number
@@ -159,7 +163,8 @@ def test_the_page_of_a_call_says_whom_to_ask_for(world: World) -> None:
 
 
 def test_in_her_home_is_the_home_of_who_spoke(world: World) -> None:
-    wang, other = world.wang, namesake(world)
+    wang = world.wang
+    other = namesake(world)
     slip = intake.record_voice(
         by=world.worker,
         now=NOON,

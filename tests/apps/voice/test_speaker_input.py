@@ -25,7 +25,9 @@ from tests.world import World, later, photo
 
 pytestmark = pytest.mark.django_db
 DOOR = re.compile(r"[幢/\-\s]\s*201\b")  # 3 幢 201, 3-201, /3/201/; not the figures of a hash
-REASON, MORE, AGAIN = "雨天还是漏，只修了一半", "二楼也开始漏了", "又漏了，比上次还多"
+REASON = "雨天还是漏，只修了一半"
+MORE = "二楼也开始漏了"
+AGAIN = "又漏了，比上次还多"
 
 
 def pictures(number: int) -> list[Photo]:
@@ -144,7 +146,8 @@ def test_another_community_takes_a_voice_over_with_its_number_and_clock(world: W
         speaker=intake.Speaker(name="小满"),
         where=ProblemLocation("3幢门口", for_unit=True),
     )
-    number, due = slip.voice.thread.number, slip.voice.due_at
+    number = slip.voice.thread.number
+    due = slip.voice.due_at
     with pytest.raises(Refusal, match="另一个社区"):
         location.transfer_voice_to_community(
             number=number, community=world.gh, text="", by=world.worker, now=later(hours=1)

@@ -54,7 +54,8 @@ def test_none_of_them_holds_for_the_name_it_was_said_of(world: World) -> None:
 
 
 def test_a_paper_sheet_asks_the_same_and_takes_the_answer(world: World) -> None:
-    worker, other = signed_in("gh-worker", "worker", world.gh), namesake(world)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    other = namesake(world)
     (sheet,) = paper_forms.create_coded_paper_forms(
         form=Sheet.Form.SAY, place=world.gh, copies=1, by=world.worker, now=NOON
     )
@@ -80,7 +81,8 @@ def test_a_mother_speaks_for_her_son(world: World) -> None:
 
 
 def test_each_of_two_names_is_asked_about_and_the_first_answer_stays(world: World) -> None:
-    other, worker = namesake(world), signed_in("gh-worker", "worker", world.gh)
+    other = namesake(world)
+    worker = signed_in("gh-worker", "worker", world.gh)
     said = line(world, door="", for_whom="李志强")
     assert len(radios(worker.post("/desk/say/", said).content.decode())) == 3
     page = worker.post("/desk/say/", {**said, "person": str(other.uuid)}).content.decode()
@@ -106,7 +108,8 @@ def test_two_of_one_name_behind_one_door_are_told_apart_by_year(world: World) ->
 
 
 def test_name_and_door_in_the_name_field_register_nobody_new(world: World) -> None:
-    worker, before = signed_in("gh-worker", "worker", world.gh), Person.objects.count()
+    worker = signed_in("gh-worker", "worker", world.gh)
+    before = Person.objects.count()
     wrong = worker.post("/desk/say/", line(world, name="王桂芳 3幢909", door=""))
     assert (wrong.status_code, "只写姓名" in wrong.text) == (422, True)
     son = f"李志强 {world.li.place.title}"

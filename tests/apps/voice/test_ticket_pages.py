@@ -31,11 +31,13 @@ def type_ticket(client: Client, world: World, **more: str) -> str:
 
 
 def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
-    worker, tomorrow = signed_in("gh-worker", "worker", world.gh), timezone.localdate() + timedelta(days=1)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    tomorrow = timezone.localdate() + timedelta(days=1)
     number = type_ticket(worker, world, due_on=str(tomorrow), due_time="17:00")
     matters.open_matter(number=number, ask=world.property, by=world.worker, now=timezone.now(), **WORDING)
     assert Matter.objects.get().due_at == datetime.combine(tomorrow, time(17), ZONE)
-    unit, desk = signed_in("unit-gh-property", None, world.gh), f"/desk/voice/{number}/"
+    unit = signed_in("unit-gh-property", None, world.gh)
+    desk = f"/desk/voice/{number}/"
     assert "办理时限（按热线）" in unit.get(f"/unit/matter/{number}/").text
     assert "更晚的日子和挂起都不改变它" in unit.get(f"/unit/matter/{number}/?do=promise").text
 
@@ -70,8 +72,10 @@ def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
 
 @pytest.mark.parametrize("confidential", ["on", ""])
 def test_a_confidential_caller_is_named_only_to_whoever_rings_her(world: World, monkeypatch, confidential: str) -> None:
-    worker, unit = signed_in("gh-worker", "worker", world.gh), signed_in("unit-gh-property", None, world.gh)
-    office, now = signed_in("office-1", "office", world.street), timezone.now()
+    worker = signed_in("gh-worker", "worker", world.gh)
+    unit = signed_in("unit-gh-property", None, world.gh)
+    office = signed_in("office-1", "office", world.street)
+    now = timezone.now()
     number = type_ticket(worker, world, confidential=confidential, words="甄秀兰反映井盖响", where="北门第二个井盖")
     slips = []
     monkeypatch.setattr(

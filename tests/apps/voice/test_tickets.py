@@ -97,7 +97,8 @@ def list_tasks(viewer: Viewer, kind: str) -> list[date]:
 
 
 def test_the_earlier_deadline_rules_while_it_waits_and_once_it_is_a_matter(world: World) -> None:
-    urgent, slow = record(world, due=march(2, 17)), record(world, "DH02", march(30))
+    urgent = record(world, due=march(2, 17))
+    slow = record(world, "DH02", march(30))
     assert list(Voice.objects.order_by("pk").values_list("due_at", flat=True)) == [march(2, 17), march(3, 12)]
     own = get_due(accept(world, record(world, "DH03")))
     assert (get_due(accept(world, urgent)), get_due(accept(world, slow))) == (march(2, 17), own)
@@ -132,8 +133,10 @@ def test_lateness_by_the_hotline_is_reported_once_whatever_the_own_clock_does(wo
 
 
 def test_the_deadline_goes_where_the_ticket_goes(world: World) -> None:
-    home, away = accept(world, record(world, "DH02")), record(world, due=march(3))
-    own, how = get_due(home), {"by": world.worker, "now": NOON, "reason": "同一处"}
+    home = accept(world, record(world, "DH02"))
+    away = record(world, due=march(3))
+    own = get_due(home)
+    how = {"by": world.worker, "now": NOON, "reason": "同一处"}
     linking.link_voice_to_matter(voice=away, matter=home, **how)
     assert get_due(home) == march(3)
     linking.unlink_voice_from_matter(voice=away, matter=home, **how)
@@ -202,7 +205,8 @@ def test_the_row_says_what_the_record_says_and_silence_stays_silence(world: Worl
     ("solved", "satisfied", "word"), [(True, 4, "满意"), (True, 3, "基本满意"), (False, 2, "不满意")]
 )
 def test_solved_and_satisfied_are_the_callers_own(world: World, satisfied: int, word: str, *, solved: bool) -> None:
-    number, silent = accept(world, record(world)), record(world, "DH02")
+    number = accept(world, record(world))
+    silent = record(world, "DH02")
     linking.link_voice_to_matter(voice=silent, matter=number, by=world.worker, now=NOON)
     deliver(world, number)
     judge(number, solved=solved, satisfied=satisfied)
@@ -221,7 +225,8 @@ def test_a_yes_does_not_stand_once_it_is_broken_again(world: World) -> None:
 
 
 def test_the_workers_wording_is_kept_whole_continued_and_erased(world: World) -> None:
-    number, wording = accept(world, record(world)), "社区已到现场查看。" * 40
+    number = accept(world, record(world))
+    wording = "社区已到现场查看。" * 40
     tickets.save_ticket_reply(number=number, text=wording, by=world.worker, now=NOON)
     deliver(world, number)
     assert read_rows(world)[0]["reply"] == f"{wording}3月3日办结：井盖已更换。"

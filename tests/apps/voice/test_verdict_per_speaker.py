@@ -63,7 +63,8 @@ def the_matter() -> Matter:
 
 
 def test_whoever_spoke_three_times_has_one_say_and_all_her_slips_show_it(world: World) -> None:
-    wang, li = Speaker(person=world.wang), Speaker(person=world.li)
+    wang = Speaker(person=world.wang)
+    li = Speaker(person=world.li)
     numbers = matter_of(world, [wang, wang, li, wang])
     assert (the_matter().voice_count, the_matter().speaker_count) == (4, 2)
     assert [row.thread.number for row in voices.list_voices_awaiting_evaluation(world.callback)] == [
@@ -319,9 +320,10 @@ def test_what_the_page_thanks_her_for_is_her_own_answer(world: World) -> None:
 def test_her_card_leads_from_following_to_judging(world: World) -> None:
     (first,) = matter_of(world, [Speaker(person=world.li)], done=False)
     number = joined_by_phone(world, first).voice.thread.number
-    phone, wang = Client(), Login.objects.create(
+    phone = Client()  # fmt: skip
+    wang = (Login.objects.create(
         username="person-wang", display_name="王桂芳", kind="resident", person=world.wang, created_at=later()
-    )  # fmt: skip
+    ))  # fmt: skip
     session = phone.session
     session[RECEIPTS_SESSION_KEY] = [number]
     session.save()

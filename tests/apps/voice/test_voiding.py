@@ -29,7 +29,8 @@ def say(world: World, words: str = "三楼的灯不亮", **more: Any) -> Voice:
 
 
 def test_it_keeps_its_number_and_is_in_no_list_and_no_figure(world: World) -> None:
-    wrong, right = say(world, "狗叫"), say(world, "灯不亮")
+    wrong = say(world, "狗叫")
+    right = say(world, "灯不亮")
     number = wrong.thread.number
     voiding.void_mistaken_voice(number=number, by=world.worker, now=later(minutes=5))
     wrong.refresh_from_db()
@@ -69,7 +70,9 @@ def test_the_nightly_count_misses_a_mistake_that_no_entry_tells(world: World) ->
 
 
 def test_what_was_built_on_stays(world: World) -> None:
-    answered, confirmed, added = say(world), say(world), say(world)
+    answered = say(world)
+    confirmed = say(world)
+    added = say(world)
     intake.answer_voice_directly(number=answered.thread.number, text="今天换", by=world.worker, now=NOON)
     intake.confirm_transcribed_voice_text(number=confirmed.thread.number, by=world.colleague, now=NOON)
     intake.add_voice_supplement(number=added.thread.number, words="四楼也是", by=world.worker, now=NOON)

@@ -77,7 +77,8 @@ class People:
             if verb == "reopened":
                 assert fact["share"] == [*before]
                 assert crowd.again or 2 * before[0] <= before[1] > 0, "reopened though most say solved"
-            crowd.said, crowd.again = {}, False
+            crowd.said = {}
+            crowd.again = False
         elif verb == "said_again":
             crowd.again = True
         elif verb in {"opened", "linked"}:

@@ -31,7 +31,8 @@ def sign_in(client: Client, login: Login, *, how: str = sessions.PASSWORD) -> Cl
             assert phone is not None
             factor = actions.verify_second_factor_code(login, code=code(phone), now=timezone.now())
     request = HttpRequest()
-    request.session, request.user = client.session, AnonymousUser()
+    request.session = client.session
+    request.user = AnonymousUser()
     sessions.start_session(request, login, how=how, factor=factor)
     request.session.save()
     client.cookies[sessions.settings.SESSION_COOKIE_NAME] = request.session.session_key

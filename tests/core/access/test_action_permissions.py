@@ -61,7 +61,8 @@ def open_login(s: Scene, username: str) -> Login:
     }
 )
 def test_logins_and_roles(s: Scene) -> None:
-    do, street = partial(s.do, by=s.steward), s.world.street
+    do = partial(s.do, by=s.steward)
+    street = s.world.street
     login = do(actions.create_staff_login, username="xiaoli", display_name="小李", place=s.world.gh)
     owner = s.party("owner", Viewer(ref=f"login:{login.uuid}"))
     unit = do(actions.create_unit_login, username="wuye", display_name="物业", group=s.world.property)
@@ -105,7 +106,8 @@ def test_logins_and_roles(s: Scene) -> None:
     }
 )
 def test_cards_and_standing_in(s: Scene) -> None:
-    do, wang = partial(s.do, by=s.worker), s.world.wang
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
     s.party("holder", wang)
     s.party("unit", s.world.unit)
     card = do(actions.issue_neighbour_card, wang).card
@@ -122,7 +124,8 @@ def test_cards_and_standing_in(s: Scene) -> None:
     task = next(task for task in records_tasks.list_open_tasks(s.worker, now=s.now) if task.kind.whose == "anyone")
     do(tasks.claim_or_release_tasks, tokens=[f"{task.kind.name} {task.key}"], taking=True)
 
-    absent, other = open_login(s, "absent"), open_login(s, "other")
+    absent = open_login(s, "absent")
+    other = open_login(s, "other")
     grant = actions.grant_role(absent, role="worker", place=s.world.gh, **s.system)
     herself = s.party("absent worker", Viewer(ref=f"login:{absent.uuid}"))
     s.party("stand-in", replace(s.worker, ref=f"login:{other.uuid}"))

@@ -46,7 +46,8 @@ def test_a_worker_is_opened_with_role_and_first_password_at_once(steward, town):
 
 def test_a_worker_who_lives_here_is_one_person_and_her_card_has_no_roles(steward, town):
     issued = actions.issue_neighbour_card(town.wang, by=SYSTEM, now=timezone.now())
-    phone, card = Client(), {"number": issued.card.number, "pin": issued.pin}
+    phone = Client()
+    card = {"number": issued.card.number, "pin": issued.pin}
     phone.post("/card/", card)
     hers, his = (f"/desk/logins/{one.uuid}/" for one in (town.worker, town.steward))
     assert steward.post(hers, {"resident": "没有这个人"}).status_code == 422
@@ -161,7 +162,9 @@ def test_a_local_steward_sees_and_touches_only_her_place(client, town):
 
 
 # who is let in: passer-by, resident (by card), unit (by link), worker, steward; by page
-OPEN, GATE, NONE = 200, 302, 404
+OPEN = 200
+GATE = 302
+NONE = 404
 ADMITTED = {
     "door": (200, 200, 200, 200, 200),
     "staff": (200, 200, 200, 200, 200),
@@ -232,7 +235,8 @@ def visitors(town):
     now = timezone.now()
     actions.set_password(town.worker, password=GOOD, by=town.at_counter)
     issued = actions.issue_neighbour_card(town.wang, by=town.at_counter, now=now)
-    resident, unit = Client(), Client()
+    resident = Client()
+    unit = Client()
     resident.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     unit.get("/in/link/", {"t": actions.create_unit_sign_in_link(town.unit, by=town.at_counter, now=now).token})
     unit.post("/in/link/")

@@ -159,7 +159,8 @@ def test_she_gets_the_answer_on_paper(wang, worker, secretary, monkeypatch):
     """Also when she is forgotten: what went, what stayed and why, without her name."""
     letters = []
     monkeypatch.setattr(typeset, "sheet", lambda _kind, piece: letters.append(piece) or SimpleNamespace(pdf=b"%PDF"))
-    changed, erased = ask(worker, wang, "correction", field="name", right_text="王桂芬"), ask(worker, wang, "erasure")
+    changed = ask(worker, wang, "correction", field="name", right_text="王桂芬")
+    erased = ask(worker, wang, "erasure")
     for row, what, form in ((changed, "correct", {}), (erased, "erase", {"heard": "on"})):
         where = f"/desk/rights/{row.uuid}/"
         assert secretary.get(f"{where}answer.pdf").status_code == 404
@@ -184,7 +185,8 @@ def test_the_office_sees_what_is_late(wang, worker):
 
 def test_elsewhere_and_without_the_verb_there_is_nothing(town, wang, worker):
     row = ask(worker, wang)
-    stranger, steward = client("worker", town.yx), client("steward", town.street)
+    stranger = client("worker", town.yx)
+    steward = client("steward", town.street)
     for browser in (stranger, steward, Client()):
         for where in (f"/desk/people/{wang.uuid}/rights/", f"/desk/rights/{row.uuid}/"):
             assert browser.get(where).status_code in {302, 404}
@@ -271,7 +273,8 @@ def test_she_asks_with_her_card_and_sees_the_answer(town, wang, worker, herself)
     people.refuse_data_request(request=row, reason="要看身份证", by=town.worker, now=timezone.now())
     assert "要看身份证" in text(herself.get("/me/"))
     page = text(herself.get("/me/ask/erasure/"))
-    goes, stays = page.index("会删掉的"), page.index("会留下的")
+    goes = page.index("会删掉的")
+    stays = page.index("会留下的")
     assert goes < page.index("/me/part/people/") < stays < page.index("法律要求留三年")
     assert "要求删除时会留下：" in text(herself.get("/me/part/requests/"))
     assert "要求删除时会留下：" not in text(herself.get("/me/part/people/"))

@@ -98,6 +98,7 @@ def test_two_server_processes_share_one_counter():
 
 @pytest.mark.parametrize(("peer", "counted"), [("127.0.0.1", "192.0.2.7"), ("192.0.2.9", "192.0.2.9")])
 def test_without_https_only_a_proxy_on_this_machine_names_the_visitor(peer: str, counted: str, rf, settings) -> None:
-    settings.PRODUCTION, settings.SECURE_PROXY_SSL_HEADER = True, None
+    settings.PRODUCTION = True
+    settings.SECURE_PROXY_SSL_HEADER = None
     request = rf.get("/", REMOTE_ADDR=peer, headers={"X-Forwarded-For": "192.0.2.1, 192.0.2.7"})
     assert rate_limits.get_client_ip(request) == counted

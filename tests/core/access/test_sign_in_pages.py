@@ -235,7 +235,8 @@ def test_every_form_wants_its_csrf_token(worker):
 
 
 def test_changing_the_password_keeps_this_session_and_ends_the_others(client, worker):
-    here, there = sign_in(client, worker), sign_in(Client(), worker)
+    here = sign_in(client, worker)
+    there = sign_in(Client(), worker)
     data = {"old": GOOD, "password": "银杏叶子黄了一地 7", "again": "银杏叶子黄了一地 7"}
     assert here.post("/in/password/", {**data, "old": "falsch"}).status_code == 422
     assert here.post("/in/password/", {**data, "password": "kurz", "again": "kurz"}).status_code == 422

@@ -41,7 +41,8 @@ def can(name: str, day: date) -> bool:
 def test_a_colleague_has_her_role_for_those_days_only(world: World) -> None:
     grant, by = secretary(world)
     login = Login.objects.get(username="gh-worker")
-    first, last = TODAY + timedelta(days=1), TODAY + timedelta(days=8)
+    first = TODAY + timedelta(days=1)
+    last = TODAY + timedelta(days=8)
     with pytest.raises(Http404):
         appoint_stand_in(grant=grant, login=login, starts_on=first, ends_on=last, by=world.worker, now=NOON)
     for wrong in ((last, first), (TODAY - timedelta(days=1), last), (first, first + timedelta(days=61))):
@@ -84,17 +85,20 @@ def test_it_ends_with_her_own(world: World, how: str) -> None:
 def test_who_opens_logins_hands_that_to_nobody(world: World) -> None:
     login = Login.objects.get(username="office-1")
     grant = grant_role(login, role="steward", place=world.street, by=SYSTEM, now=NOON)
-    by, other = build_login_viewer(login, today=TODAY), Login.objects.get(username="gh-worker")
+    by = build_login_viewer(login, today=TODAY)
+    other = Login.objects.get(username="gh-worker")
     with pytest.raises(BadGrant, match="不能请"):
         appoint_stand_in(grant=grant, login=other, starts_on=TODAY, ends_on=TODAY, by=by, now=NOON)
 
 
 def test_on_the_page(world: World) -> None:
     secretary(world)
-    away, here = signed_in("gh-colleague", None, world.gh), signed_in("gh-worker", "worker", world.gh)
+    away = signed_in("gh-colleague", None, world.gh)
+    here = signed_in("gh-worker", "worker", world.gh)
     page = reverse("access:away")
     form = away.get(f"{page}?do=ask").context["form"]
-    grant, today = RoleGrant.objects.get(role="secretary"), form.initial["starts_on"]
+    grant = RoleGrant.objects.get(role="secretary")
+    today = form.initial["starts_on"]
     said = {"grant": grant.uuid, "login": Login.objects.get(username="gh-worker").uuid, "starts_on": today}
     assert away.post(page, {**said, "ends_on": today - timedelta(days=1)}).status_code == 422
     assert away.post(page, {**said, "ends_on": today}).status_code == 302

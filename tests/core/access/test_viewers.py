@@ -82,7 +82,8 @@ def test_each_role_gives_the_verbs_of_its_column_at_its_place(town):
 
 
 def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(town):
-    second, fourth = date(2026, 3, 2), date(2026, 3, 4)
+    second = date(2026, 3, 2)
+    fourth = date(2026, 3, 4)
     assert days_with_powers(grant(town, "worker", starts_on=second, ends_on=fourth).login) == [2, 3, 4]
     assert days_with_powers(grant(town, "worker", starts_on=fourth).login) == [4, 5, 6]
     assert days_with_powers(grant(town, "worker", ends_on=fourth, ended_at=NOW).login) == []
@@ -90,7 +91,9 @@ def test_a_grant_holds_from_its_first_day_to_its_last_unless_it_is_taken_away(to
 
 
 def test_a_stand_in_loses_her_powers_with_the_colleague(town):
-    present, dismissed, closed = grant(town, "worker"), grant(town, "worker", ended_at=NOW), grant(town, "worker")
+    present = grant(town, "worker")
+    dismissed = grant(town, "worker", ended_at=NOW)
+    closed = grant(town, "worker")
     Login.objects.filter(pk=closed.login_id).update(is_active=False)
     stand_ins = [grant(town, "worker", stands_for=one, ends_on=TODAY).login for one in (present, dismissed, closed)]
     assert [days_with_powers(login) for login in stand_ins] == [[1, 2], [], []]
@@ -101,7 +104,9 @@ def test_a_viewer_names_her_login_person_home_and_unit(town):
         viewer = town.viewers[role]
         return viewer.ref, viewer.name, viewer.person, viewer.home, viewer.groups, viewer.slips
 
-    resident, worker, unit = str(town.resident.uuid), str(town.people["worker"].uuid), str(town.unit.uuid)
+    resident = str(town.resident.uuid)
+    worker = str(town.people["worker"].uuid)
+    unit = str(town.unit.uuid)
     assert who("resident") == (town.ref("resident"), "resident", resident, "BG/GH/", set(), set())
     assert who("worker") == (town.ref("worker"), "worker", worker, "BG/GH/", set(), set())
     assert who("office") == (town.ref("office"), "office", "", "", set(), set())
@@ -127,7 +132,8 @@ def test_a_job_runs_with_the_powers_that_its_asker_has_on_that_day(town):
 def open_session(client, login: Login | None, how: str = sessions.PASSWORD, factor: SecondFactor | None = None):
     """A request in a new session, in which the secret of one slip was shown."""
     request = RequestFactory().get("/")
-    request.session, request.user = client.session, AnonymousUser()
+    request.session = client.session
+    request.user = AnonymousUser()
     if login:
         sessions.start_session(request, Login.objects.get(pk=login.pk), how=how, factor=factor)
     request.session[RECEIPTS_SESSION_KEY] = ["slip"]

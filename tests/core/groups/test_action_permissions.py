@@ -27,7 +27,8 @@ EDITOR = "places.edit"
     }
 )
 def test_a_group(s: Scene) -> None:
-    do, wang = partial(s.do, by=s.secretary), s.world.wang
+    do = partial(s.do, by=s.secretary)
+    wang = s.world.wang
     s.party("officer", wang)
     group = do(actions.create_group, key="GH:team", kind="team", name="义工队", place=s.world.gh)
     office = do(actions.appoint_to_office, group=group, title="队长", person=wang, starts_on=date(2024, 1, 1))

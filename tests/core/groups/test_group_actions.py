@@ -49,7 +49,8 @@ def test_the_nearest_units_come_first(town):
     a = place(town.gh, PlaceKind.COMPOUND, "A", "甲小区")
     b = place(town.gh, PlaceKind.COMPOUND, "B", "乙小区")
     house = place(a, PlaceKind.BUILDING, "8", "8幢")
-    ours, theirs = group(a, "A:p", GroupKind.PROPERTY, "甲物业"), group(b, "B:p", GroupKind.PROPERTY, "乙物业")
+    ours = group(a, "A:p", GroupKind.PROPERTY, "甲物业")
+    theirs = group(b, "B:p", GroupKind.PROPERTY, "乙物业")
     expected = [town.committee, town.property, ours, water, town.bureau, town.office]
     assert queries.list_units_for_place(house.path) == expected
     assert theirs in queries.list_units_for_place(town.gh.path)

@@ -17,17 +17,16 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 
 def ask(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
     """The draft of a list, with those answers by key; `columns` are chosen ones, by field."""
-    sheet, kind = (
-        strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode())),
-        IMPORT_TYPES[code],
-    )
+    sheet = strip_error_column_and_example_rows(read_spreadsheet(text if isinstance(text, bytes) else text.encode()))
+    kind = IMPORT_TYPES[code]
     mapped = guess_column_mapping(kind.fields, sheet.head) | (columns or {})
     return prepare_import_draft(kind, sheet, mapped, by=by, community=community, given=answers)
 
 
 def bring(code, text, answers=None, *, community=None, by=SYSTEM):
     """Import the good rows. Gives how many are new, changed and the same, then what is wrong with the others."""
-    draft, how = ask(code, text, answers, community=community, by=by), {"by": by, "now": timezone.now()}
+    draft = ask(code, text, answers, community=community, by=by)
+    how = {"by": by, "now": timezone.now()}
     assert draft.open_questions == []
     assert set(answers or ()) <= set(draft.asked)
     source = history.create_import_record(kind=code, name="名单.csv", data=b"", **how)

@@ -86,7 +86,8 @@ def test_a_worker_gets_no_sheet_of_another_community_into_her_own(town):
 
 
 def test_the_command_reads_all_sheets(tmp_path, capsys):
-    parser, path = argparse.ArgumentParser(), tmp_path / "各村.xlsx"
+    parser = argparse.ArgumentParser()
+    path = tmp_path / "各村.xlsx"
     add_list_import_parsers(parser.add_subparsers(required=True))
     path.write_bytes(BOOK)
 

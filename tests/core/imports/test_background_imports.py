@@ -28,7 +28,9 @@ from tests.child_processes import nursery
 from tests.core.street_setup import Street, build, client
 
 ADDRESS = "/desk/import/people/"
-ROWS, BATCH = 62, 20  # long, with the limits of `_small_limits`
+# long, with the limits of `_small_limits`
+ROWS = 62
+BATCH = 20
 
 
 def the_list(rows: int = ROWS, wrong: int = 0) -> str:

@@ -22,10 +22,8 @@ pytestmark = pytest.mark.django_db
 @pytest.mark.parametrize("code", IMPORT_TYPES)
 def test_a_blank_list_comes_back_with_its_plain_heads(code: str, language: str) -> None:
     with translation.override(language):
-        heads, labels = (
-            hints.build_template_headings(IMPORT_TYPES[code]),
-            [str(one.label) for one in IMPORT_TYPES[code].fields if one.offered],
-        )
+        heads = hints.build_template_headings(IMPORT_TYPES[code])
+        labels = [str(one.label) for one in IMPORT_TYPES[code].fields if one.offered]
     assert heads != labels
     sheet = read_spreadsheet(build_csv([heads, ["甲"] * len(heads)]))
     assert list(sheet.head) == labels
@@ -53,7 +51,8 @@ def test_every_word_that_is_offered_is_read(language: str, colon: str, mark: str
 
 @pytest.mark.parametrize("code", ["people", "facilities"])
 def test_a_steward_is_told_who_brings_in_the_list(code: str) -> None:
-    steward, address = client("steward", build().street), f"/desk/import/{code}/"
+    steward = client("steward", build().street)
+    address = f"/desk/import/{code}/"
     assert "/desk/import/places/" in body(steward.get("/desk/", follow=True))
     assert address in body(steward.get("/desk/import/places/"))
     page = body(steward.get(address))

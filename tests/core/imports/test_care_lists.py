@@ -32,7 +32,8 @@ def world() -> World:
 
 
 def run(kind: str, text: str, by: Viewer) -> ImportPlan:
-    sheet, what = read_spreadsheet(text.encode()), IMPORT_TYPES[kind]
+    sheet = read_spreadsheet(text.encode())
+    what = IMPORT_TYPES[kind]
     return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=by, now=NOON)
 
 

@@ -8,7 +8,9 @@ from mulin.core.spreadsheet.fields import find_ambiguous_fields
 from tests.core.imports.import_runner import ask, bring
 from tests.core.street_setup import build
 
-OLD, YOUNG, WIFE = "999999195103050117", "999999201603050314", "999999195303050226"
+OLD = "999999195103050117"
+YOUNG = "999999201603050314"
+WIFE = "999999195303050226"
 pytestmark = pytest.mark.django_db  # a column that no field has may be a community's own
 
 

@@ -15,7 +15,8 @@ OPEN = ("", "none")
 
 
 def draft_of(data, kind="assets", **given):
-    sheet, fields = read_spreadsheet(data if isinstance(data, bytes) else data.encode()), IMPORT_TYPES[kind].fields
+    sheet = read_spreadsheet(data if isinstance(data, bytes) else data.encode())
+    fields = IMPORT_TYPES[kind].fields
     draft = ImportDraft(sheet, fields, guess_column_mapping(fields, sheet.head), by=SYSTEM, given=given)
     draft.run_steps(COMMON_STEPS)
     return draft

@@ -20,8 +20,10 @@ COLUMNS = {"name": "0", "door": "1", "birth_year": "2", "whose": "GH", "key": "1
 
 @pytest.mark.django_db(transaction=True)
 def test_nobody_is_registered_twice() -> None:
-    gh, before = build().gh, Person.objects.count()
-    start, answers = threading.Barrier(2), []
+    gh = build().gh
+    before = Person.objects.count()
+    start = threading.Barrier(2)
+    answers = []
 
     def press(browser: Client, staged: str) -> None:
         start.wait()

@@ -32,14 +32,16 @@ def world(db: None) -> World:
 
 def bring(text: str, place: Place, *, size: int = 0) -> ImportPlan:
     """A list as the desk brings it in, in parts of that many rows; gives the sums."""
-    sheet, whole = read_spreadsheet(text.encode()), ImportPlan()
+    sheet = read_spreadsheet(text.encode())
+    whole = ImportPlan()
     mapped = guess_column_mapping(VOICES, sheet.head)
     for start in range(0, len(sheet.lines), size or len(sheet.lines)):
         part = sheet.slice_rows(start, start + (size or len(sheet.lines)))
         plan = import_list(
             IMPORT_TYPES["voices"], part, mapped, by=SYSTEM, now=NOON, community=place, leave_out=True, whole=sheet
         )
-        whole.new, whole.same = whole.new + plan.new, whole.same + plan.same
+        whole.new = whole.new + plan.new
+        whole.same = whole.same + plan.same
         whole.problems += plan.problems
     return whole
 

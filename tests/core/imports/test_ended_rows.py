@@ -89,7 +89,8 @@ def test_helpers_and_those_who_needed_help(world):
 def test_facilities_that_closed(world):
     text = "名称,哪一样,社区,纬度,经度,状态\n惠民菜场,买菜,GH,30.001,120.002,{}\n"
     bring("facilities", text.format("营业"))
-    closed, answers = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业"), {"state:状态:停业": "ended"}
+    closed = text.format("停业\n便民药店,药店,GH,30.002,120.002,停业")
+    answers = {"state:状态:停业": "ended"}
     still_open = Facility.objects.filter(ends_on=None).values_list("name", flat=True)
     assert (bring("facilities", closed, answers), list(still_open.all())) == ((1, 1, 0), [])
     assert bring("facilities", closed, answers) == (0, 0, 2)
@@ -107,7 +108,8 @@ def test_units_that_were_dissolved(world):
     text = "名称,类别,社区,状态\n青松超市,企业,GH,{0}\n白云药房,企业,GH,{0}\n"
     bring("units", text.format("存续"))
     add_group_member(group=Group.objects.get(name="白云药房"), person=world.li, by=SYSTEM, now=NOON)
-    closed, answers = text.format("注销") + "红叶饭店,企业,GH,注销\n", {"state:状态:注销": "ended"}
+    closed = text.format("注销") + "红叶饭店,企业,GH,注销\n"
+    answers = {"state:状态:注销": "ended"}
     ended = Group.objects.exclude(ended_on=None).order_by("pk").values_list("name", flat=True)
     assert bring("units", closed, answers) == (1, 1, 0, "白云药房还有成员或者任职的人。请到“单位”里撤销。")
     assert (list(ended.all()), bring("units", closed, answers)[:3]) == (["青松超市", "红叶饭店"], (0, 0, 2))
@@ -118,7 +120,8 @@ def test_units_that_were_dissolved(world):
 def test_workers_who_left(world):
     text = "姓名,职务,社区,状态\n孙一,社工,GH,{0}\n孙二,管理员,,{0}\n"
     bring("logins", text.format("在职"))
-    left, answers = text.format("离职") + "孙三,社工,GH,离职\n", {"state:状态:离职": "ended"}
+    left = text.format("离职") + "孙三,社工,GH,离职\n"
+    answers = {"state:状态:离职": "ended"}
     active = Login.objects.filter(username__startswith="孙").order_by("pk").values_list("is_active", flat=True)
     assert bring("logins", left, answers) == (0, 1, 1, "这个登录不能用名单停用，请到它的页面上办。")
     assert (list(active.all()), bring("logins", left, answers)[:3]) == ([False, True], (0, 0, 2))

@@ -49,7 +49,8 @@ PAGES = {
 
 
 def bring(kind: str, data: bytes) -> ImportPlan:
-    sheet, what = read_spreadsheet(data), IMPORT_TYPES[kind]
+    sheet = read_spreadsheet(data)
+    what = IMPORT_TYPES[kind]
     return import_list(what, sheet, guess_column_mapping(what.fields, sheet.head), by=SYSTEM, now=NOW)
 
 

@@ -32,7 +32,8 @@ def world() -> World:
 
 
 def run(text: str) -> ImportPlan:
-    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["facilities"]
+    sheet = read_spreadsheet(text.encode())
+    kind = IMPORT_TYPES["facilities"]
     return import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOON)
 
 
@@ -72,7 +73,8 @@ def test_a_point_of_noughts_is_none(world: World) -> None:
 
 
 def bring(text: str) -> Facility:
-    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["facilities"]
+    sheet = read_spreadsheet(text.encode())
+    kind = IMPORT_TYPES["facilities"]
     job = kind.make(by=SYSTEM, now=NOON)
     assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
     job.write(ImportJournal())
@@ -87,10 +89,8 @@ def test_a_list_needs_no_coordinates_and_keeps_those_that_are_known(world: World
 
 
 def test_points_of_a_map_app_are_put_right(world: World) -> None:
-    sheet, kind = (
-        read_spreadsheet("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode()),
-        IMPORT_TYPES["facilities"],
-    )
+    sheet = read_spreadsheet("名称,哪一样,社区,纬度,经度\n药房,药店,GH,30.2717712,120.1597946\n".encode())
+    kind = IMPORT_TYPES["facilities"]
     job = kind.make(by=SYSTEM, now=NOON, coordinates="gcj02")
     assert job.check(sheet, guess_column_mapping(kind.fields, sheet.head)).problems == []
     job.write(ImportJournal())

@@ -22,7 +22,8 @@ from tests.browsers import signed_in
 from tests.world import World, build
 
 pytestmark = pytest.mark.django_db
-FACILITIES, BUILDINGS = "/desk/nearby/from-map/facilities/", "/desk/nearby/from-map/buildings/"
+FACILITIES = "/desk/nearby/from-map/facilities/"
+BUILDINGS = "/desk/nearby/from-map/buildings/"
 
 
 def write_node(number: int, lon: float, lat: float = 30.0005, **tags: str) -> str:

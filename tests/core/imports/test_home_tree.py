@@ -40,7 +40,8 @@ def _community(db):
 
 
 def ask(text, **given):
-    sheet, community = read_spreadsheet(text.encode()), Place.objects.get(code="GH")
+    sheet = read_spreadsheet(text.encode())
+    community = Place.objects.get(code="GH")
     return prepare_import_draft(
         IMPORT_TYPES["people"],
         sheet,
@@ -52,7 +53,8 @@ def ask(text, **given):
 
 
 def bring(text, **given):
-    draft, how = ask(text, **given), {"by": SYSTEM, "now": timezone.now()}
+    draft = ask(text, **given)
+    how = {"by": SYSTEM, "now": timezone.now()}
     source = history.create_import_record(kind="people", name="名单", data=text.encode(), **how)
     plan = import_list(
         IMPORT_TYPES["people"], draft.sheet, draft.mapped, community=draft.community, source=source, **how
@@ -144,7 +146,8 @@ def test_a_row_that_may_be_in_two_estates_goes_back_unless_she_says_which():
 
 def test_a_sheet_named_after_an_estate_is_asked_about():
     sheet = replace(read_spreadsheet("姓名,住址\n钱秋生,3-202\n".encode()), name="银河苑")
-    community, given = Place.objects.get(code="GH"), {"sheet:银河苑": "yes"}
+    community = Place.objects.get(code="GH")
+    given = {"sheet:银河苑": "yes"}
     draft = prepare_import_draft(
         IMPORT_TYPES["people"], sheet, {"name": 0, "door": 1}, by=SYSTEM, community=community, given=given
     )
@@ -160,7 +163,8 @@ def test_the_address_may_name_the_community():
 def test_the_parts_of_a_long_list_share_their_buildings():
     draft = ask("姓名,住址\n赵春兰,桂花园3幢201\n钱秋生,桂花园3幢202\n赵春兰,银河湾3幢201\n")
     for start in range(3):
-        part, how = draft.sheet.slice_rows(start, start + 1), {"by": SYSTEM, "now": timezone.now()}
+        part = draft.sheet.slice_rows(start, start + 1)
+        how = {"by": SYSTEM, "now": timezone.now()}
         assert import_list(
             IMPORT_TYPES["people"], part, draft.mapped, community=draft.community, whole=draft.sheet, **how
         ).new

@@ -31,7 +31,9 @@ from tests.browsers import signed_in
 from tests.child_processes import nursery
 from tests.world import NOON, build
 
-SOME, ALL = 10, 70  # rows written at a time, and of the list
+# rows written at a time, and of the list
+SOME = 10
+ALL = 70
 
 
 def the_list(first: int, last: int) -> str:
@@ -69,7 +71,8 @@ def child(word: str) -> None:
         time.sleep(0.02)
 
     VoicesImport.write = aloud  # type: ignore[method-assign]
-    message_import.BATCH, IMPORT_TYPES["voices"] = SOME, replace(IMPORT_TYPES["voices"], batch=SOME)
+    message_import.BATCH = SOME
+    IMPORT_TYPES["voices"] = replace(IMPORT_TYPES["voices"], batch=SOME)
     hours, _, where = word.partition(" ")
     if hours == "command":
         bring(Path(where))

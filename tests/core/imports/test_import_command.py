@@ -78,7 +78,8 @@ def test_no_such_file(capsys, tmp_path):
 
 
 def test_good_rows_come_in_and_the_others_go_into_a_file(import_, capsys, tmp_path):
-    errors, text = tmp_path / "errors.csv", "姓名,门牌,爱好\n王,3-201,跳舞\n李,99-1,\n"
+    errors = tmp_path / "errors.csv"
+    text = "姓名,门牌,爱好\n王,3-201,跳舞\n李,99-1,\n"
     assert import_(text, "--community", "GH", "--good-rows", "--errors", str(errors)) == 1
     assert Person.objects.get().name == "王"
     said = capsys.readouterr().out

@@ -132,7 +132,8 @@ def test_uploads_are_for_whoever_brought_them(town, worker):
 
 def test_uploads_go_after_a_day(town, worker):
     staged = upload(worker)["Location"]
-    uuid, owner = staged.rstrip("/").rpartition("/")[2], "login:x"
+    uuid = staged.rstrip("/").rpartition("/")[2]
+    owner = "login:x"
     later = timezone.now() + timedelta(days=1, minutes=1)
     assert staging.find_staged_upload(uuid, owner=owner, now=timezone.now()) is None
     assert staging.delete_expired_uploads(now=later) == 1

@@ -14,7 +14,8 @@ pytestmark = pytest.mark.django_db
 
 
 def bring(kind, text):
-    sheet, journal = read_spreadsheet(text.encode()), ImportJournal()
+    sheet = read_spreadsheet(text.encode())
+    journal = ImportJournal()
     job = IMPORT_TYPES[kind].make(by=SYSTEM, now=NOW)
     assert not job.check(sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)).problems
     job.write(journal)

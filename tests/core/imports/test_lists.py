@@ -173,7 +173,8 @@ def test_rows_that_do_not_say_belong_to_the_chosen_community(town):
 
 
 def test_telephones_whose_nought_is_lost_must_be_text():
-    head, cells = ("姓名", "电话"), (SheetCell("王"), SheetCell("57188001234", number=True))
+    head = ("姓名", "电话")
+    cells = (SheetCell("王"), SheetCell("57188001234", number=True))
     plan = import_list(
         IMPORT_TYPES["people"], Sheet(head, (SheetRow(2, cells),)), {"name": 0, "phone": 1}, by=SYSTEM, now=NOW
     )

@@ -32,11 +32,11 @@ def world():
 
 
 def bring(rows, by=SYSTEM):
-    data, kind, now = (HEAD + rows).encode(), IMPORT_TYPES["logins"], timezone.now()
-    sheet, source = (
-        read_spreadsheet(data),
-        history.create_import_record(kind="logins", name="人.csv", data=data, by=by, now=now),
-    )
+    data = (HEAD + rows).encode()
+    kind = IMPORT_TYPES["logins"]
+    now = timezone.now()
+    sheet = read_spreadsheet(data)
+    source = history.create_import_record(kind="logins", name="人.csv", data=data, by=by, now=now)
     plan = import_list(
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=now, leave_out=True, source=source
     )

@@ -36,7 +36,8 @@ def world(db: None) -> World:
 def broken(seed: int) -> tuple[list[list[str]], dict[int, str]]:
     """Rows of a message file, and which of them are broken in what way, by row."""
     chance = random.Random(seed)  # noqa: S311
-    rows, how = [], {}
+    rows = []
+    how = {}
     for index in range(ROWS):
         row = [str(index), f"U{index % 90}", f"第{index}件", "2025/3/1 9:10:11", f"说的话 {index}"]
         [kind] = chance.choices([*KINDS], [*KINDS.values()])
@@ -90,7 +91,8 @@ def test_a_message_file_broken_in_every_way(tmp_path: Path, world: World) -> Non
 def test_a_list_of_residents_broken_in_every_way(world: World) -> None:
     """A list is all or nothing: every mistake is named with its line, and nothing of it comes in."""
     chance = random.Random(5)  # noqa: S311
-    lines, bad = ["姓名,社区,门牌,手机,出生年份"], set()
+    lines = ["姓名,社区,门牌,手机,出生年份"]
+    bad = set()
     for index in range(ROWS):
         row = [f"赵{chr(0x4E00 + index)}", "桂花新村社区", "3-201", "", "1950"]
         if chance.random() < 0.9:

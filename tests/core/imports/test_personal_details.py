@@ -19,7 +19,9 @@ from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from tests.core.imports.import_runner import ask, bring, undo_last
 from tests.core.street_setup import NOW, build
 
-SHEN, LU, GU = "990101193503080124", "990101194606300315", "990101194607010248"
+SHEN = "990101193503080124"
+LU = "990101194606300315"
+GU = "990101194607010248"
 ROLL = f"""姓名,性别,出生日期,身份证号,门牌,与户主关系,民族,户籍地址,标记,搬走的日子
 沈桂英,女,1935-03-08,{SHEN},3-101,户主,汉,桂花村六组,独居;低保,
 陆阿根,男,1946-06-30,{LU},3-102,01-户主,回族,,退役军人;党员,

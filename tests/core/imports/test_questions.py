@@ -27,7 +27,8 @@ LIST = "姓名,门牌\n王桂芳,3-201\n李四,3-202\n"
 
 
 def ask_which(draft):
-    title, second = draft.sheet.title, draft.sheet.lines[1].number
+    title = draft.sheet.title
+    second = draft.sheet.lines[1].number
     clear = {"preselected": "all", "evidence": "标题说都要。"} if "都要" in title else {}
     answer = draft.ask_question(
         ImportQuestion("which", "要哪几位？", CHOICES, default="all" if "旧表" in title else "", **clear)
@@ -155,7 +156,8 @@ def test_column_choices_are_remembered(worker):
 
 
 def test_the_command_prints_the_option_that_answers(tmp_path, capsys):
-    parser, path = argparse.ArgumentParser(), tmp_path / "名单.csv"
+    parser = argparse.ArgumentParser()
+    path = tmp_path / "名单.csv"
     add_list_import_parsers(parser.add_subparsers(required=True))
     path.write_text(LIST)
 

@@ -11,7 +11,8 @@ LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
 
 
 def workbook(rows):
-    book, out = openpyxl.Workbook(), io.BytesIO()
+    book = openpyxl.Workbook()
+    out = io.BytesIO()
     for row in rows:
         book.active.append(row)
     book.save(out)

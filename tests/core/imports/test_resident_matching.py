@@ -28,7 +28,8 @@ def town() -> Street:
 
 
 def run(text: str, community: Place | None = None, by: Viewer = SYSTEM) -> ImportPlan:
-    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    sheet = read_spreadsheet(text.encode())
+    kind = IMPORT_TYPES["people"]
     return import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=by, now=NOW, community=community)
 
 
@@ -221,7 +222,8 @@ def test_a_second_home_is_no_way_to_a_record_of_another_community(town: Street) 
 
 def test_a_list_that_is_written_in_parts_is_read_as_a_whole(town: Street) -> None:
     text = "姓名,出生年份,电话\n王秀兰,1944,13800001234\n王秀兰,1944,13900005678\n"
-    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    sheet = read_spreadsheet(text.encode())
+    kind = IMPORT_TYPES["people"]
     mapped = guess_column_mapping(kind.fields, sheet.head)
     for at in (0, 1):
         part = Sheet(sheet.head, sheet.lines[at : at + 1])
@@ -274,7 +276,8 @@ def test_what_cannot_be_meant_as_it_stands_is_sent_back(town: Street) -> None:
 
 
 def told(text: str) -> list[str]:
-    sheet, kind = read_spreadsheet(text.encode()), IMPORT_TYPES["people"]
+    sheet = read_spreadsheet(text.encode())
+    kind = IMPORT_TYPES["people"]
     return kind.remarks(sheet, guess_column_mapping(kind.fields, sheet.head))
 
 
@@ -306,7 +309,8 @@ def test_another_entrance_in_a_later_list_does_not_join_strangers(town: Street) 
 
 def test_no_does_not_double_somebody_who_has_no_year_of_birth(town: Street) -> None:
     run("姓名,门牌,电话\n王秀兰,3-201,13800001234\n", town.gh)
-    head, moved = "姓名,门牌,电话,出生年份,同一位\n", "王秀兰,3-301,13800001234,1944,"
+    head = "姓名,门牌,电话,出生年份,同一位\n"
+    moved = "王秀兰,3-301,13800001234,1944,"
     [problem] = run(f"{head}{moved}不是\n", town.gh).problems
     assert "对得上" in problem.what
     assert counts(run(f"{head}{moved}是\n", town.gh)) == (0, 1, 0)

@@ -20,7 +20,8 @@ def bring():
     community = build().gh
 
     def run(code, head, *rows):
-        sheet, kind = read_spreadsheet("\n".join((head, *rows)).encode()), IMPORT_TYPES[code]
+        sheet = read_spreadsheet("\n".join((head, *rows)).encode())
+        kind = IMPORT_TYPES[code]
         plan = import_list(
             kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=NOW, community=community
         )
@@ -49,7 +50,8 @@ def test_a_row_number_moves_a_resident_only_within_its_own_list(bring):
 
 
 def test_units_of_a_second_form_are_other_units(bring):
-    head, first = "代号,名称,类别,电话", ("1,青松超市,企业,88001111", "2,白云药房,企业,88002222")
+    head = "代号,名称,类别,电话"
+    first = ("1,青松超市,企业,88001111", "2,白云药房,企业,88002222")
     bring("units", head, *first, "3,红叶饭店,企业,88003333")
     second = ("1,金桥修车行,企业,", "2,蓝天干洗店,企业,")
     assert bring("units", head, *second) == (2, 0, 0)
@@ -72,7 +74,8 @@ def test_a_place_is_not_renamed_by_the_row_number_of_another_form(bring):
 
 @pytest.mark.parametrize(("surnames", "doors"), [("赵钱孙李周", 1), ("王" * 8, 1), ("赵钱孙李周吴", 3), ("赵钱", 1)])
 def test_one_telephone_for_a_care_home_does_not_make_its_newcomers_ambiguous(bring, surnames, doors):
-    head, given = "姓名,门牌,出生年份,电话", ("春兰", "大海", "水根", "秋月", "冬青", "玉梅", "永康", "金宝")
+    head = "姓名,门牌,出生年份,电话"
+    given = ("春兰", "大海", "水根", "秋月", "冬青", "玉梅", "永康", "金宝")
     years = [1936] * 2 if len(surnames) == 2 else range(1936, 1944)
     rows = [f"{name}{given[n]},3-20{n % doors + 1},{years[n]},0571-88001234" for n, name in enumerate(surnames)]
     bring("people", head, *rows)

@@ -79,7 +79,8 @@ class Town:
     def happen(self, year: int) -> None:
         """One thing that happens to somebody whose record is up to date."""
         self.steps += 1
-        one, what = self.chance.choice(self.everybody), self.chance.random()
+        one = self.chance.choice(self.everybody)
+        what = self.chance.random()
         [community, *second] = one.homes
         other = "YX" if community == "GH" else "GH"
         if what < 0.2:
@@ -127,7 +128,8 @@ class Town:
         rows = [{**one.row(community), "编号": str(at)} for at, one in enumerate(people, start=first)]
         asked = self.bring(community, columns, people, rows)
         for _round in range(3):
-            answered, more = list[Told](), list[Told]()
+            answered = list[Told]()
+            more = list[Told]()
             for one, answer in asked:
                 same = "是" if self.is_she(one, answer, community) else "不是"
                 if answer == MatchResult() or (answer.why is MatchDoubt.SEVERAL and columns != COLUMNS):
@@ -159,7 +161,8 @@ class Town:
         text = "\n".join([",".join(columns), *(",".join(row[name] for name in columns) for row in rows), ""])
         sheet = read_spreadsheet(text.encode())
         job = PeopleImport(by=SYSTEM, now=self.now, community=self.place(community))
-        answers, meant = list[MatchResult](), ResidentIndex.match_row
+        answers = list[MatchResult]()
+        meant = ResidentIndex.match_row
 
         def heard(residents: ResidentIndex, said: PersonInRow, *, gone: bool) -> MatchResult:
             answers.append(meant(residents, said, gone=gone))
@@ -199,7 +202,8 @@ class Town:
         if not one.record:
             one.record = row.pk
             return
-        kept, taken = Person.objects.get(pk=one.record), list[str]()
+        kept = Person.objects.get(pk=one.record)
+        taken = list[str]()
         if len(one.homes) == 1:
             agree = [name for name in ("place_id", "phone") if getattr(kept, name) == getattr(row, name) != ""]
             assert not agree or (denied and kept.birth_year is None and agree == ["place_id"]), (

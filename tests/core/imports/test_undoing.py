@@ -28,10 +28,8 @@ def town():
 
 def bring(kind, text, by=SYSTEM):
     data = text.encode()
-    source, sheet = (
-        history.create_import_record(kind=kind, name="名单.csv", data=data, by=by, now=NOW),
-        read_spreadsheet(data),
-    )
+    source = history.create_import_record(kind=kind, name="名单.csv", data=data, by=by, now=NOW)
+    sheet = read_spreadsheet(data)
     mapped = guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
     plan = import_list(IMPORT_TYPES[kind], sheet, mapped, by=by, now=NOW, leave_out=True, source=source)
     history.mark_import_done(source)

@@ -103,7 +103,8 @@ def as_csv(rows, encoding="utf-8"):
 
 def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     """The sheet, its draft and its plan; `choose` answers the questions that it gives an answer for."""
-    sheet, answers = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data)), dict(given)
+    sheet = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data))
+    answers = dict(given)
     columns = (
         (memory or RememberedChoices())
         .with_returned_columns(sheet)
@@ -124,7 +125,8 @@ def test_every_kind_has_a_sample():
 
 
 def test_every_kind_shows_its_values_where_they_differ(village):
-    shown, figures = {}, {}
+    shown = {}
+    figures = {}
     for kind in IMPORT_TYPES:
         *_rest, draft, plan = read_list(kind, as_csv(rows_of(kind)), village.place)
         readings = build_parsed_preview(kind, draft, plan)
@@ -144,8 +146,10 @@ def files(draw, kind):
     cells = st.tuples(st.integers(0, 2), st.integers(first, len(head) - 1))
     for (row, column), odd in draw(st.dictionaries(cells, st.sampled_from(ODD_CELLS), max_size=3)).items():
         rows[row][column] = odd
-    head, rows = [*head, "备注"], [[*row, draw(st.sampled_from(("", "", "已注销", "已解除")))] for row in rows]
-    title, note = draw(st.sampled_from(TITLES)), draw(st.sampled_from(NOTES))
+    head = [*head, "备注"]
+    rows = [[*row, draw(st.sampled_from(("", "", "已注销", "已解除")))] for row in rows]
+    title = draw(st.sampled_from(TITLES))
+    note = draw(st.sampled_from(NOTES))
     table = [[title], head, *rows, note.split(",")]
     if draw(st.booleans()):
         plain = [[f"{cell:.15g}" if isinstance(cell, float) else cell for cell in row] for row in table]
@@ -202,14 +206,16 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     # Whether to create buildings is asked anew on purpose (see the next test); she answers as before.
     repeated = {key: answer for key, answer in draft.answers.items() if key.startswith("buildings:")}
     *_rest, again, plan_again = read_list(kind, file.data, village.place, memory=by_hand, given=repeated)
-    before, after = values_of(kind, draft, plan), values_of(kind, again, plan_again)
+    before = values_of(kind, draft, plan)
+    after = values_of(kind, again, plan_again)
     assert again.open_questions == []
     assert len(after) >= len({line.cells[0].text for line in draft.sheet.lines if line.number in back})
     assert after == {name: before[name] for name in after}
 
 
 def test_a_returned_file_asks_again_before_it_creates_a_building(village):
-    original, create = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]]), {"buildings:HT": "create"}
+    original = as_csv([["姓名", "门牌"], ["赵五", "9幢101"]])
+    create = {"buildings:HT": "create"}
     sheet, draft, plan = read_list("people", original, village.place, given=create)
     file = rejected_rows.build_rejected_rows_file(
         original,

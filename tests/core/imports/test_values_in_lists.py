@@ -49,7 +49,8 @@ def test_a_house_with_a_sub_number_is_not_its_neighbour() -> None:
 
 
 def test_a_committee_stands_for_its_place() -> None:
-    town, atlas = build(), PlaceIndex(doors=False)
+    town = build()
+    atlas = PlaceIndex(doors=False)
     for name in ("银杏村委会", "银杏村民委员会", "银杏村村委会", "银杏村委"):
         assert atlas.get_community(name, "community") == town.yx
     for name in ("桂花新村社区居委会", "桂花新村居民委员会", "桂花新村社区党群服务中心"):
@@ -58,7 +59,8 @@ def test_a_committee_stands_for_its_place() -> None:
 
 
 def test_a_small_hour_is_asked_about_unless_the_list_has_a_24_hour_clock() -> None:
-    gh, head = world.build().gh, "受理时间,内容,电话\n"
+    gh = world.build().gh
+    head = "受理时间,内容,电话\n"
     plan = bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 9:10,停电了,999999195103050113\n", gh)
     assert ["03:05 还是 15:05" in plan.problems[0].what, "身份证号" in plan.problems[1].what] == [True, True]
     assert not bring(f"{head}2025/11/3 3:05,停水了,\n2025/11/3 15:10,停电了,\n", gh).problems

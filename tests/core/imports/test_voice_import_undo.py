@@ -64,7 +64,8 @@ def test_a_worker_undoes_the_wrong_file(world: World) -> None:
 
 
 def test_no_page_counts_them(world: World) -> None:
-    worker, clerk = signed_in("gh-worker", "worker", world.gh), signed_in("office-1", "office", world.street)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    clerk = signed_in("office-1", "office", world.street)
 
     def pages() -> dict[str, str]:
         answers = {one: (clerk if one.startswith("/office") else worker).get(one) for one in (*LISTS, *OTHERS)}

@@ -78,7 +78,8 @@ def test_the_askers_rollback_leaves_no_job() -> None:
 @pytest.mark.django_db
 def test_the_same_key_is_the_same_job() -> None:
     know()
-    first, second = ask(5, key="night:2026-11-24"), ask(8, key="night:2026-11-24")
+    first = ask(5, key="night:2026-11-24")
+    second = ask(8, key="night:2026-11-24")
     assert first.pk == second.pk
     assert second.asked["rows"] == 5
     assert ask().pk != ask().pk

@@ -68,7 +68,8 @@ def test_a_vote_that_rested_on_somebody_who_never_came_is_questioned() -> None:
 @pytest.mark.parametrize("heard", [False, True])
 def test_who_was_called_for_a_mistyped_number_need_not_come(*, heard: bool) -> None:
     world = build()
-    how, said = {"by": world.clerk, "now": later(minutes=1)}, Speaker(person=world.wang)
+    how = {"by": world.clerk, "now": later(minutes=1)}
+    said = Speaker(person=world.wang)
     slip = intake.record_voice(
         words="灯坏了", channel="counter", place=world.door, speaker=said, by=world.worker, now=NOON
     )

@@ -234,7 +234,8 @@ def test_names_at_the_door(town, matter):
 
 def test_calling_again_tells_when_somebody_was_faster(town, matter):
     meeting = wanted(matter)
-    number, before = meeting.thread.number, compute_meeting_version(meeting)
+    number = meeting.thread.number
+    before = compute_meeting_version(meeting)
     call_meeting(number=number, starts_at=START, room="二楼", by=town.secretary, now=NOW, based_on=before)
     with pytest.raises(Changed):
         call_meeting(number=number, starts_at=START, room="三楼", by=town.secretary, now=NOW, based_on=before)

@@ -131,7 +131,8 @@ def test_two_secretaries_call_one_meeting(town, number, secretary):
 
 
 def test_who_is_let_in(town, number):
-    worker, stranger = client("worker", town.gh), client("secretary", town.yx)
+    worker = client("worker", town.gh)
+    stranger = client("secretary", town.yx)
     for browser in (worker, stranger):
         for address in (f"/desk/meetings/{number}/", f"/desk/meetings/{number}/call/"):
             assert browser.get(address).status_code == 404

@@ -86,7 +86,8 @@ def test_a_name_is_published_and_taken_back_as_she_says(town, desk):
     page = begun(desk, town, way="hearing", days=9)
     assert 'value="guest"' not in body(desk.get(page + "roll/?do=add")), "only those who count stand on the list"
     desk.post(page + "roll/", {"names": "周师傅\n吴阿姨", "capacity": "representative", "affected": "on"})
-    line, public = Listed.objects.get(name="周师傅"), page.removeprefix("/desk")
+    line = Listed.objects.get(name="周师傅")
+    public = page.removeprefix("/desk")
     assert "名单上 2 位，2 位自己就牵涉在里面" in body(Client().get(public))
     for named in (True, False):
         desk.post(f"{page}roll/{line.uuid}/name/", {"named": "yes"} if named else {})
@@ -152,7 +153,8 @@ def test_long_lists_ask_the_same_few_questions(town, desk):
 
 
 def test_a_procedure_is_read_by_everybody_and_changed_from_a_day_on(town, desk):
-    reader, office = Client(), client("office", town.street)
+    reader = Client()
+    office = client("office", town.street)
     assert "四议两公开" in body(reader.get("/procedures/"))
     assert reader.get("/procedures/four_steps/").status_code == reader.get("/procedures/nothing/").status_code == 404
     assert desk.get("/desk/procedures/council/").status_code == 404

@@ -31,7 +31,10 @@ class ByHand:
     """Names on a slip of paper: who sits here, for whom, and who stands aside."""
 
     def __init__(self):
-        self.here, self.known, self.stands, self.aside = set(), set(), {}, set()
+        self.here = set()
+        self.known = set()
+        self.stands = {}
+        self.aside = set()
 
     def allows(self, what, who, other):
         if what in {"in", "proxy"}:
@@ -63,7 +66,9 @@ class ByHand:
 @given(ACTS)
 @settings(max_examples=150, deadline=None, derandomize=True)
 def test_every_minute_counts_who_is_there_and_no_others(acts):
-    state, hand, seen = meeting(0, 9, procedure=PROCEDURE), ByHand(), [(0, 0)]
+    state = meeting(0, 9, procedure=PROCEDURE)
+    hand = ByHand()
+    seen = [(0, 0)]
     for minute, (what, who, other) in enumerate(acts, start=1):
         verb, fact = entry(what, who, other, minute)
         allowed = hand.allows(what, who, other)

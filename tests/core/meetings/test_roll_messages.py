@@ -40,7 +40,8 @@ def enlist(how, *people):
 
 
 def test_somebody_unregistered_is_a_guest_who_hears_of_another_room(world, how):
-    worker, page = signed_in("gh-colleague", "secretary", world.gh), f"/desk/meetings/{how['number']}/roll/"
+    worker = signed_in("gh-colleague", "secretary", world.gh)
+    page = f"/desk/meetings/{how['number']}/roll/"
     typed = {"names": "马兰 138 0000 1234 不在册\n王桂芳 不在册\n王桂芳 3-201", "capacity": "resident"}
     assert [worker.post(page, typed).status_code for _press in range(2)] == [302, 422]
     assert worker.post(page, typed | {"names": "马兰（不在册） 13800001234"}).status_code == 422
@@ -88,7 +89,8 @@ def enlist_name(how, name="马兰"):
 
 def test_a_bare_name_is_a_task_for_the_call_and_for_each_change(world, how):
     enlist_name(how)
-    worker, number = signed_in("gh-colleague", "worker", world.gh), Notification.objects.get().number
+    worker = signed_in("gh-colleague", "worker", world.gh)
+    number = Notification.objects.get().number
     assert "马兰" in worker.get("/desk/told/?reach=no").text
     assert worker.post(f"/desk/told/{number}/", {"outcome": "told"}).status_code == 302
     enlist(how, world.wang)

@@ -4,7 +4,9 @@ import pytest
 
 from mulin.core.meetings.rules import Share
 
-HALF, TWO_THIRDS, THIRD = Share(1, 2, strictly=True), Share(2, 3), Share(1, 3)
+HALF = Share(1, 2, strictly=True)
+TWO_THIRDS = Share(2, 3)
+THIRD = Share(1, 3)
 
 
 @pytest.mark.parametrize(

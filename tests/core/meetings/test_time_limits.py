@@ -25,7 +25,8 @@ from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 from tests.core.meetings.procedures import COUNCIL, START, left, meeting, minutes
 
-SECOND, YEAR = timedelta(seconds=1), timedelta(days=366)
+SECOND = timedelta(seconds=1)
+YEAR = timedelta(days=366)
 NOTICED = meeting(phase=MeetingPhase.NOTICED, opened_at=None)
 CALLED = replace(NOTICED, seats={}, notices=())
 HELD = meeting(phase=MeetingPhase.HELD, closed_at=minutes(60))
@@ -75,7 +76,8 @@ def test_a_meeting_is_called_for_a_day_within_a_year(accepted, beyond, words):
 
 
 def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
-    bare, full = call(), call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
+    bare = call()
+    full = call(entitled=21, women=7, area=3000, material_by=date(2026, 11, 22))
     assert (bare.entitled, bare.women, bare.area, bare.material_by) == (0, 0, 0, None)
     assert (full.entitled, full.women, full.area, full.material_by) == (21, 7, 3000, date(2026, 11, 22))
     assert call(entitled=0).entitled == 0
@@ -85,13 +87,15 @@ def test_a_call_keeps_the_figures_that_quorum_and_majority_are_counted_of():
 
 def test_another_hour_needs_a_new_notice_and_another_room_does_not():
     posted = replace(CALLED, notices=NOTICED.notices, items={1: AgendaItemState("路灯", unannounced=True)})
-    same, moved = call(posted, room="三楼"), call(posted, START + SECOND)
+    same = call(posted, room="三楼")
+    moved = call(posted, START + SECOND)
     assert (same.notices, same.items[1].unannounced) == (NOTICED.notices, True)
     assert (moved.notices, moved.items[1].unannounced) == ((), False)
 
 
 def test_notice_days_are_whole_days_of_the_wall():
-    late, last = wall("11-22T00:00"), wall("11-21T23:59:59")
+    late = wall("11-22T00:00")
+    last = wall("11-21T23:59:59")
     assert [count_notice_days_late(COUNCIL, AFTER_MIDNIGHT, at) for at in (wall("11-01T00:00"), last, late)] == [
         0,
         0,
@@ -112,7 +116,8 @@ def test_a_notice_hung_within_the_last_year_and_not_in_the_future():
 
 def test_the_first_notice_counts_for_the_opening_and_one_in_time_announces_added_items():
     added = do(NOTICED, "item_added", order=2, title="停车", about="")
-    late, in_time = post(added, wall("11-22T00:00")), post(added, wall("11-21T23:59"))
+    late = post(added, wall("11-22T00:00"))
+    in_time = post(added, wall("11-21T23:59"))
     assert [state.items[2].unannounced for state in (added, late, in_time)] == [True, True, False]
     assert codes(COUNCIL, late, "open") == []
     assert codes(replace(COUNCIL, notice_days=0), replace(NOTICED, notices=()), "open") == []
@@ -160,7 +165,8 @@ def test_the_party_organisation_discussed_it_today_at_the_latest():
 )
 def test_a_mandate_and_the_partys_discussion_hold_on_the_day_of_the_meeting(party_on, mandate_until, blocked):
     item = AgendaItemState("议题", party_on=date(2026, 11, party_on), mandate_until=date(2026, 11, mandate_until))
-    delegates, held = replace(COUNCIL, powers="delegated"), meeting(items={1: item})
+    delegates = replace(COUNCIL, powers="delegated")
+    held = meeting(items={1: item})
     expected = [("powers", True)] if blocked else []
     assert codes(delegates, held, "vote", item=1) == expected
     assert codes(delegates, held, "resolve", START + timedelta(days=5), 1) == expected
@@ -257,7 +263,8 @@ def test_nobody_of_a_broken_sitting_counts_in_the_next():
 
 
 def test_a_sitting_that_breaks_off_began_at_its_opening_or_else_at_the_hour_called():
-    late, unopened = meeting(13, opened_at=minutes(10)), meeting(13, phase=MeetingPhase.NOTICED, opened_at=None)
+    late = meeting(13, opened_at=minutes(10))
+    unopened = meeting(13, phase=MeetingPhase.NOTICED, opened_at=None)
     assert [break_off(state, minutes(30), 13).broken[0].begun_at for state in (late, unopened)] == [minutes(10), START]
 
 

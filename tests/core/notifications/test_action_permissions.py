@@ -32,7 +32,8 @@ UNCHECKED = {
     }
 )
 def test_being_told(s: Scene) -> None:
-    do, wang = partial(s.do, by=s.worker), s.world.wang
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
     her = s.party("herself", wang)
     private_notices.queue_personal_notes([private_notices.PersonalNote(wang, "JY-1", "书到了")], now=s.now)
     do(actions.record_contact_attempt, numbers=[Notification.objects.get().number], reached=True)

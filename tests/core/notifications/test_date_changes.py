@@ -40,7 +40,8 @@ class Course:
     """Lessons at three on these days of March, for which 王桂芳 has signed up."""
 
     def __init__(self, world: World, *days: int, **more: Any) -> None:
-        self.world, self.now = world, at(12)
+        self.world = world
+        self.now = at(12)
         when = [OccasionPlan(at(15, day=day), at(16, day=day), spot="东门") for day in days]
         facts = {"kind": "course", "place": world.gh, "words": ActivityDescription("剪纸"), "when": when, **more}
         self.number = planning.announce_activity(by=SYSTEM, now=self.now, **facts).number
@@ -148,7 +149,8 @@ def test_a_change_during_the_call_is_still_to_be_told(world: World, then: tuple[
 
 def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
     wishes(world, Channel.SMS)
-    course, gateway.down = Course(world, 10), 1
+    course = Course(world, 10)
+    gateway.down = 1
     course.move(9, 10)
     work(course.now)
     course.move(15, 16)
@@ -159,7 +161,8 @@ def test_a_text_that_may_have_arrived_is_put_right(world: World, gateway: type[R
 
 def test_tomorrow_waits_neither_for_the_digest_nor_for_a_gateway(world: World, gateway: type[Recorder]) -> None:  # noqa: F811
     wishes(world, Channel.SMS, Pace.WEEK)
-    course, gateway.down = Course(world, 3), 1
+    course = Course(world, 3)
+    gateway.down = 1
     course.move(9, 10, day=3)
     work(at(16))
     assert [(task.kind.name, task.due.day) for task in records_tasks.list_open_tasks(world.worker, now=at(16))][:1] == [

@@ -11,7 +11,8 @@ from mulin.core.places.models import Facility
 from tests.boundary_values import moment
 
 pytestmark = pytest.mark.django_db
-A_DAY, A_WEEK = TimeAllowance(1, 1, hourly=True), TimeAllowance(7, 5)
+A_DAY = TimeAllowance(1, 1, hourly=True)
+A_WEEK = TimeAllowance(7, 5)
 
 
 @pytest.mark.parametrize(

@@ -36,7 +36,8 @@ def world(db: None) -> World:
 
 @pytest.fixture
 def outbox(settings: Any, tmp_path: Path) -> Path:
-    settings.HOME, settings.MULIN_SMS = tmp_path, "file"
+    settings.HOME = tmp_path
+    settings.MULIN_SMS = "file"
     return tmp_path / "outbox" / "sms"
 
 
@@ -290,7 +291,8 @@ def test_she_chooses_herself_or_at_the_counter(world: World) -> None:
 
 def test_rows_are_settled_with_one_press_or_together(world: World) -> None:
     first, second = (said(world, Speaker(person=person)) for person in (world.wang, world.li))
-    client, view = signed_in("gh-worker", "worker", world.gh), "/desk/told/?sort=since"
+    client = signed_in("gh-worker", "worker", world.gh)
+    view = "/desk/told/?sort=since"
     button = f"/desk/told/{first}/?outcome=missed"
     assert f'formaction="{button}"' in client.get(view).text
     assert client.post(button, {"back": view})["Location"] == view

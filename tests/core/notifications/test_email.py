@@ -43,7 +43,8 @@ class Session(StreamRequestHandler):
 def server(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[MailServer]:
     monkeypatch.setattr("socket.getfqdn", lambda *_: "localhost")
     with MailServer() as made:
-        settings.MULIN_EMAIL, settings.EMAIL_BACKEND = "smtp", "django.core.mail.backends.smtp.EmailBackend"
+        settings.MULIN_EMAIL = "smtp"
+        settings.EMAIL_BACKEND = "django.core.mail.backends.smtp.EmailBackend"
         settings.MULIN_GATEWAYS = {"MULIN_EMAIL_HOST": "127.0.0.1", "MULIN_EMAIL_FROM": "mulin@example.org"}
         settings.EMAIL_HOST, settings.EMAIL_PORT, settings.EMAIL_USE_SSL = *made.server_address, False
         Thread(target=made.serve_forever, args=(0.01,), daemon=True).start()

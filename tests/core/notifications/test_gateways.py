@@ -87,7 +87,9 @@ class Handler(BaseHTTPRequestHandler):
 
 @pytest.fixture(autouse=True)
 def provider(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Provider]:
-    settings.MULIN_SMS, settings.MULIN_WECHAT, settings.MULIN_GATEWAYS = "aliyun", "official", dict(ACCOUNTS)
+    settings.MULIN_SMS = "aliyun"
+    settings.MULIN_WECHAT = "official"
+    settings.MULIN_GATEWAYS = dict(ACCOUNTS)
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     cache.clear()
     with Provider() as server:

@@ -46,7 +46,9 @@ class Recorder:
 def gateway(settings: Any) -> type[Recorder]:
     for name in GATEWAY_SETTINGS.values():
         setattr(settings, name, f"{__name__}:Recorder")
-    Recorder.sent, Recorder.down, Recorder.meanwhile = [], 0, staticmethod(lambda: None)
+    Recorder.sent = []
+    Recorder.down = 0
+    Recorder.meanwhile = staticmethod(lambda: None)
     return Recorder
 
 

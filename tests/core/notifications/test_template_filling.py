@@ -178,7 +178,8 @@ def test_the_hook_runs_once_and_only_for_a_message_that_was_heard(world: World) 
 def test_the_alarm_goes_out_whole_and_without_an_address(
     provider: Provider, settings: Any, monkeypatch: pytest.MonkeyPatch, variables: str
 ) -> None:
-    settings.ALLOWED_HOSTS, settings.MULIN_GATEWAYS["MULIN_SMS_VARIABLES"] = ["mulin.example.cn"], variables
+    settings.ALLOWED_HOSTS = ["mulin.example.cn"]
+    settings.MULIN_GATEWAYS["MULIN_SMS_VARIABLES"] = variables
     monkeypatch.setenv("MULIN_ALERT_TO", "13800000001")
     trouble = "后台停了：十分钟以上没有动静。时限、校验码和每夜的备份都靠它。连不上 db.example.cn，请看。"
     monkeypatch.setattr(alerts, "list_grave_problems", lambda _now: [trouble])
@@ -215,7 +216,8 @@ def test_the_suggested_sms_templates_keep_the_providers_rules_and_carry_their_fo
     suggested = dict(re.findall(r"^\| `([a-z]+)` \|[^|]*\| `([^`]*\$\{[^`]*)` \|", manual, re.MULTILINE))
     assert set(suggested) == set(TemplateKind)
     for form, text in suggested.items():
-        names, suffix = re.findall(r"\$\{(\w+)\}", text), "" if form == TemplateKind.NEWS else f"_{form.upper()}"
+        names = re.findall(r"\$\{(\w+)\}", text)
+        suffix = "" if form == TemplateKind.NEWS else f"_{form.upper()}"
         assert len(names) == len(set(names) & set(VARIABLES))
         assert all(re.search(r"\w", between) for between in re.split(r"\$\{\w+\}", text)[1:-1]), "adjacent variables"
         settings.MULIN_GATEWAYS |= {

@@ -42,7 +42,9 @@ UNCHECKED = {
     }
 )
 def test_the_register_of_residents(s: Scene) -> None:
-    do, wang, door = partial(s.do, by=s.worker), s.world.wang, s.world.door
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
+    door = s.world.door
     s.party("herself", wang)
     twin = do(actions.add_person, name="王桂方", place=door)
     do(actions.find_or_add_person, name="王桂芳", place=door)
@@ -71,7 +73,8 @@ def test_the_register_of_residents(s: Scene) -> None:
 
 @who_may({})
 def test_changes_between_two_communities(s: Scene) -> None:
-    do, door = partial(s.do, allowed=BOTH_PLACES, by=s.clerk), s.world.door
+    do = partial(s.do, allowed=BOTH_PLACES, by=s.clerk)
+    door = s.world.door
     first, second, third, fourth, fifth = (s.person(f"银杏里的{n}", s.world.yx) for n in "甲乙丙丁戊")
     do(actions.move_person, person=first, to=door)
     do(actions.update_person, person=second, name=second.name, place=door)
@@ -96,7 +99,8 @@ def test_changes_between_two_communities(s: Scene) -> None:
     }
 )
 def test_consents_and_rights(s: Scene) -> None:
-    do, wang = partial(s.do, by=s.worker), s.world.wang
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
     s.party("herself", wang)
     s.party("delegate", s.world.li)
     do(actions.record_consent, person=wang, purpose="contact", wording="可以打电话")
@@ -107,7 +111,8 @@ def test_consents_and_rights(s: Scene) -> None:
     )
     do(actions.end_delegation, delegation=delegation)
 
-    ask, kind = partial(do, actions.create_data_request, person=wang, proof="card"), DataRequest.Kind
+    ask = partial(do, actions.create_data_request, person=wang, proof="card")
+    kind = DataRequest.Kind
     do(actions.grant_copy_request, request=ask(kind=kind.COPY, proof="known", allowed="people.edit but not herself"))
     do(
         actions.grant_correction_request,
@@ -138,7 +143,9 @@ KEEPER = "people.sensitive"
     }
 )
 def test_particulars_numbers_and_marks(s: Scene) -> None:
-    do, wang, number = partial(s.do, by=s.worker), s.world.wang, "990101193503080124"
+    do = partial(s.do, by=s.worker)
+    wang = s.world.wang
+    number = "990101193503080124"
     s.party("herself", wang)
     do(personal_details.update_personal_details, person=wang, values={"sex": "female"})
     do(

@@ -37,7 +37,8 @@ def born(day):
     ],
 )
 def test_python_and_sql_agree(birth, day, age, adult):
-    world, person = worlds.build(), born(birth)
+    world = worlds.build()
+    person = born(birth)
     row = Person.objects.filter(pk=world.wang.pk)
     row.update(birth_year=person.birth_year, birth_date=person.birth_date)
     assert (ages.compute_age(person, day), ages.has_reached_age(person, 18, day)) == (age, adult)

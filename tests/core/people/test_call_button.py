@@ -25,7 +25,8 @@ def phone_looks():
 
 
 def test_the_number_is_one_press_from_her_page_and_the_look_is_logged(town, wang):
-    worker, url = client("worker", town.gh), f"/desk/people/{wang.uuid}/"
+    worker = client("worker", town.gh)
+    url = f"/desk/people/{wang.uuid}/"
     page = worker.get(url).content.decode()
     assert f'action="{url}call/"' in page
     assert "tel:138" not in page

@@ -69,7 +69,8 @@ def test_a_yes_for_one_thing_is_none_for_another(town, purpose):
 
 
 def test_under_fourteen_only_a_guardian_agrees(town, purpose):
-    child, mother = add(town, "小雨", birth_year=TODAY.year - 13), add(town, "小雨妈妈", birth_year=1985)
+    child = add(town, "小雨", birth_year=TODAY.year - 13)
+    mother = add(town, "小雨妈妈", birth_year=1985)
     with pytest.raises(Refusal):
         yes(child, purpose, town)
     with pytest.raises(Refusal):
@@ -82,7 +83,8 @@ def test_under_fourteen_only_a_guardian_agrees(town, purpose):
 
 
 def test_a_delegate_agrees_only_inside_her_days(town, purpose):
-    wang, son = add(town, "王桂芳", birth_year=1944), add(town, "王小明", birth_year=1970)
+    wang = add(town, "王桂芳", birth_year=1944)
+    son = add(town, "王小明", birth_year=1970)
     days = {"starts_on": TODAY + timedelta(days=1), "ends_on": TODAY + timedelta(days=2)}
     actions.create_delegation(principal=wang, delegate=son, purposes=[purpose], by=town.worker, now=NOW, **days)
     for day, may in ((0, False), (1, True), (2, True), (3, False)):

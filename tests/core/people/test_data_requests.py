@@ -96,7 +96,8 @@ def test_a_delegate_only_within_her_days_and_for_this(town, wang):
 
 
 def test_a_child_needs_her_guardian(town):
-    child, mother = add(town, "小雨", birth_year=2016), add(town, "小雨妈妈")
+    child = add(town, "小雨", birth_year=2016)
+    mother = add(town, "小雨妈妈")
     with pytest.raises(Refusal):
         ask(child, town.worker)
     actions.create_delegation(

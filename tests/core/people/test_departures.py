@@ -25,7 +25,8 @@ from mulin.portal.community import list_public_phone_contacts
 from tests.browsers import signed_in
 from tests.world import build
 
-SINCE, A_DAY = date(2020, 1, 1), timedelta(days=1)
+SINCE = date(2020, 1, 1)
+A_DAY = timedelta(days=1)
 
 
 @pytest.fixture
@@ -76,7 +77,8 @@ def own(findings):
 
 @pytest.mark.parametrize("died", [False, True])
 def test_everything_ends_and_a_mistake_restores_it(world, chair, how, today, died):
-    session, last = sign_in(chair), today - A_DAY
+    session = sign_in(chair)
+    last = today - A_DAY
     actions.record_departure(person=world.li, died=died, **how)
     assert terms() == [[last], [last, last if died else None], [last]]
     assert (sign_in(chair), session.get("/me/").status_code) == (None, 302)
@@ -224,7 +226,8 @@ def test_the_home_page_and_the_search_stop_naming_whoever_is_gone(world, how, to
 
 
 def test_the_form_says_what_will_end_and_asks_whether_she_died(world, chair, today):
-    desk, page = signed_in("gh-worker", "worker", world.gh), f"/desk/people/{world.li.uuid}/left/"
+    desk = signed_in("gh-worker", "worker", world.gh)
+    page = f"/desk/people/{world.li.uuid}/left/"
     shown = desk.get(page).text
     assert [f"职务：{world.committee.name} 主任" in shown, "替别人代办：1 位" in shown] == [True, True]
     assert desk.post(page, {"on": today, "died": "on", "to": world.yx.pk}).status_code == 422

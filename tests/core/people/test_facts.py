@@ -38,7 +38,8 @@ def roll(world: World) -> Roll:
 
 def ask(roll: Roll, viewer: Viewer, query: str) -> tuple[str, str]:
     """Return the keys of those who meet a query, and of those who could not be counted."""
-    result, keys = Selection.from_query(query).run(viewer, NOON), {one.pk: key for key, one in roll.people.items()}
+    result = Selection.from_query(query).run(viewer, NOON)
+    keys = {one.pk: key for key, one in roll.people.items()}
     met, uncounted = (" ".join(sorted(keys[one.pk] for one in rows)) for rows in (result.people, result.uncounted))
     return met, uncounted
 
@@ -131,7 +132,8 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
 
 
 def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
-    keys, sizes = [fact.key for fact in facts.list_facts(world.clerk)], []
+    keys = [fact.key for fact in facts.list_facts(world.clerk)]
+    sizes = []
     for people in ([roll["lu"]], list(roll.people.values())):
         with statements() as sent:
             facts.load_fact_values(people, keys, viewer=world.clerk, now=NOON)

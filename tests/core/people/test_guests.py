@@ -48,7 +48,8 @@ def test_no_name_or_a_wrong_number_is_refused(world, name, phone):
 
 
 def test_she_is_on_no_list_of_residents_and_gets_nothing_that_is_theirs(world):
-    guest, desk = find(), signed_in("gh-worker", "worker", world.gh)
+    guest = find()
+    desk = signed_in("gh-worker", "worker", world.gh)
     assert guest not in [*Person.objects.all(), *queries.list_current_residents(), *world.gh.people.all()]
     assert not queries.search_people("马兰", viewer=world.worker, gone=True)
     for page in ("/desk/people/", "/desk/people/?q=马", "/search/?q=马"):
@@ -60,13 +61,15 @@ def test_she_is_on_no_list_of_residents_and_gets_nothing_that_is_theirs(world):
 
 
 def test_only_her_own_community_sees_her(world):
-    guest, desk = find(), signed_in("yx-worker", "worker", world.yx)
+    guest = find()
+    desk = signed_in("yx-worker", "worker", world.yx)
     assert "马兰" not in desk.get("/desk/people/guests/").text
     assert desk.get(f"/desk/people/{guest.uuid}/").status_code == 404
 
 
 def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
-    guest, desk = find("王桂芳", ""), signed_in("gh-worker", "worker", world.gh)
+    guest = find("王桂芳", "")
+    desk = signed_in("gh-worker", "worker", world.gh)
     desk.post(f"/desk/people/guests/{guest.uuid}/edit/", {"name": "王桂芳", "phone": PHONE})
     assert find("王桂芳") == guest
     assert len(tasks.list_open_tasks(world.worker, now=timezone.now(), only="people.guest")) == 1
@@ -76,7 +79,8 @@ def test_a_worker_adds_her_telephone_and_rules_out_a_namesake(world):
 
 
 def test_she_is_erased_at_her_request(world):
-    guest, desk = find(), signed_in("gh-worker", "worker", world.gh)
+    guest = find()
+    desk = signed_in("gh-worker", "worker", world.gh)
     asked = {"kind": "erasure", "proof": "known", "channel": "counter", "key": "k" * 32}
     assert desk.post(f"/desk/people/{guest.uuid}/rights/", asked, follow=True).status_code == 200
     actions.grant_erasure_request(request=DataRequest.objects.get(), by=world.clerk, now=timezone.now())

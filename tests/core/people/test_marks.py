@@ -23,7 +23,8 @@ from tests.sample_residents import build_roll
 from tests.staff_pages import read_rows
 from tests.world import NOON
 
-KINDS, DUE = "/desk/people/mark-kinds/", "/desk/people/marks/"
+KINDS = "/desk/people/mark-kinds/"
+DUE = "/desk/people/marks/"
 EMPTY_NEST = {"name": "空巢", "purpose": "安排节日探访", "ground": "居民委员会组织法第十条", "months": 6}
 
 
@@ -61,7 +62,8 @@ def test_every_installation_has_the_five_kinds_and_names_them_in_its_notice(worl
 
 def test_a_mark_is_added_once_ended_and_taken_up_again(roll, worker):
     gu = roll["gu"]
-    address, said = f"/desk/people/{gu.uuid}/marks/", {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
+    address = f"/desk/people/{gu.uuid}/marks/"
+    said = {"kind": "disabled", "value": "三级", "starts_on": "2027-01-05"}
     assert "三级" in worker.post(address, said, follow=True).text
     assert "已经有“残疾”这个标签了" in worker.post(address, said).text
     mark = gu.marks.get()
@@ -102,7 +104,8 @@ def test_the_list_of_checks_asks_nothing_for_each_row(world, worker):
 def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
     proposal = {**EMPTY_NEST, "do": "propose", "place": world.gh.pk, "type": "flag"}
     page = worker.post(KINDS, proposal)["Location"]
-    kind, marking = MarkKind.objects.get(), f"/desk/people/{roll['lu'].uuid}/marks/"
+    kind = MarkKind.objects.get()
+    marking = f"/desk/people/{roll['lu'].uuid}/marks/"
     assert "已经有“空巢”这一项了" in worker.post(KINDS, proposal).text
     assert worker.post(page, {"do": "approve"}).status_code == 404
     assert worker.post(marking, {"kind": kind.code}).status_code == 422
@@ -123,7 +126,8 @@ def test_a_column_of_ones_own_needs_a_second_person(roll, world, worker):
 def test_a_communitys_own_mark_rests_while_she_lives_in_another(roll, world):
     kind = propose_resident_mark_kind(place=world.gh, by=world.worker, now=NOON, **EMPTY_NEST)
     approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
-    lu, office = roll["lu"], signed_in("office-1", "office", world.street)
+    lu = roll["lu"]
+    office = signed_in("office-1", "office", world.street)
     add_resident_mark(person=lu, kind=kind.code, by=SYSTEM, now=NOON)
 
     def move(to):
@@ -171,13 +175,15 @@ def test_a_detail_is_no_place_for_a_diagnosis(roll):
 
 
 def test_she_reads_who_looked_and_who_was_given_what(roll, world, worker):
-    shen, now = roll["shen91"], at(2027, 3, 1)
+    shen = roll["shen91"]
+    now = at(2027, 3, 1)
     worker.post(f"/desk/people/{shen.uuid}/number/show/")
     for person, recipient in ((shen, "区民政局"), (roll["wu"], "区残联")):
         log_data_handover(
             [person], recipient=recipient, purpose="发补贴", columns=["姓名"], viewer=world.worker, now=now
         )
-    issued, her = access.issue_neighbour_card(shen, by=SYSTEM, now=now), Client()
+    issued = access.issue_neighbour_card(shen, by=SYSTEM, now=now)
+    her = Client()
     her.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     page = her.get("/in/looks/").text
     assert "看了身份证号，为了办事时核对身份" in page

@@ -18,7 +18,8 @@ from mulin.core.people.match_rows import (
 )
 from mulin.core.people.matching import MatchDoubt, match_row_to_person
 
-HERE, DOOR = "BG/GH/", "BG/GH/3/201/"
+HERE = "BG/GH/"
+DOOR = "BG/GH/3/201/"
 GIVEN = "桂秀玉兰英芳珍华明国建春凤梅金红文云荣香"
 
 
@@ -26,7 +27,8 @@ def somebody(chance: random.Random) -> PersonInRow:
     """Few values of each fact, so that every way of agreeing and differing occurs."""
     name = chance.choice("王李") + "".join(chance.choices("桂芳英", k=chance.randint(1, 2)))
     path = chance.choice([DOOR, DOOR, DOOR, "BG/GH/3/", HERE, "BG/YX/6/1/"])
-    year, phone = chance.choice([None, 1944, 1950]), chance.choice(["", "138", "139"])
+    year = chance.choice([None, 1944, 1950])
+    phone = chance.choice(["", "138", "139"])
     number = chance.choice(["", "", "", f"{path[:6]}#1", f"{path[:6]}#A001"])
     return PersonInRow(name, path, year, phone, number, chance.choice([None, None, True, False]))
 
@@ -39,11 +41,13 @@ def everybody(said: PersonInRow, known: list[RegisteredPerson]) -> list[Register
 
 
 def test_the_answers_are_those_of_comparing_with_everybody() -> None:
-    chance, asked = random.Random(0), Counter[MatchDoubt | None]()  # noqa: S311
+    chance = random.Random(0)  # noqa: S311
+    asked = Counter[MatchDoubt | None]()
     for _list in range(200):
         rows = [somebody(chance) for _row in range(8)]
         listed = ImportedListIndex(list_person_lookup_keys(row)[0] for row in rows[1:])
-        known, candidates = list[RegisteredPerson](), CandidateIndex(listed)
+        known = list[RegisteredPerson]()
+        candidates = CandidateIndex(listed)
         for row in rows:
             listed.add(row)
         for row in rows:

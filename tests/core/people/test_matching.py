@@ -7,7 +7,10 @@ import pytest
 from mulin.core.people.match_rows import ImportedListIndex, PersonInRow, RegisteredPerson
 from mulin.core.people.matching import MatchDoubt, MatchResult, match_row_to_person
 
-HERE, DOOR, OTHER, FAR = "BG/GH/", "BG/GH/3/201/", "BG/GH/4/101/", "BG/YX/6/1/"
+HERE = "BG/GH/"
+DOOR = "BG/GH/3/201/"
+OTHER = "BG/GH/4/101/"
+FAR = "BG/YX/6/1/"
 WANG = RegisteredPerson(1, "王桂芳", DOOR, 1944, "13800001234", since=2020)
 BARE = RegisteredPerson(1, "王桂芳", HERE)
 NUMBERED = RegisteredPerson(1, "王桂芳", DOOR, number="BG/GH/#A001")
@@ -75,10 +78,8 @@ def test_a_list_without_doors_and_years_means_those_who_are_registered() -> None
 
 
 def test_the_number_of_the_earlier_list_says_which_of_two_has_a_new_telephone() -> None:
-    row, known = (
-        PersonInRow("王桂芳", HERE, phone="139", number="BG/GH/#2"),
-        RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", "BG/GH/#2"),
-    )
+    row = PersonInRow("王桂芳", HERE, phone="139", number="BG/GH/#2")
+    known = RegisteredPerson(1, "王桂芳", DOOR, 1944, "138", "BG/GH/#2")
     other = RegisteredPerson(2, "王桂芳", OTHER, 1953, "137")
     assert outcome(match_row_to_person(row, [other, known], ImportedListIndex(bare=True))) == 1
     listed = ImportedListIndex(bare=True)
@@ -97,14 +98,16 @@ def test_an_answer_settles_the_question_and_the_next_copy_of_the_list_agrees() -
 
 
 def test_no_to_a_namesake_does_not_double_somebody_who_moved() -> None:
-    namesake, she = RegisteredPerson(1, "王桂芳", OTHER), RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
+    namesake = RegisteredPerson(1, "王桂芳", OTHER)
+    she = RegisteredPerson(2, "王桂芳", DOOR, 1932, "139")
     moved = PersonInRow("王桂芳", OTHER, 1932, "139", same=False)
     assert outcome(match_row_to_person(moved, [namesake, she])) == 2
     assert outcome(match_row_to_person(moved, [namesake, she._replace(left=True)])) is None
 
 
 def test_no_holds_only_for_those_who_are_asked_about() -> None:
-    namesake, she = RegisteredPerson(1, "王桂芳", OTHER, 1932, "137"), RegisteredPerson(2, "王桂芳", DOOR, phone="139")
+    namesake = RegisteredPerson(1, "王桂芳", OTHER, 1932, "137")
+    she = RegisteredPerson(2, "王桂芳", DOOR, phone="139")
     row = PersonInRow("王桂芳", "BG/GH/5/1/", 1932, "139", same=False)
     assert match_row_to_person(row, [namesake, she]) == MatchResult(ask=(she,), why=MatchDoubt.UNASKED)
     assert outcome(match_row_to_person(row._replace(same=True), [namesake, she])) == 2
@@ -116,7 +119,8 @@ def test_no_holds_only_for_those_who_are_asked_about() -> None:
 
 
 def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> None:
-    rows, listed = [PersonInRow("王桂芳", DOOR, phone=phone) for phone in ("2", "3")], ImportedListIndex()
+    rows = [PersonInRow("王桂芳", DOOR, phone=phone) for phone in ("2", "3")]
+    listed = ImportedListIndex()
     for row in rows:
         listed.add(row)
     assert [
@@ -125,7 +129,8 @@ def test_two_rows_of_one_name_and_door_with_new_telephones_are_asked_about() -> 
 
 
 def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_door() -> None:
-    back, listed = PersonInRow("王桂芳", OTHER, phone="1"), ImportedListIndex()
+    back = PersonInRow("王桂芳", OTHER, phone="1")
+    listed = ImportedListIndex()
     for row in (back, PersonInRow("王桂芳", DOOR, phone="2")):
         listed.add(row)
     assert (
@@ -135,7 +140,8 @@ def test_who_comes_back_is_known_by_her_telephone_though_a_namesake_has_her_old_
 
 
 def test_two_of_one_name_behind_one_door() -> None:
-    mother, daughter = RegisteredPerson(1, "王桂芳", DOOR, 1944, "1"), RegisteredPerson(2, "王桂芳", DOOR, 1980, "2")
+    mother = RegisteredPerson(1, "王桂芳", DOOR, 1944, "1")
+    daughter = RegisteredPerson(2, "王桂芳", DOOR, 1980, "2")
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, 1980), [mother, daughter])) == 2
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR, phone="1"), [mother, daughter])) == 1
     assert outcome(match_row_to_person(PersonInRow("王桂芳", DOOR), [mother, daughter])) == "several"
@@ -149,7 +155,8 @@ def listed(*rows: PersonInRow) -> ImportedListIndex:
 
 
 def test_the_list_itself_tells_namesakes_apart() -> None:
-    old, other = PersonInRow("王桂芳", DOOR, 1944), PersonInRow("王桂芳", OTHER, 1944)
+    old = PersonInRow("王桂芳", DOOR, 1944)
+    other = PersonInRow("王桂芳", OTHER, 1944)
     assert outcome(match_row_to_person(other, [WANG], listed(old, other))) is None
     assert outcome(match_row_to_person(old, [WANG], listed(old, other))) == 1
     daughter = PersonInRow("王桂芳", DOOR, 1980)

@@ -63,7 +63,8 @@ def test_every_foreign_key_to_a_person_says_what_merging_does():
 
 
 def test_one_is_left_and_has_what_both_had(town):
-    one, two = add(town, phone="13800001234"), add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
+    one = add(town, phone="13800001234")
+    two = add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
     actions.record_consent(person=two, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     kept = merge(one, two, by=town.secretary, taken=["home"])
     assert [kept.name, kept.phone, kept.birth_year, kept.place.name] == ["王桂芳", "13800001234", 1944, "4幢302"]
@@ -77,7 +78,8 @@ def test_one_is_left_and_has_what_both_had(town):
 
 
 def test_taking_apart_gives_the_same_rows_as_before(town):
-    one, two = add(town, phone="13800001234"), add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
+    one = add(town, phone="13800001234")
+    two = add(town, "王桂芬", at=town.at("4-302"), birth_year=1944)
     son = add(town, "王小明")
     for her in (one, two):
         actions.record_consent(person=her, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
@@ -94,7 +96,8 @@ def test_taking_apart_gives_the_same_rows_as_before(town):
 
 
 def test_both_cards_open_one_door(town):
-    one, two = add(town), add(town, "王桂芬")
+    one = add(town)
+    two = add(town, "王桂芬")
     cards = [issue_neighbour_card(her, by=SYSTEM, now=NOW, pin="739146").card for her in (one, two)]
     old = [sign_in_by_card(card, pin="739146", now=NOW) for card in cards]
     merge(one, two)
@@ -107,7 +110,9 @@ def test_both_cards_open_one_door(town):
 
 
 def test_who_may(town):
-    one, two, far = add(town), add(town, "王桂芬"), add(town, "王桂芬", at=town.at("6组1号", town.yx))
+    one = add(town)
+    two = add(town, "王桂芬")
+    far = add(town, "王桂芬", at=town.at("6组1号", town.yx))
     with pytest.raises(Http404):
         merge(one, far, by=town.worker)
     with pytest.raises(Http404):
@@ -119,7 +124,9 @@ def test_who_may(town):
 
 
 def test_what_cannot_be_merged_is_said(town):
-    one, two, three = add(town), add(town, "王桂芬"), add(town, "王桂花")
+    one = add(town)
+    two = add(town, "王桂芬")
+    three = add(town, "王桂花")
     with pytest.raises(Refusal, match="同一份登记"):
         merge(one, one)
     actions.create_delegation(principal=one, delegate=three, purposes=["voice"], starts_on=TODAY, by=SYSTEM, now=NOW)
@@ -148,7 +155,8 @@ def test_a_chain_is_taken_apart_in_turn(town):
 
 
 def test_what_came_since_stays_with_the_kept_record(town):
-    one, two = add(town), add(town, "王桂芬", phone="13800001234")
+    one = add(town)
+    two = add(town, "王桂芬", phone="13800001234")
     merge(one, two)
     actions.record_consent(person=one, purpose="photo", wording="可以", by=SYSTEM, now=NOW)
     actions.update_person(person=one, name="王桂芳", phone="13900001234", birth_year=None, by=SYSTEM, now=NOW)
@@ -159,7 +167,8 @@ def test_what_came_since_stays_with_the_kept_record(town):
 
 
 def test_her_copy_holds_both_and_erasure_forgets_both(town):
-    one, two = add(town), add(town, "王桂芬")
+    one = add(town)
+    two = add(town, "王桂芬")
     wish = actions.create_data_request(person=two, kind="erasure", proof="identity", by=town.secretary, now=NOW)
     with pytest.raises(Refusal, match="删除资料"):
         merge(one, two)
@@ -177,7 +186,8 @@ def test_her_copy_holds_both_and_erasure_forgets_both(town):
 
 
 def test_the_record_that_was_erased_is_not_merged(town):
-    one, two = add(town), add(town, "王桂芬")
+    one = add(town)
+    two = add(town, "王桂芬")
     Person.records.filter(pk=two.pk).delete()
     with pytest.raises(Http404):
         merge(one, two)
@@ -185,7 +195,8 @@ def test_the_record_that_was_erased_is_not_merged(town):
 
 def test_with_two_homes_both_communities_find_her(town):
     there = town.at("6-1", town.yx)
-    keep, other = add(town, phone="13800001234"), add(town, at=there, phone="13800001234")
+    keep = add(town, phone="13800001234")
+    other = add(town, at=there, phone="13800001234")
     passer = client("worker", town.yx)
     merge(keep, other)
     assert passer.get(f"/desk/people/{keep.uuid}/").status_code == 404, "she has moved from there"

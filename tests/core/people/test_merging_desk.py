@@ -31,7 +31,8 @@ def add(town, name="王桂芳", at=None, **more):
 
 
 def test_found_compared_merged_and_taken_apart(town, worker):
-    one, two = add(town, birth_year=1944), add(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
+    one = add(town, birth_year=1944)
+    two = add(town, "王桂芬", at=town.at("4-302"), phone="13800001234")
     page = f"{LIST}{one.uuid}/same/"
     for words in ("王桂芬", "4-302", "138 0000 1234"):
         assert str(two.uuid) in worker.get(page, {"q": words}).content.decode(), words
@@ -51,7 +52,8 @@ def test_found_compared_merged_and_taken_apart(town, worker):
 
 def test_she_may_live_at_both_addresses(town):
     office = client("office", town.street)
-    one, two = add(town, phone="13800001234"), add(town, at=town.at("6-1", town.yx), phone="13800001234")
+    one = add(town, phone="13800001234")
+    two = add(town, at=town.at("6-1", town.yx), phone="13800001234")
     page = f"{LIST}{one.uuid}/same/"
     assert "两处都住" in office.get(page, {"other": two.uuid}).content.decode()
     done = office.post(page, {"other": two.uuid, "home": "both"}, follow=True).content.decode()
@@ -64,7 +66,8 @@ def test_she_may_live_at_both_addresses(town):
 
 
 def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
-    one, two = add(town, phone="110"), add(town, "王桂芬", phone="119")
+    one = add(town, phone="110")
+    two = add(town, "王桂芬", phone="119")
     actions.create_delegation(principal=one, delegate=two, purposes=["voice"], starts_on=NOW.date(), by=SYSTEM, now=NOW)
     answer = worker.post(f"{LIST}{one.uuid}/same/", {"other": two.uuid, "name": "other", "phone": "own"})
     assert answer.status_code == 422
@@ -75,7 +78,8 @@ def test_what_is_refused_is_said_and_the_choice_stays(town, worker):
 
 
 def test_who_looks_alike_is_shown_until_somebody_says_otherwise(town, worker):
-    one, two = add(town, birth_year=1944), add(town, birth_year=1944, at=town.at("4-302"))
+    one = add(town, birth_year=1944)
+    two = add(town, birth_year=1944, at=town.at("4-302"))
     add(town, "王桂芳", birth_year=1971)
     add(town, "李建国", phone="13800001234")
     add(town, "张秀英", phone="13800001234")  # a couple with one telephone
@@ -90,7 +94,9 @@ def test_who_looks_alike_is_shown_until_somebody_says_otherwise(town, worker):
 
 
 def test_who_is_let_in(town, worker):
-    one, two, far = add(town), add(town), add(town, at=town.at("6组1号", town.yx))
+    one = add(town)
+    two = add(town)
+    far = add(town, at=town.at("6组1号", town.yx))
     stranger = client("worker", town.yx)
     assert stranger.get(f"{LIST}{one.uuid}/same/").status_code == 404
     assert worker.get(f"{LIST}{one.uuid}/same/", {"other": far.uuid}).status_code == 404
@@ -125,7 +131,8 @@ def test_who_shares_a_telephone_comes_first_and_the_answered_make_room(town, mon
 
 
 def test_one_number_written_in_two_ways_is_no_question(town, worker):
-    one, two = add(town, phone="13800001234"), add(town, phone="138 0000 1234")
+    one = add(town, phone="13800001234")
+    two = add(town, phone="138 0000 1234")
     page = f"{LIST}{one.uuid}/same/"
     assert 'name="phone"' not in worker.get(page, {"other": two.uuid}).content.decode()
     add(town, "李建国", phone="13900001234")

@@ -39,7 +39,8 @@ def test_the_list_carries_no_numbers(town, worker):
 
 def test_who_is_let_in(town):
     wang = add(town)
-    stranger, passer = client("worker", town.yx), client("callback", town.gh)
+    stranger = client("worker", town.yx)
+    passer = client("callback", town.gh)
     for address in (LIST, f"{LIST}new/", f"{LIST}{wang.uuid}/", f"{LIST}{wang.uuid}/edit/"):
         assert passer.get(address).status_code == 404
     assert "王桂芳" not in stranger.get(LIST).content.decode()
@@ -260,8 +261,11 @@ def test_none_of_them_is_an_answer_about_one_name_and_door(town, worker):
 
 
 def test_of_two_who_may_act_for_her_one_is_chosen(town, worker):
-    wang, first, second = add(town), add(town, "王小明", birth_year=1970), add(town, "王小明", birth_year=1972)
-    address, trust = f"{LIST}{wang.uuid}/delegation/", {"delegate": "王小明", "purposes": ["voice"]}
+    wang = add(town)
+    first = add(town, "王小明", birth_year=1970)
+    second = add(town, "王小明", birth_year=1972)
+    address = f"{LIST}{wang.uuid}/delegation/"
+    trust = {"delegate": "王小明", "purposes": ["voice"]}
     trust["starts_on"] = TODAY.isoformat()
     page = worker.post(address, trust).content.decode()
     assert page.count('type="radio" name="delegate_is"') == 2

@@ -23,7 +23,8 @@ from tests.sample_residents import build_roll
 from tests.world import NOON
 
 HOW = {"by": SYSTEM, "now": NOON}
-SHEN, OTHER = "990101193503080124", "99010119350308028X"
+SHEN = "990101193503080124"
+OTHER = "99010119350308028X"
 
 
 @pytest.fixture
@@ -106,7 +107,8 @@ def test_a_number_can_be_deleted(roll, worker):
 
 
 def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll, worker):
-    lu, said = roll["lu"], {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
+    lu = roll["lu"]
+    said = {"birth_date": "1947-01-02", "sex": "male", "ethnicity": "回族", "hukou_kind": "rural"}
     asked = worker.post(url(lu, "particulars/"), said)
     assert (asked.status_code, "仍按这里填的保存" in asked.text) == (422, True)
     assert worker.post(url(lu, "particulars/"), said | {"despite_number": "on"}).status_code == 302
@@ -194,7 +196,8 @@ def find_key_findings():
 
 
 def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
-    settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
+    settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
+    settings.SECRET_KEY = "a new one " * 6
     assert (list_numbers_under_old_keys().count(), find_key_findings()) == (11, ["identity-renewal"])
     run_minute_tick(timezone.now())
     settings.SECRET_KEY_FALLBACKS = []
@@ -203,7 +206,8 @@ def test_the_tick_brings_numbers_under_a_new_key(roll, settings):
 
 def test_without_the_key_everything_else_opens_and_the_page_says_so(roll, world, settings):
     settings.SECRET_KEY = "a new one " * 6
-    worker, shen = signed_in("gh-worker", "worker", world.gh), roll["shen91"]
+    worker = signed_in("gh-worker", "worker", world.gh)
+    shen = roll["shen91"]
     page = worker.get(url(shen)).text
     assert ("密钥不在了" in page, "低保" in page, "查看号码" in page) == (True, True, False)
     assert "没有读得出来的身份证号" in worker.post(url(shen, "number/show/"), follow=True).text

@@ -31,7 +31,8 @@ def add(town, name="王桂芳", at=None, **more):
 
 
 def test_she_lives_in_the_household_of_her_door(town):
-    wang, son = add(town), add(town, "王小强")
+    wang = add(town)
+    son = add(town, "王小强")
     assert wang.household == son.household
     assert queries.list_household_members(wang, viewer=town.worker) == [wang, son]
     assert Household.objects.get(door=town.door) == wang.household
@@ -122,7 +123,8 @@ def test_the_telephone_tells_who_it_is(town):
 
 
 def test_two_of_one_name_behind_one_door(town):
-    old, young = add(town, birth_year=1944), add(town, birth_year=1980)
+    old = add(town, birth_year=1944)
+    young = add(town, birth_year=1980)
     found = find_or_add_person(name="王桂芳", place=town.door, by=town.worker, now=NOW)
     assert [row.person for row in found.candidates] == [old, young]
 

@@ -114,7 +114,8 @@ def test_a_question_that_is_not_understood_has_no_rows_and_no_file(worker: Clien
 
 
 def test_the_administrator_learns_no_mark(world: World, roll: Roll) -> None:
-    steward, door = client("steward", world.street), roll["wu"].place
+    steward = client("steward", world.street)
+    door = roll["wu"].place
     for query in ("mark=alone", "mark.alone=yes", "mark.alone=no", "also=mark:alone", "mark=alone&uncounted=1"):
         assert list_names(steward, query) == []
     for url in ("people/?sex=female", f"buildings/{door.parent.uuid}/?by=marks", f"households/{door.uuid}/"):

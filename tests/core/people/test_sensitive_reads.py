@@ -65,7 +65,8 @@ def test_numbers_are_read_and_matched_under_a_former_key_and_not_without_it(worl
     def read():
         return read_identity_numbers([roll["lu"]], viewer=world.worker, purpose="填表", now=NOON)[roll["lu"].pk]
 
-    settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "a new one " * 6, [settings.SECRET_KEY]
+    settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY]
+    settings.SECRET_KEY = "a new one " * 6
     assert read() == "990101194606300315"
     assert find_people_by_identity_numbers(["990101194606300315"], viewer=world.worker) == {
         "990101194606300315": [roll["lu"].pk]

@@ -24,7 +24,8 @@ EDITOR = "places.edit"
     }
 )
 def test_buildings_and_doors(s: Scene) -> None:
-    do, community = partial(s.do, by=s.secretary), s.world.gh
+    do = partial(s.do, by=s.secretary)
+    community = s.world.gh
     building = do(actions.add_place, parent=community, kind="building", code="7", name="7幢")
     do(
         actions.add_place,

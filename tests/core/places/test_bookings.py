@@ -17,7 +17,8 @@ from mulin.core.refusals import Refusal
 from tests.world import NOON, World, build, later
 
 pytestmark = pytest.mark.django_db
-EVENING, HOUR = later(days=3, hours=7), timedelta(hours=1)
+EVENING = later(days=3, hours=7)
+HOUR = timedelta(hours=1)
 
 
 def room(name: str, path: str = "BG/GH/", north: int = 0, seats: int | None = None) -> Facility:
@@ -46,7 +47,8 @@ def test_a_second_meeting_is_told_who_has_the_room_and_what_is_free() -> None:
 
 
 def test_a_meeting_moves_within_its_own_hours_and_frees_the_room_when_cancelled() -> None:
-    world, hall = build(), room("桂花活动室")
+    world = build()
+    hall = room("桂花活动室")
     number = meeting(world, "停车")
     call(world, number, hall.name)
     call(world, number, hall.name, EVENING + HOUR)
@@ -65,7 +67,8 @@ def test_a_name_means_the_room_of_her_own_community_and_never_a_guess() -> None:
 
 
 def test_of_a_series_only_the_times_that_collide_are_named() -> None:
-    world, hall = build(), room("桂花活动室")
+    world = build()
+    hall = room("桂花活动室")
     room("小屋", seats=8)
     call(world, meeting(world, "停车"), hall.name)
     series = [Booking(hall.pk, EVENING + timedelta(days=day), EVENING + timedelta(days=day) + HOUR) for day in (0, 7)]
@@ -76,7 +79,9 @@ def test_of_a_series_only_the_times_that_collide_are_named() -> None:
 
 @pytest.mark.django_db(transaction=True)
 def test_of_two_in_the_same_second_one_gets_the_room() -> None:
-    world, hall, both = build(), room("桂花活动室"), Barrier(2)
+    world = build()
+    hall = room("桂花活动室")
+    both = Barrier(2)
 
     def wants(number: str) -> bool:
         both.wait()

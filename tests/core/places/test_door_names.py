@@ -43,7 +43,8 @@ def test_imported_doors_name_their_buildings_once(tmp_path: Path) -> None:
 
 def test_doors_added_or_edited_by_hand_name_their_building(tmp_path: Path) -> None:
     import_places(tmp_path)
-    building, now = Place.objects.get(path="BG/LY/7/"), timezone.now()
+    building = Place.objects.get(path="BG/LY/7/")
+    now = timezone.now()
     door = actions.add_place(parent=building, kind=Kind.DOOR, code="202", name="202", by=SYSTEM, now=now)
     assert door.name == "7幢202"
     assert actions.rename_place(place=door, name="门卫室", by=SYSTEM, now=now).name == "7幢门卫室"

@@ -79,7 +79,8 @@ def test_adding_below(town, secretary):
 
 
 def test_who_is_let_in(town, secretary):
-    worker, elsewhere = client("worker", town.gh), client("secretary", town.yx)
+    worker = client("worker", town.gh)
+    elsewhere = client("secretary", town.yx)
     assert worker.get(LIST).status_code == 404
     for address in (f"{LIST}{town.gh.uuid}/", f"{LIST}{town.door.uuid}/"):
         assert elsewhere.get(address).status_code == 404

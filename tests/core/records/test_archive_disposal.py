@@ -114,7 +114,8 @@ def test_files_are_taken_off_a_list_until_the_night(world: World, spared: set[st
     numbers = {words: answered(world, words) for words in ("灯坏了", "门坏了")}
     row = archive_disposal.create_disposal_list(kept=WORDS, reason="看过", by=world.clerk, now=DUE)
     archive_disposal.decide_disposal_list(row=row, agreed=True, by=replace(world.clerk, ref="login:other"), now=DUE)
-    office, page = signed_in("office-1", "office", world.street), f"/desk/archives/list/{row.uuid}/"
+    office = signed_in("office-1", "office", world.street)
+    page = f"/desk/archives/list/{row.uuid}/"
     office.post(page, {"spare": "1", "names": [numbers[words] for words in spared]})
     night()
     assert texts() & numbers.keys() == spared

@@ -41,7 +41,8 @@ from tests.apps.voice.test_rates import Street
 from tests.browsers import signed_in
 from tests.world import NOON, World, build, later
 
-TODAY, DAY = to_local_date(NOON), timedelta(days=1)
+TODAY = to_local_date(NOON)
+DAY = timedelta(days=1)
 
 
 @pytest.fixture
@@ -110,7 +111,8 @@ def test_a_day_that_cannot_be_is_refused_and_leaves_nothing(world: World, day: d
 
 
 def test_the_page_offers_the_form_shows_both_values_and_notices_a_colleague(world: World) -> None:
-    case, browser = signed_case(world), signed_in("gh-colleague", "worker", world.gh)
+    case = signed_case(world)
+    browser = signed_in("gh-colleague", "worker", world.gh)
     url = reverse("mediation:case", args=[case.thread.number])
     assert "do=correct_day" in browser.get(url).text
     version = browser.get(url, {"do": "correct_day"}).context["form"].initial["based_on"]

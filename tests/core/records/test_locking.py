@@ -14,7 +14,8 @@ from tests.core.street_setup import build
 @pytest.mark.django_db(transaction=True)
 def test_who_waited_finds_the_row_where_it_is_now() -> None:
     town = build()
-    door, elsewhere = town.door, town.gh
+    door = town.door
+    elsewhere = town.gh
     found: list[Place | None] = []
     waits = threading.Event()
 

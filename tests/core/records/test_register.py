@@ -125,7 +125,8 @@ def test_a_chain_rebuilt_with_one_word_changed_is_caught_by_a_printed_head() -> 
             at=row.at,
             payload=row.payload,
         )
-        row.previous, row.hash = head, canon.compute_chain_hash(head, text)
+        row.previous = head
+        row.hash = canon.compute_chain_hash(head, text)
         head = row.hash
         Entry.objects.filter(pk=row.pk).update(payload=row.payload, previous=row.previous, hash=row.hash)
     Chain.objects.update(head=head)

@@ -290,7 +290,8 @@ def test_finished_jobs_go_too(town):
 
 
 def test_the_pages_are_the_stewards(town):
-    steward, worker = client("steward", town.street), client("secretary", town.gh)
+    steward = client("steward", town.street)
+    worker = client("secretary", town.gh)
     assert worker.get("/desk/retention/").status_code == 404
     assert worker.get("/desk/retention/records.once/").status_code == 404
     pages = "".join(steward.get(f"/desk/retention/?page={number}").content.decode() for number in (1, 2, 3))
@@ -300,7 +301,8 @@ def test_the_pages_are_the_stewards(town):
 
 def test_trying_a_number_tells_and_changes_nothing(town):
     Once.objects.create(key="k", at=timezone.now() - timedelta(days=20))
-    steward, where = client("steward", town.street), "/desk/retention/records.once/"
+    steward = client("steward", town.street)
+    where = "/desk/retention/records.once/"
     assert "今夜没有要删的" in steward.get(where).content.decode()
     form = {"days": "10", "starts_on": to_local_date(timezone.now()).isoformat(), "source": "街道办公会"}
     tried = steward.post(where, {**form, "try": "1"})

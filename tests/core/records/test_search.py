@@ -52,7 +52,8 @@ def test_what_is_found_is_what_contains_the_words() -> None:
         words = []
         for _word in range(dice.choice([1, 1, 2, 3])):
             text = dice.choice(spoken)
-            start, length = dice.randrange(len(text)), dice.randint(1, 6)
+            start = dice.randrange(len(text))
+            length = dice.randint(1, 6)
             words.append(text[start : start + length] if dice.random() < 0.8 else written(dice, length))
         asked = " ".join(words)
         wanted = truth(asked, texts) if normal(asked) else sorted(texts, reverse=True)

@@ -21,7 +21,8 @@ from mulin.core.refusals import Refusal, require
 
 pytestmark = pytest.mark.django_db
 NOW = datetime(2026, 3, 2, 2, tzinfo=UTC)
-KEEPER, STRANGER = Viewer(ref="login:keeper"), Viewer(ref="login:stranger")
+KEEPER = Viewer(ref="login:keeper")
+STRANGER = Viewer(ref="login:stranger")
 
 
 @dataclass

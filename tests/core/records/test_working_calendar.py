@@ -86,7 +86,8 @@ def test_a_year_nobody_entered_counts_weekends_alone_and_is_named(known: Working
 
 @pytest.mark.django_db
 def test_of_a_day_entered_twice_the_last_word_holds_and_the_first_is_kept() -> None:
-    day, now = date(2026, 12, 28), timezone.now()
+    day = date(2026, 12, 28)
+    now = timezone.now()
     for works in (False, True):
         calendar.record_calendar_days(
             year=2026, days=[EnteredDay(day, works, "雪灾")], source="区通知", by=RULES, now=now

@@ -7,7 +7,8 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.spreadsheet.files import texts, xlsx
 
-HEAD, WANG = "序号,社区,姓名,门牌,年龄\n", "1,桂花新村,王秀兰,3-201,82\n"
+HEAD = "序号,社区,姓名,门牌,年龄\n"
+WANG = "1,桂花新村,王秀兰,3-201,82\n"
 
 
 @pytest.mark.parametrize(

@@ -67,7 +67,8 @@ def test_what_cannot_be_read_is_refused_in_words(data, words):
 
 def test_entities_of_a_file_are_never_unfolded():
     """A name that stands for a billion others, and one that stands for a file of this machine."""
-    office, secret = "urn:schemas-microsoft-com:office:spreadsheet", Path(__file__).as_uri()
+    office = "urn:schemas-microsoft-com:office:spreadsheet"
+    secret = Path(__file__).as_uri()
     names = "".join(f'<!ENTITY n{n} "{f"&n{n - 1};" * 10}">' for n in range(1, 10))
     cells = "".join(f'<Cell><Data ss:Type="String">{text}</Data></Cell>' for text in ("姓名", "&n9;", "&own;"))
     data = (

@@ -117,7 +117,8 @@ def test_a_list_on_a_hidden_sheet_only_is_named():
 
 def test_what_is_struck_through_is_asked_about():
     def change(book):
-        book.active["A2"].font, book.active["A3"].font = Font(strike=True), Font(strike=False, bold=True)
+        book.active["A2"].font = Font(strike=True)
+        book.active["A3"].font = Font(strike=False, bold=True)
 
     sheet = read_spreadsheet(xlsx(["姓名", "电话"], ["王", "1"], ["李", "2"], change=change))
     assert [["划掉了" in one.fault for one in line.cells] for line in sheet.lines] == [[True, False], [False, False]]

@@ -172,7 +172,8 @@ def test_a_term_without_both_days_in_order_is_refused(text: str) -> None:
 
 def in_words(number: int) -> str:
     """A number below 10**8 as a school book writes it."""
-    signs, places = "零一二三四五六七八九", ("", "十", "百", "千")
+    signs = "零一二三四五六七八九"
+    places = ("", "十", "百", "千")
     if number >= 10_000:
         high, low = divmod(number, 10_000)
         return f"{in_words(high)}万" + ("零" if 0 < low < 1000 else "") + (in_words(low) if low else "")

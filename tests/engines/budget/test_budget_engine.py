@@ -17,7 +17,8 @@ def polls(n):
 
 def by_the_book(costs, ballots, money, total):
     """The definition, voter by voter, in fractions."""
-    purses, chosen = [Fraction(total, len(ballots))] * len(ballots), []
+    purses = [Fraction(total, len(ballots))] * len(ballots)
+    chosen = []
     while True:
         offers = []
         for key in (key for key in costs if key not in chosen and costs[key] <= money):
@@ -39,7 +40,8 @@ def test_equal_shares_is_its_definition_with_add1():
         if not ballots:
             assert equal_shares(costs, ballots, money).chosen == ()
             continue
-        total, chosen = money, by_the_book(costs, ballots, money, money)
+        total = money
+        chosen = by_the_book(costs, ballots, money, money)
         assert list(equal_shares(costs, ballots, money, step=0).chosen) == chosen
         wanted = {key for ballot in ballots for key in ballot}
         while any(sum(costs[key] for key in (*chosen, more)) <= money for more in wanted - set(chosen)):

@@ -12,10 +12,8 @@ from tests.engines.identity.sample_branding import CONTACT, FACE, POINTERS, ROOM
 
 
 def drawings():
-    houses, floors = (
-        [House("12", "幢", "桂花北院", "Guihua North Yard", "Building 12")],
-        [Floor(1, phone="12345"), Floor(2)],
-    )
+    houses = [House("12", "幢", "桂花北院", "Guihua North Yard", "Building 12")]
+    floors = [Floor(1, phone="12345"), Floor(2)]
     return kit(FACE, types(), CONTACT, board="居务公开", rooms=ROOMS, houses=houses, floors=floors)
 
 
@@ -43,10 +41,8 @@ def test_markup_in_a_name_stays_a_name():
     [("桂", ""), ("百果街道香樟家园二期社区", "Xiangzhang Homes Phase Two Neighbourhoods"), ("长" * 20, "W" * 60)],
 )
 def test_no_name_is_so_long_or_short_that_it_leaves_its_piece(name, english):
-    room, house = (
-        Room(name * 2, english * 2, "library", "周一至周日 " * 8, "12345"),
-        House("1288A", "号楼", name, english, english),
-    )
+    room = Room(name * 2, english * 2, "library", "周一至周日 " * 8, "12345")
+    house = House("1288A", "号楼", name, english, english)
     drawn = kit(
         Face(name, english, 190, "camphor"), types(), CONTACT, rooms=[room], houses=[house], floors=[Floor(108)]
     )

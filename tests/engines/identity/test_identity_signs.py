@@ -21,7 +21,8 @@ def test_an_arrow_points_within_half_an_eighth_of_where_to_go(towards, heading):
 
 @given(DEGREES, DEGREES, st.integers(10, 500))
 def test_what_is_ahead_is_above_and_what_is_on_the_right_is_right(towards, heading, metres):
-    east, north = metres * math.sin(math.radians(towards)), metres * math.cos(math.radians(towards))
+    east = metres * math.sin(math.radians(towards))
+    north = metres * math.cos(math.radians(towards))
     x, y = project_to_panel((east, north), heading, 1.0)
     assert math.isclose(math.hypot(x - READER_POSITION[0], y - READER_POSITION[1]), metres, abs_tol=0.05)
     off = math.degrees(math.atan2(x - READER_POSITION[0], READER_POSITION[1] - y)) - (towards - heading)

@@ -31,7 +31,8 @@ class Auditor:
         assert row.hash == self.head, "chain"
         assert row.number == self.last + 1, "gap"
         assert row.key not in self.keys, "key twice"
-        self.keys[row.key], self.last = row.number, row.number
+        self.keys[row.key] = row.number
+        self.last = row.number
         self.count[row.src] += 1
         assert row.src_seq == self.count[row.src], "sequence of the source"
         if row.phase == "account":

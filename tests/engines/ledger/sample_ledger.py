@@ -8,8 +8,15 @@ from mulin.engines.ledger import Command, Policy, Posted, Settings, Store, Visit
 
 HOUR = 3600
 NOW = 1_780_000_000  # in May 2026
-ISSUE, DEBT, POOL, FUND, PARTNER = 1, 2, 3, 4, 5
-ANNA, BOB, CLEO, DORA = 11, 12, 13, 14
+ISSUE = 1
+DEBT = 2
+POOL = 3
+FUND = 4
+PARTNER = 5
+ANNA = 11
+BOB = 12
+CLEO = 13
+DORA = 14
 
 POLICIES = (
     Policy("early", date(2020, 1, 1), date(2025, 12, 31)),

@@ -143,7 +143,8 @@ def test_an_exchange_is_paid_by_the_one_served(store: MemoryStore) -> None:
 
 def test_a_voided_visit_may_be_entered_again(store: MemoryStore) -> None:
     held = sample_ledger.earning("a", ANNA)._replace(pending=NOW + 1000)
-    void, again = sample_ledger.referring("v", "void", "a"), sample_ledger.earning("b", ANNA)._replace(visit=held.visit)
+    void = sample_ledger.referring("v", "void", "a")
+    again = sample_ledger.earning("b", ANNA)._replace(visit=held.visit)
     assert [sample_ledger.code(result) for result in post(store, [held, again, void, again])] == [
         "Posted",
         "visit_used",

@@ -20,7 +20,9 @@ class Tripwire:
     """A connection that fails before or after its n-th statement."""
 
     def __init__(self, connection: object, step: int, *, after: bool) -> None:
-        self.inner, self.left, self.after = connection, step, after
+        self.inner = connection
+        self.left = step
+        self.after = after
 
     def __getattr__(self, name: str) -> object:
         value = getattr(self.inner, name)
@@ -51,7 +53,8 @@ COMMANDS = [
 
 def trial(store: SqliteStore | PostgresStore, step: int, *, after: bool) -> bool:
     """Post with a fault at one step; say whether the fault was reached."""
-    real, before = store.connection, store.head()
+    real = store.connection
+    before = store.head()
     wire = Tripwire(real, step, after=after)
     store.connection = wire
     reached = True

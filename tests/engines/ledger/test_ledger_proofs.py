@@ -99,7 +99,8 @@ def test_hours_lapse_oldest_first() -> None:
     store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
     post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 9 * HOUR)])
     post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 70)])
-    rows, policy = list(store.rows()), sample_ledger.POLICIES[1]
+    rows = list(store.rows())
+    policy = sample_ledger.POLICIES[1]
     assert lapsing(rows, ANNA, NOW + 365 * DAY, policy) == 0
     assert lapsing(rows, ANNA, NOW + 366 * DAY, policy) == 50
     assert lapsing(rows, ANNA, NOW + 999 * DAY, Policy("never", policy.valid_from)) == 0
@@ -142,7 +143,8 @@ def test_the_audit_finds_what_a_forger_leaves() -> None:
     store = sample_ledger.founded(MemoryStore(sample_ledger.POLICIES))
     post(store, [sample_ledger.earning("a", ANNA), sample_ledger.earning("b", ANNA, begin=NOW - 20 * HOUR)])
     post(store, [sample_ledger.moving("c", "donate", ANNA, POOL, 30), sample_ledger.referring("d", "reversal", "b")])
-    rows, accounts = list(store.rows()), store.accounts()
+    rows = list(store.rows())
+    accounts = store.accounts()
     first = len(sample_ledger.accounts())
 
     def found(journal: list[Row], balances: list[object] = accounts) -> set[str]:

@@ -13,7 +13,9 @@ from tests.engines.ledger.workload import Workload
 
 
 def run(steps: int, seed: int) -> tuple[MemoryStore, set[str]]:
-    store, auditor, work = MemoryStore(sample_ledger.POLICIES), Auditor(), Workload(seed)
+    store = MemoryStore(sample_ledger.POLICIES)
+    auditor = Auditor()
+    work = Workload(seed)
     answers: set[str] = set()
     commands = [*sample_ledger.accounts()]
     for position in range(steps):

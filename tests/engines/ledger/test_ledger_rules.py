@@ -215,7 +215,8 @@ def test_opening_and_limits(store: MemoryStore) -> None:
 
 
 def test_a_chain_is_posted_whole_or_not_at_all(store: MemoryStore) -> None:
-    good, bad = sample_ledger.earning("a", ANNA), sample_ledger.moving("b", "donate", BOB, POOL, 999)
+    good = sample_ledger.earning("a", ANNA)
+    bad = sample_ledger.moving("b", "donate", BOB, POOL, 999)
     assert [sample_ledger.code(result) for result in post(store, [good, bad], [(0, 2)])] == ["linked", "floor"]
     assert balances(store) == {}
     assert [sample_ledger.code(result) for result in post(store, [good, bad], [(1, 2)])] == ["Posted", "floor"]

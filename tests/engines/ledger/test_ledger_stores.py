@@ -19,7 +19,8 @@ from tests.engines.ledger.workload import Workload
 
 def feed(store: object, seed: int, batches: int) -> tuple[list[object], tuple[int, str], list[object], list[object]]:
     """Single commands, batches and chains from one seed."""
-    work, answers = Workload(seed), [post(store, sample_ledger.accounts())]
+    work = Workload(seed)
+    answers = [post(store, sample_ledger.accounts())]
     for position in range(batches):
         size = (1, 1, 7, 3)[position % 4]
         answers.append(post(store, list(work.stream(size)), [(0, 3)] if position % 4 == 3 else ()))

@@ -75,7 +75,9 @@ def test_writers_together_on_postgres(postgres_url: str, tmp_path: Path) -> None
 
 def kill_some(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
     """Writers under load, each killed at a moment drawn from the seed, a new one in its place."""
-    draw, files, left = random.Random(seed), [], kills  # noqa: S311 - seeded on purpose
+    draw = random.Random(seed)  # noqa: S311 - seeded on purpose
+    files = []
+    left = kills
     running: list[subprocess.Popen] = []
     while left or running:
         while left and len(running) < 2:
@@ -83,7 +85,8 @@ def kill_some(bank: Bank, folder: Path, seed: int, kills: int) -> list[Path]:
             running.append(start(bank, Job(left, seed, 10_000, files[-1])))
             left -= 1
         writer = running.pop(0)
-        file, deadline = files[len(files) - len(running) - 1], time.monotonic() + 30
+        file = files[len(files) - len(running) - 1]
+        deadline = time.monotonic() + 30
         while not keys([file]) and time.monotonic() < deadline:  # killed under load, not while starting
             time.sleep(0.002)
         time.sleep(draw.random() * 0.08)

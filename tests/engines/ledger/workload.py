@@ -51,7 +51,8 @@ class Workload:
         return (self.next() for _ in range(length))
 
     def _earn(self) -> Command:
-        draw, helper = self.random, self.random.choice(self.people)
+        draw = self.random
+        helper = self.random.choice(self.people)
         minutes = draw.choice((15, 30, 60, 90, 120))
         begin = self.clock - draw.randrange(1, 40) * 2 * sample_ledger.HOUR
         served = draw.choice(("elder", "widow", f"p{draw.choice(self.people)}"))
@@ -67,7 +68,8 @@ class Workload:
 
     def _move(self) -> Command:
         draw = self.random
-        one, two = draw.choice(self.people), draw.choice(self.people)
+        one = draw.choice(self.people)
+        two = draw.choice(self.people)
         kind, src, dst = draw.choice(
             (
                 ("gift", one, two),

@@ -11,7 +11,8 @@ from mulin.engines.pairing import Problem
 def town(seed: int, helpers: int, households: int, near: int, *, wanted: int = 1, lowest: int = 0) -> Problem:
     """A random town: each household knows some helpers at some distance."""
     draw = np.random.default_rng(seed)
-    rows, cols = [], []
+    rows = []
+    cols = []
     for row in range(households):
         known = draw.choice(helpers, size=min(helpers, int(draw.integers(0, near + 1))), replace=False)
         rows += [row] * len(known)
@@ -56,7 +57,8 @@ def reference(problem: Problem, stability: int = 0) -> int:
 
 def greedy(problem: Problem) -> list[int]:
     """What people do by hand: riskiest first, each takes the nearest helper who still has room."""
-    load, taken = np.zeros(len(problem.helpers), np.int64), []
+    load = np.zeros(len(problem.helpers), np.int64)
+    taken = []
     for row in np.argsort(-problem.risk, kind="stable").tolist():
         edges = np.arange(problem.start[row], problem.start[row + 1])
         for edge in edges[np.argsort(problem.cost[edges], kind="stable")].tolist():

@@ -70,7 +70,8 @@ def test_at_a_price_few_pairs_are_broken_and_cover_is_kept(seed: int) -> None:
         before = pairs(problem, plan)
         repaired = repair(problem, plan, leave=[gone], price=300)
         exact = solve(problem.without([gone]))
-        proof, best = verify(problem, repaired), verify(problem.without([gone]), exact)
+        proof = verify(problem, repaired)
+        best = verify(problem.without([gone]), exact)
         assert proof.feasible
         assert proof.cover == best.cover
         assert best.objective <= proof.objective

@@ -71,12 +71,14 @@ def test_slots_that_overlap_in_part_are_refused() -> None:
 def end_of(
     order: tuple[int, ...], stops: list[int], walk: list[list[int]], windows: list[tuple[int, int]]
 ) -> int | None:
-    now, at = 0, len(stops)
+    now = 0
+    at = len(stops)
     for stop in order:
         now = max(now + walk[at][stop], windows[stop][0])
         if now > windows[stop][1]:
             return None
-        now, at = now + stops[stop], stop
+        now = now + stops[stop]
+        at = stop
     return now + walk[at][len(stops)]
 
 

@@ -28,7 +28,8 @@ def test_metres_agree_with_an_independent_engine_to_two_centimetres(file):
     points = reach.snap(net, net.raw.lon7[at], net.raw.lat7[at])
     answer = reach.nearest(cost, {"a": points}, 2000)
     # Lengths anew from the coordinates, as floats, uncontracted, without the engine's tables of arcs.
-    raw, graph = net.raw, nx.Graph()
+    raw = net.raw
+    graph = nx.Graph()
     shut = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))
     walked = raw.flags & (reach.Way.WALL | reach.Way.WATER) == 0

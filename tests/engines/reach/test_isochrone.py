@@ -32,7 +32,8 @@ def test_length_reached_is_what_networkx_reaches(seed):
     areas = reach.isochrone(cost, origin, [40, 100, 250])
     graph = nx.DiGraph()
     shut = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
-    segment, along = int(origin.segment[0]), int(origin.along_mm[0])
+    segment = int(origin.segment[0])
+    along = int(origin.along_mm[0])
     cuts = {segment: [0, along, int(net.length_mm[segment])]}
     names = {}
     for seg in range(len(net.seg_a)):
@@ -43,7 +44,8 @@ def test_length_reached_is_what_networkx_reaches(seed):
         )
         ends = {0: int(net.seg_a[seg]), int(net.length_mm[seg]): int(net.seg_b[seg])}
         for lo, hi in itertools.pairwise(marks):
-            a, b = ends.get(lo, (seg, lo)), ends.get(hi, (seg, hi))
+            a = ends.get(lo, (seg, lo))
+            b = ends.get(hi, (seg, hi))
             names[(seg, lo, hi)] = a, b
             length = max(int(net.length_mm[seg]), 1)
             if cost.ahead[seg] < BLOCKED and a not in shut and b not in shut:

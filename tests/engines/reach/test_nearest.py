@@ -16,7 +16,8 @@ def test_door_times_are_the_least_network_times_on_200_random_towns(block):
     for seed in range(block * 20, block * 20 + 20):
         net = town(seed, size=4 + seed % 3)
         cost = reach.costs(net, WALKERS[seed % 4], minute=None)
-        doors, points = scatter(net, seed, 12), scatter(net, seed + 1000, 4)
+        doors = scatter(net, seed, 12)
+        points = scatter(net, seed + 1000, 4)
         table = oracle(cost, doors, points)
         limit = 60 + seed
         answer = reach.nearest(cost, {"a": points}, limit)
@@ -31,7 +32,8 @@ def test_door_times_are_the_least_network_times_on_200_random_towns(block):
 def test_k_nearest_are_the_k_least_with_their_facilities(seed):
     net = town(seed, size=5)
     cost = reach.costs(net, WALKERS[seed % 4])
-    doors, points = scatter(net, seed, 15), scatter(net, seed + 7, 6)
+    doors = scatter(net, seed, 15)
+    points = scatter(net, seed + 7, 6)
     table = capped(oracle(cost, doors, points), 300)
     time, which = reach.several(cost, points, 4, 300).at(doors)
     order = np.lexsort((np.broadcast_to(np.arange(6), table.shape), table), axis=1)[:, :4]
@@ -44,7 +46,8 @@ def test_k_nearest_are_the_k_least_with_their_facilities(seed):
 def test_a_longer_limit_only_adds(seed):
     net = town(seed, size=7)
     cost = reach.costs(net, WALKERS[seed % 4])
-    doors, points = scatter(net, seed, 30), {"a": scatter(net, seed + 5, 3)}
+    doors = scatter(net, seed, 30)
+    points = {"a": scatter(net, seed + 5, 3)}
     cuts = (30, 90, 200, 600)
     times = [reach.nearest(cost, points, limit).at(doors)[0] for limit in cuts]
     for cut, (before, now) in zip(cuts, itertools.pairwise(times), strict=False):
@@ -55,7 +58,8 @@ def test_a_longer_limit_only_adds(seed):
 @pytest.mark.parametrize("seed", range(6))
 def test_a_slower_walker_never_reaches_more(seed):
     net = town(seed, size=7)
-    doors, points = scatter(net, seed, 40), {"a": scatter(net, seed + 5, 3)}
+    doors = scatter(net, seed, 40)
+    points = {"a": scatter(net, seed + 5, 3)}
     for walker in WALKERS:
         slow = walker.with_speed(walker.speed_mm_s * 2 // 3)
         fast_s, slow_s = (reach.nearest(reach.costs(net, who), points, 240).at(doors)[0] for who in (walker, slow))
@@ -124,7 +128,8 @@ def test_the_limit_is_kept_when_seconds_are_rounded():
     cost = reach.costs(net, replace(WALKERS[0], speed_mm_s=777))
     doors = scatter(net, 9, 60)
     answer = reach.nearest(cost, {"a": scatter(net, 4, 2)}, 100)
-    seconds, ms = answer.seconds(doors), answer.at(doors)[0]
+    seconds = answer.seconds(doors)
+    ms = answer.at(doors)[0]
     assert ((seconds >= 0) == (ms <= 100_000)).all()
     assert seconds.max() <= 100
 

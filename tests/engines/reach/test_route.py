@@ -20,14 +20,16 @@ def test_the_way_told_is_a_way_and_takes_the_time_told(seed):
     if seed % 2:
         ends = scatter(net, seed + 1, 2)
         cost = reach.link(cost, ends.take([0]), ends.take([1]))
-    doors, points = scatter(net, seed, 15), scatter(net, seed + 5, 3)
+    doors = scatter(net, seed, 15)
+    points = scatter(net, seed + 5, 3)
     answer = reach.nearest(cost, {"a": points}, 2400)
     time, which, first = compute_home_to_facility_times(answer, 0, doors, compute_times_to_edge_ends(cost, doors))
     told = 0
     for d in range(len(doors)):
         if which[d] < 0:
             continue
-        door, goal = doors.take([d]), points.take([which[d]])
+        door = doors.take([d])
+        goal = points.take([which[d]])
         pieces = trace_route_segments(answer, 0, door, goal, int(first[d]))
         offsets = (
             compute_times_to_edge_ends(cost, door).offset_ms[0] + compute_times_to_edge_ends(cost, goal).offset_ms[0]
@@ -37,7 +39,8 @@ def test_the_way_told_is_a_way_and_takes_the_time_told(seed):
         ends = []
         for seg, begin, end in pieces:
             length = int(cost.net.length_mm[seg])
-            a, b = int(cost.net.seg_a[seg]), int(cost.net.seg_b[seg])
+            a = int(cost.net.seg_a[seg])
+            b = int(cost.net.seg_b[seg])
             ends.append([(a if mm == 0 else b if mm == length else (seg, mm)) for mm in (begin, end)])
         for (_, left), (right, _) in itertools.pairwise(ends):
             assert left == right or not isinstance(left, int) or not isinstance(right, int)
@@ -81,7 +84,8 @@ def test_turns_are_told():
     )]  # fmt: skip
     ways = [{"points": [i, i + 1], "name": f"{i}街"} for i in range(3)]
     net = reach.build(reach.from_tables(rows, ways))
-    door, shop = reach.snap(net, [WEST], [SOUTH]), reach.snap(net, [WEST + 20_000], [SOUTH + 10_000])
+    door = reach.snap(net, [WEST], [SOUTH])
+    shop = reach.snap(net, [WEST + 20_000], [SOUTH + 10_000])
     route = reach.explain(reach.nearest(reach.costs(net, ALL["adult"]), {"a": shop}), door, "a")
     assert [leg.turn for leg in route.legs] == ["", "左转", "右转"]
 

@@ -10,7 +10,8 @@ from tests.engines.reach.towns import SOUTH, WEST, town
 def test_the_foot_is_on_the_nearest_way(seed):
     net = town(seed)
     rng = np.random.default_rng(seed)
-    lon7, lat7 = WEST + rng.integers(-4000, 20_000, 80), SOUTH + rng.integers(-4000, 20_000, 80)
+    lon7 = WEST + rng.integers(-4000, 20_000, 80)
+    lat7 = SOUTH + rng.integers(-4000, 20_000, 80)
     found = reach.snap(net, lon7, lat7, max_m=40)
     lines = shapely.linestrings(np.stack([net.xy[net.seg_a], net.xy[net.seg_b]], axis=1))
     for number, place in enumerate(net.project(lon7, lat7)):

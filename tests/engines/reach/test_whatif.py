@@ -9,7 +9,8 @@ WALKERS = list(reach.walkers().values())
 
 def same(delta, cost, sources, limit):
     """The update equals a full computation bit for bit: junction times, door times, facilities."""
-    after, full = delta.reach(), reach.nearest(cost, sources, limit)
+    after = delta.reach()
+    full = reach.nearest(cost, sources, limit)
     for a, b in zip(after.time_ms, full.time_ms, strict=True):
         assert a.dtype == b.dtype
         assert (a == b).all()
@@ -74,14 +75,16 @@ def test_a_link_is_what_networkx_says(seed):
     net = town(seed, size=5)
     ends = scatter(net, seed + 20, 2, spread=0)
     cost = reach.link(reach.costs(net, WALKERS[seed % 4]), ends.take([0]), ends.take([1]), length_mm=1)
-    doors, points = scatter(net, seed, 12), scatter(net, seed + 9, 3)
+    doors = scatter(net, seed, 12)
+    points = scatter(net, seed + 9, 3)
     time = reach.nearest(cost, {"a": points}, 600).at(doors)[0][:, 0].astype(float)
     before = reach.nearest(reach.costs(net, WALKERS[seed % 4]), {"a": points}, 600).at(doors)[0][:, 0]
     assert (time <= before).all()
     # Through the link: to its one end, over it, from its other end; the link ends on the ways, without any offset.
     base = reach.costs(net, WALKERS[seed % 4])
     direct = oracle(base, doors, points)
-    to, back = oracle(base, doors, ends), oracle(base, ends, points)
+    to = oracle(base, doors, ends)
+    back = oracle(base, ends, points)
     off = (ends.offset_mm * 1000 // base.walker.speed_mm_s).sum()
     over = 1
     through = np.minimum(to[:, [0]] + back[[1]], to[:, [1]] + back[[0]]) + over - off
@@ -116,7 +119,8 @@ def test_a_new_gate_shortens_the_way_and_a_closed_one_cuts_it():
 
 
 def test_questions_about_something_else_are_refused():
-    net, other = town(1), town(2)
+    net = town(1)
+    other = town(2)
     cost = reach.costs(net, WALKERS[0])
     answer = reach.nearest(cost, {"a": scatter(net, 1, 2)})
     with pytest.raises(reach.BadQuestion, match="没有第 2 号设施"):

@@ -9,7 +9,8 @@ from mulin.engines import reach
 from mulin.engines.reach.costs import BLOCKED, UNREACHED
 
 STEP = 3000  # 1e-7 degree: about 30 m
-WEST, SOUTH = 1_200_000_000, 300_000_000
+WEST = 1_200_000_000
+SOUTH = 300_000_000
 
 
 def town(seed, size=6, *, hills=True, walls=True):
@@ -35,7 +36,8 @@ def town(seed, size=6, *, hills=True, walls=True):
                 line = [y * size + x]
                 for _ in range(int(rng.integers(0, 3))):
                     number = len(points)
-                    a, b = points[line[0]], points[to]
+                    a = points[line[0]]
+                    b = points[to]
                     share = rng.random()
                     points.append(
                         {
@@ -54,7 +56,9 @@ def scatter(net, seed, count, spread=500):
     rng = np.random.default_rng(seed)
     segment = rng.integers(0, len(net.seg_a), count)
     share = rng.random(count)
-    raw, a, b = net.raw, net.seg_a[segment], net.seg_b[segment]
+    raw = net.raw
+    a = net.seg_a[segment]
+    b = net.seg_b[segment]
     lon7 = raw.lon7[a] + (share * (raw.lon7[b] - raw.lon7[a])).astype(int) + rng.integers(-spread, spread + 1, count)
     lat7 = raw.lat7[a] + (share * (raw.lat7[b] - raw.lat7[a])).astype(int) + rng.integers(-spread, spread + 1, count)
     return reach.snap(net, lon7, lat7)
@@ -98,7 +102,8 @@ def _segments(cost):
     net = cost.net
     graph = nx.DiGraph(shut=set(net.node_point[np.flatnonzero(cost.shut)].tolist()))
     for segment in range(len(net.seg_a)):
-        a, b = int(net.seg_a[segment]), int(net.seg_b[segment])
+        a = int(net.seg_a[segment])
+        b = int(net.seg_b[segment])
         arc(graph, a, b, int(cost.ahead[segment]))
         arc(graph, b, a, int(cost.back[segment]))
     return graph
@@ -107,7 +112,9 @@ def _segments(cost):
 def _foot(cost, snapped, number):
     if snapped.edge[number] < 0:
         return None
-    net, segment, along = cost.net, int(snapped.segment[number]), int(snapped.along_mm[number])
+    net = cost.net
+    segment = int(snapped.segment[number])
+    along = int(snapped.along_mm[number])
     length = max(int(net.length_mm[segment]), 1)
     whole = int(cost.ahead[segment]), int(cost.back[segment])
     stuck = BLOCKED if along >= length else BLOCKED // length * along

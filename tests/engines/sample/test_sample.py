@@ -37,7 +37,8 @@ def test_a_draw_is_the_same_for_everybody_and_fair() -> None:
 def test_raked_weights_agree_with_the_margins(seed: int) -> None:
     chance = np.random.default_rng(seed)
     count = 400
-    ages, places = chance.integers(0, 3, count), chance.integers(0, 2, count)
+    ages = chance.integers(0, 3, count)
+    places = chance.integers(0, 2, count)
     known = {"0": 30, "1": 40, "2": 30}, {"0": 55, "1": 45}
     groups = [str(age) for age in ages], [str(place) for place in places]
     found = sample.weigh([1] * count, list(zip(groups, known, strict=True)))
@@ -133,7 +134,8 @@ def test_raking_finds_the_weights_that_a_direct_minimisation_finds(seed: int) ->
     chance = np.random.default_rng(seed)
     count = 120
     base = chance.integers(1, 4, count)
-    ages, places = chance.integers(0, 3, count), chance.integers(0, 2, count)
+    ages = chance.integers(0, 3, count)
+    places = chance.integers(0, 2, count)
     known = [(ages, np.array([30, 45, 25])), (places, np.array([55, 45]))]
     margins = [([str(one) for one in groups], {str(n): int(c) for n, c in enumerate(size)}) for groups, size in known]
     found = sample.weigh([int(one) for one in base], margins)
@@ -176,7 +178,8 @@ def test_the_interval_narrows_as_the_sample_becomes_the_whole(whole: int, asked:
 def test_ninety_five_of_a_hundred_intervals_hold_the_truth_of_two_unequal_strata() -> None:
     """One stratum nearly all asked, the other hardly: the correction follows the weights, not the whole sample."""
     chance = np.random.default_rng(11)
-    small, large = chance.random(120) < 0.7, chance.random(3000) < 0.25
+    small = chance.random(120) < 0.7
+    large = chance.random(3000) < 0.25
     truth = 1000 * (small.sum() + large.sum()) / (len(small) + len(large))
     weights = [120] * 100 + [3000] * 100
     unseen = [166_667] * 100 + [966_667] * 100

@@ -11,7 +11,8 @@ from scipy.sparse.csgraph import shortest_path
 def walks(seed, n=14, m=9, spread=1000):
     """(n, m) seconds between random points, and people."""
     rng = np.random.default_rng(seed)
-    doors, sites = rng.random((n, 2)), rng.random((m, 2))
+    doors = rng.random((n, 2))
+    sites = rng.random((m, 2))
     cost = np.rint(np.hypot(*(doors[:, None, :] - sites[None, :, :]).transpose(2, 0, 1)) * spread).astype(np.int64)
     return cost, rng.integers(0, 30, n)
 

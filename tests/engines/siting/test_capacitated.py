@@ -11,7 +11,8 @@ from tests.engines.siting.sample_problems import every_choice, walks
 
 
 def transport(cost, demand, capacity, choice):
-    n, k = len(demand), len(choice)
+    n = len(demand)
+    k = len(choice)
     rows = np.kron(np.eye(n), np.ones((1, k)))
     full = np.kron(np.ones((1, n)), np.eye(k))
     answer = linprog(cost[:, choice].ravel(), A_eq=rows, b_eq=demand, A_ub=full, b_ub=capacity[choice])
@@ -61,15 +62,18 @@ def test_the_classic_warehouses():
     folder = os.environ.get("MULIN_DATA")
     if not folder:
         cost, people = walks(9, n=6, m=4)
-        capacity, opening = np.full(4, 70), np.array([900, 4000, 500, 7000])
+        capacity = np.full(4, 70)
+        opening = np.array([900, 4000, 500, 7000])
         plan = siting.capacitated(cost, people, capacity, opening=opening)
         choices = [c for p in range(1, 5) for c in every_choice(4, p)]
         assert plan.value == min(transport(cost, people, capacity, c) + int(opening[c].sum()) for c in choices)
         return
     words = iter((Path(folder) / "siting" / "cap71.txt").read_text().split())
-    m, n = int(next(words)), int(next(words))
+    m = int(next(words))
+    n = int(next(words))
     sites = np.array([[float(next(words)), float(next(words))] for _ in range(m)])
-    demand, cost = [], []
+    demand = []
+    cost = []
     for _ in range(n):
         demand.append(int(next(words)))
         cost.append([float(next(words)) for _ in range(m)])

@@ -18,7 +18,8 @@ from tests.engines.siting.sample_problems import least, street_matrix, walks
 def test_the_plan_is_the_best_of_all_plans(seed, kernel):
     cost, people = walks(seed)
     p = 1 + seed % 4
-    fixed, forbidden = ([seed % 9] if seed % 3 == 1 else []), ([(seed + 4) % 9, (seed + 5) % 9] if seed % 2 else [])
+    fixed = [seed % 9] if seed % 3 == 1 else []
+    forbidden = [(seed + 4) % 9, (seed + 5) % 9] if seed % 2 else []
     asked = {"weight": people, "fixed": fixed, "forbidden": forbidden}
     plan = siting.p_median(cost, p, kernel=kernel, **asked)
     best = least(lambda choice: int(people @ cost[:, choice].min(axis=1)), 9, p, fixed, forbidden)
@@ -33,7 +34,8 @@ def test_the_plan_is_the_best_of_all_plans(seed, kernel):
 def test_larger_plans_agree_with_highs(n, p):
     cost = street_matrix(n + p, n)
     plan = siting.p_median(cost, p)
-    each, row = sparse.eye(n), np.ones((1, n))
+    each = sparse.eye(n)
+    row = np.ones((1, n))
     served_once = sparse.block_diag([sparse.kron(each, row), row])  # and p sites are open
     only_if_open = sparse.hstack([sparse.eye(n * n), -sparse.kron(row.T, each)])
     answer = milp(
@@ -113,7 +115,8 @@ def test_alternatives_are_other_plans_within_the_margin():
 
 def test_the_same_question_has_the_same_answer():
     cost = street_matrix(3, 100)
-    one, two = siting.p_median(cost, 6), siting.p_median(cost, 6)
+    one = siting.p_median(cost, 6)
+    two = siting.p_median(cost, 6)
     assert (one.sites, one.nodes) == (two.sites, two.nodes)
     assert (one.certificate.price == two.certificate.price).all()
 
@@ -163,7 +166,8 @@ def classic():
 )
 def test_classic_instances_are_solved_and_certified(file, best):
     if file is None:
-        cost, p = street_matrix(1, 150), 8
+        cost = street_matrix(1, 150)
+        p = 8
     else:
         cost, p = read_pmedian_file(file)
     plan = siting.p_median(cost, p)

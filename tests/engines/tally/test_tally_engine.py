@@ -71,7 +71,8 @@ def test_sums_that_do_not_add_up_are_refused():
 
 
 def test_two_typists():
-    y, z = ("member", "Y"), ("member", "Z")
+    y = ("member", "Y")
+    z = ("member", "Z")
     first = {1: Reading("o----", (y, z)), 2: Reading("o----"), 3: Reading(void=True), 5: Reading("-----")}
     second = {1: Reading("o----", (z, y)), 2: Reading("o----", (z,)), 3: Reading("-----")}
     table = tally.reconcile(TWO, first, second)

@@ -38,7 +38,8 @@ def test_sketches_have_length_one_or_none(texts: list[str]) -> None:
 def test_the_heaviest_grams_are_kept() -> None:
     common = ["麻烦社区看一看这件事情" + str(i) for i in range(400)]
     rows = build_message_vectors([*common, "麻烦社区看一看变压器"], [""] * 401)
-    lone, other = rows[400], rows[399]
+    lone = rows[400]
+    other = rows[399]
     assert (lone @ other.T).nnz == 0
 
 

@@ -246,7 +246,8 @@ def test_a_table_stands_whole_within_its_piece_and_a_code_behind_it():
     assert frame.photo
     assert sum(frame.table.heights) < frame.photo.rows * found.grid.pitch
     beside = {(column, row + n) for column, row, run in frame.text for n in range(len(run.lines))}
-    rows, columns = range(frame.photo.row, frame.photo.row + frame.photo.rows), frame.photo.columns
+    rows = range(frame.photo.row, frame.photo.row + frame.photo.rows)
+    columns = frame.photo.columns
     assert not beside & {(frame.photo.column + c, row) for c in range(columns) for row in rows}
     assert frame.text[-1][2].kind == "code"
     text = squeezed(text_of(render_issue_pdf(PAPER, found).pdf))

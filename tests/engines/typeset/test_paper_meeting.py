@@ -252,7 +252,8 @@ def test_what_would_not_fit_is_refused(refused):
     ],
 )
 def test_the_words_of_the_foot_come_in_english(name, piece, english, chinese):
-    drawn, plain = read(name, piece(english=True)), read(name, piece())
+    drawn = read(name, piece(english=True))
+    plain = read(name, piece())
     assert english in drawn
     assert chinese not in drawn
     assert chinese in plain

@@ -254,7 +254,8 @@ def test_form_runs_over_pages_with_its_foot_on_each():
     ],
 )
 def test_whoever_reads_english_finds_no_chinese_round_the_text(name, piece, english, chinese):
-    drawn, plain = read(name, piece(english=True)), read(name, piece())
+    drawn = read(name, piece(english=True))
+    plain = read(name, piece())
     assert english in drawn
     assert chinese not in drawn
     assert chinese in plain

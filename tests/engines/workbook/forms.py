@@ -24,7 +24,8 @@ def _find_merges(rows: list[list[str]]) -> list[tuple[int, int, int, int]]:
     merges = []
     for top, row in enumerate(rows):
         for left, text in enumerate(row):
-            right, bottom = left, top
+            right = left
+            bottom = top
             while row[right + 1 : right + 2] == ["<"]:
                 right += 1
             while rows[bottom + 1 :] and rows[bottom + 1][left : left + 1] == ["^"]:
@@ -42,7 +43,8 @@ def draw_sheet(sheet: Any, lines: tuple[str, ...] | list[str]) -> None:
             if text not in {"", "<", "^"}:
                 cell.value = int(text) if text.isascii() and text.isdigit() and len(text) < 6 else text
             if line.startswith(("#", "!")):
-                cell.border, cell.alignment = RULED, Alignment("center", "center")
+                cell.border = RULED
+                cell.alignment = Alignment("center", "center")
             if line.startswith("!"):
                 cell.font = Font(color="FFFF0000", size=11)
     for top, left, bottom, right in _find_merges(rows):

@@ -206,7 +206,8 @@ def test_rows_that_cannot_be_copied_give_further_files() -> None:
 
 def test_a_long_text_is_reported_or_given_room_and_never_cut() -> None:
     def fix_heights(sheet: Any) -> None:
-        sheet.row_dimensions[2].height, sheet.column_dimensions["B"].width = 20, 20.5
+        sheet.row_dimensions[2].height = 20
+        sheet.column_dimensions["B"].width = 20.5
         sheet.add_data_validation(DataValidation("list", formula1='"是,否"', sqref="D2"))
 
     data = draw("#工单编号|办理情况（50字以内）|办结时间|是否解决", "#|||", then=fix_heights)

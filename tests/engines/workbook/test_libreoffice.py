@@ -34,7 +34,8 @@ def convert(folder: Path, files: dict[str, bytes], target: str) -> list[list[str
 
 def decorate(sheet: Any) -> None:
     sheet.add_data_validation(DataValidation("list", formula1='"沈桂英,陆阿根"', sqref="B4:B5"))
-    sheet["A7"].comment, sheet.print_area = Comment("请照此填写", "民政"), "A1:F7"
+    sheet["A7"].comment = Comment("请照此填写", "民政")
+    sheet.print_area = "A1:F7"
     sheet["A6"] = '="合计"&COUNTIF(E4:E5,">=90")'  # only a spreadsheet computes this
 
 

@@ -73,19 +73,28 @@ def lay_out_form(sheet: Any) -> None:
         sheet[f"D{row}"] = f'=IF(C{row}="","",IF(C{row}>=90,200,100))'
         sheet.merge_cells(f"F{row}:G{row}")
     sheet.row_dimensions[4].height = 30
-    sheet["A4"], sheet["A5"], sheet["D5"], sheet["A6"] = 2, "合计", "=SUM(D3:D4)", "填表人："
+    sheet["A4"] = 2
+    sheet["A5"] = "合计"
+    sheet["D5"] = "=SUM(D3:D4)"
+    sheet["A6"] = "填表人："
     sheet["A6"].comment = Comment("请签名", "民政")
     sheet.merge_cells("A6:G6")
     sheet.add_data_validation(DataValidation("list", formula1='"男,女"', sqref="B3:B4"))
     sheet.add_data_validation(DataValidation("list", formula1="户籍", sqref="F4"))
     sheet.conditional_formatting.add("C3:C4", FormulaRule(["C3>$D$5"], font=Font(bold=True)))
-    sheet.print_area, sheet.print_title_rows, sheet.auto_filter.ref = "A1:G6", "2:2", "A2:G4"
+    sheet.print_area = "A1:G6"
+    sheet.print_title_rows = "2:2"
+    sheet.auto_filter.ref = "A2:G4"
     sheet.row_breaks.append(Break(5))
     Picture.new("RGB", (4, 4)).save(seal := io.BytesIO(), "PNG")
     sheet.add_image(Image(seal), "G6")
     codes = sheet.parent.create_sheet("字典")
     codes.sheet_state = "hidden"
-    codes["A1"], codes["A2"], codes["B1"], codes["B2"], codes["C1"] = "汉族", "畲族", "本地", 2, "=名册!D5+D5"
+    codes["A1"] = "汉族"
+    codes["A2"] = "畲族"
+    codes["B1"] = "本地"
+    codes["B2"] = 2
+    codes["C1"] = "=名册!D5+D5"
     sheet.parent.defined_names["户籍"] = DefinedName("户籍", attr_text="字典!$B:$B")
 
 
@@ -128,7 +137,8 @@ def test_everything_around_the_rows_follows(filled: bytes) -> None:
 
 
 def test_parts_that_are_not_about_cells_stay_byte_for_byte(form: bytes, filled: bytes) -> None:
-    before, after = read_parts(form), read_parts(filled)
+    before = read_parts(form)
+    after = read_parts(filled)
     assert list(after) == list(before)
     assert all(
         after[name] == before[name] for name in ("xl/media/image1.png", "xl/theme/theme1.xml", "docProps/app.xml")
@@ -164,7 +174,8 @@ def test_a_text_stays_that_text(text: str) -> None:
 def test_days_are_real_dates_unless_the_cell_is_text(epoch: datetime | None) -> None:
     def prepare(sheet: Any) -> None:
         sheet.parent.epoch = epoch or sheet.parent.epoch
-        sheet["B1"].number_format, sheet["C1"].number_format = 'yyyy"年"m"月"d"日" hh:mm', "@"
+        sheet["B1"].number_format = 'yyyy"年"m"月"d"日" hh:mm'
+        sheet["C1"].number_format = "@"
 
     book = Workbook(build(prepare))
     moment = datetime.fromisoformat("2026-06-30 17:30")
@@ -200,7 +211,8 @@ def test_a_cell_that_cannot_take_the_value_refuses(form: bytes, row: int, column
 
 def test_a_protected_sheet_takes_values_only_in_unlocked_cells() -> None:
     def protect(sheet: Any) -> None:
-        sheet.protection.sheet, sheet["B1"].protection = True, Protection(locked=False)
+        sheet.protection.sheet = True
+        sheet["B1"].protection = Protection(locked=False)
 
     book = Workbook(build(protect, A1=1))
     book.sheets[0].write(1, 2, "陆阿根")

@@ -35,9 +35,13 @@ NOW = timezone.now()
 def _a_sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     tmp_path.chmod(0o700)
     settings.SILENCED_SYSTEM_CHECKS = ["async.E001"]  # tests of pages in a browser need that leave
-    settings.PRODUCTION, settings.MULIN_MODE, settings.HOME = True, "production", tmp_path
-    settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "aB3dE6gH9jK2mN5pQ8rS" * 3, []
-    settings.ALLOWED_HOSTS, settings.HTTPS = ["mulin.example.cn"], True
+    settings.PRODUCTION = True
+    settings.MULIN_MODE = "production"
+    settings.HOME = tmp_path
+    settings.SECRET_KEY = "aB3dE6gH9jK2mN5pQ8rS" * 3
+    settings.SECRET_KEY_FALLBACKS = []
+    settings.ALLOWED_HOSTS = ["mulin.example.cn"]
+    settings.HTTPS = True
     now = timezone.now()
     kept = status.BackupSummary("x", now, 1, 1, 1, 1, encrypted=False, keys_at=now)
     monkeypatch.setattr(status, "find_latest_backup", lambda _root=None: kept)

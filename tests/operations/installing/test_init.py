@@ -68,7 +68,8 @@ def test_the_link_survives_a_preview_and_a_weak_password_and_works_once(client: 
     for dead in (create_first_admin_link(now=now), create_first_admin_link(now=now - timedelta(hours=72))):
         client.get("/in/first/", {"t": dead})
         assert client.post("/in/first/", HERS).status_code == 422
-    token, other = create_first_admin_link(now=now), Client()
+    token = create_first_admin_link(now=now)
+    other = Client()
     assert token not in str(list(Once.objects.values()))
     for browser in (other, client):
         browser.get("/in/first/", {"t": token}, follow=True)
@@ -89,7 +90,8 @@ class Browser:
 
     def open(self, request: str | urllib.request.Request) -> Browser:
         with self.opener.open(request, timeout=PATIENCE) as answer:
-            self.url, self.page = answer.url, lxml.html.fromstring(answer.read().decode())
+            self.url = answer.url
+            self.page = lxml.html.fromstring(answer.read().decode())
         return self
 
     def press(self, **typed: object) -> Browser:
@@ -104,7 +106,8 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
     ours = ("MULIN_", "DJANGO_", "XDG_", "DATABASE_URL")
     env = {key: text for key, text in os.environ.items() if key.startswith("MULIN_TEST") or not key.startswith(ours)}
     env |= {"XDG_CONFIG_HOME": str(tmp_path / "config"), "XDG_DATA_HOME": str(tmp_path / "data")}
-    port, file = free_port(), tmp_path / "config/mulin/mulin.env"
+    port = free_port()
+    file = tmp_path / "config/mulin/mulin.env"
 
     def init(*words: str) -> str:
         command = [sys.executable, "-m", "mulin", "init", *words]
@@ -122,7 +125,8 @@ def test_init_then_serve_needs_no_edited_file(tmp_path: Path) -> None:
     (tmp_path / "aside").rename(file)
     with started(env, port, tmp_path / "log") as server:
         server.answers()
-        admin, site = Browser(), f"http://127.0.0.1:{port}"
+        admin = Browser()
+        site = f"http://127.0.0.1:{port}"
         admin.open(link).press(**HERS)
         secret = base64.b32decode(admin.page.xpath("string(//p[@class='number']/b)").replace(" ", ""))
         assert admin.press(code=f"{totp(secret):06d}").url == f"{site}/desk/setup/"

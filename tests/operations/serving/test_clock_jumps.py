@@ -21,7 +21,9 @@ MONTH = timedelta(days=30)
 
 def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
     settle()
-    now, watch, sealed = timezone.now(), ClockJumpDetector(), []
+    now = timezone.now()
+    watch = ClockJumpDetector()
+    sealed = []
     for ahead in (timedelta(0), MONTH, timedelta(0)):
         time_machine.move_to(now + ahead, tick=False)
         worker._run_periodic_tasks_if_clock_trusted(watch)
@@ -30,7 +32,8 @@ def test_no_day_is_sealed_while_the_clock_is_ahead(time_machine) -> None:
 
 
 def test_a_jump_that_lasts_a_day_is_believed() -> None:
-    now, watch = timezone.now(), ClockJumpDetector()
+    now = timezone.now()
+    watch = ClockJumpDetector()
     assert watch.is_clock_trusted(now, uptime=0)
     later = [
         watch.is_clock_trusted(now + MONTH + timedelta(hours=hours), uptime=3600 * hours) for hours in (1, 23, 24, 25)
@@ -39,7 +42,8 @@ def test_a_jump_that_lasts_a_day_is_believed() -> None:
 
 
 def test_a_clock_that_began_in_the_past_may_be_corrected() -> None:
-    written, watch = settle().photo.thread.opened_at, ClockJumpDetector()
+    written = settle().photo.thread.opened_at
+    watch = ClockJumpDetector()
     assert watch.is_clock_trusted(written - 100 * MONTH, uptime=0)
     assert watch.is_clock_trusted(written + timedelta(hours=12), uptime=60)
 

@@ -23,7 +23,8 @@ from tests.core.jobs.counting_job import ask, know
 from tests.live_server import Server, children, serving
 from tests.world import build
 
-CANARY, ASKED = "只有她自己说的话", "typedintotheaddress"
+CANARY = "只有她自己说的话"
+ASKED = "typedintotheaddress"
 NUMBER = re.compile(r"/said/([A-Z]{2}-\d{4}-\d{6}-\d)/")
 
 
@@ -43,7 +44,9 @@ class Speaker(threading.Thread):
 
     def __init__(self, server: Server, net: int) -> None:
         super().__init__(daemon=True)
-        self.server, self.net, self.stop = server, net, threading.Event()
+        self.server = server
+        self.net = net
+        self.stop = threading.Event()
         self.numbers: list[str] = []
         self.visits = 0
 

@@ -33,7 +33,8 @@ class Street:
     """An installation in production mode, and the numbers that it has given to people."""
 
     def __init__(self, folder: Path, url: str = "") -> None:
-        self.home, self.port = Home(folder / "home", url, PRODUCTION), free_port()
+        self.home = Home(folder / "home", url, PRODUCTION)
+        self.port = free_port()
         self.home.folder.mkdir(mode=0o700)
         schema_dump.furnish(self.home.folder, url)
         self.community = self.home.ask(postgres.PREPARE)
@@ -69,7 +70,8 @@ def until_it_waits(server: Server) -> None:
 @pytest.mark.postgresql
 def test_two_hundred_kills_of_server_worker_and_database(tmp_path: Path, record_property) -> None:
     with cluster(durable=True) as url, ExitStack() as stack:
-        street, folder = Street(tmp_path, url), Path(parse_qs(urlsplit(url).query)["host"][0])
+        street = Street(tmp_path, url)
+        folder = Path(parse_qs(urlsplit(url).query)["host"][0])
         server = stack.enter_context(started(street.home.env(), street.port, tmp_path / "log"))
         people = postgres.Neighbours(street.port, street.community, pause=0.4, outages=True)
         stack.callback(people.end)

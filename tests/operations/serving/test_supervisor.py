@@ -20,7 +20,8 @@ pytestmark = pytest.mark.once
 
 def test_a_child_that_keeps_dying_is_started_after_longer_and_longer_pauses() -> None:
     child = SupervisedProcess([sys.executable, "-c", "raise SystemExit(3)"])
-    now, pauses = 1000.0, []
+    now = 1000.0
+    pauses = []
     for _ in range(7):
         child.poll_or_start(now)
         assert child.process is not None

@@ -51,7 +51,8 @@ def test_it_is_sent_in_the_morning_once_a_day_and_again_after_a_refusal(monkeypa
     gateways["email"].send.side_effect = [OSError, None, None]
     monkeypatch.setattr(alerts.backends, "find_channel_backend", gateways.get)
     monkeypatch.setattr(alerts, "list_operator_alarms", lambda *_: [])  # whatever the disk of this machine
-    sender, counts = alerts.AlertSender(), []
+    sender = alerts.AlertSender()
+    counts = []
     for hours in (1, 7, 8, 9, 31):
         for _minute in range(alerts.CHECK_INTERVAL_MINUTES):
             sender.send_due_alerts(NIGHT + timedelta(hours=hours))

@@ -11,7 +11,9 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.dates import to_local_date
 from tests.world import World
 
-WORDS, NAME, PHONE = "只有社区能看的原话甲乙丙", "王桂芳", "00000001001"
+WORDS = "只有社区能看的原话甲乙丙"
+NAME = "王桂芳"
+PHONE = "00000001001"
 
 
 def matter(world: World, title: str, *, category: str = "shared") -> str:

@@ -55,7 +55,8 @@ def test_filters(world: World) -> None:
 
 def test_a_list_in_parts_is_the_list_also_when_it_grows_meanwhile(world: World) -> None:
     wanted = [matter(world, f"第 {n} 件") for n in range(5)][::-1]
-    seen, path = [], "matters?limit=2"
+    seen = []
+    path = "matters?limit=2"
     while path:
         part = got(path)
         seen += [one["number"] for one in part["items"]]
@@ -63,7 +64,8 @@ def test_a_list_in_parts_is_the_list_also_when_it_grows_meanwhile(world: World) 
         if len(seen) == 2:
             matter(world, "后来的")
     assert seen == wanted
-    seqs, path = [], "register?limit=7"
+    seqs = []
+    path = "register?limit=7"
     while path:
         part = got(path)
         seqs += [one["seq"] for one in part["items"]]

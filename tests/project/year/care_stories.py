@@ -13,12 +13,14 @@ from mulin.core.people.actions import moves
 from tests.apps.care import town
 from tests.project.year.street import Story, Street, StuckError
 
-HOUR, DAY = timedelta(hours=1), timedelta(days=1)
+HOUR = timedelta(hours=1)
+DAY = timedelta(days=1)
 
 
 def enrol(street: Street) -> None:
     """Fourteen helpers, the secretary among them, and twelve households."""
-    people, until = street.residents(street.world.gh), street.day(360)
+    people = street.residents(street.world.gh)
+    until = street.day(360)
     for person in (people[0], *people[10:23]):
         street.do(
             assessments.enlist_helper,
@@ -122,7 +124,8 @@ def favour(street: Street, service: str, row: Help | None = None) -> Story:
     if street.chance(0.15):
         do(helping.cancel_help)
         return
-    helper, starts = street.dice.choice([one for one in people[:4] if one != row.served]), street.now + DAY
+    helper = street.dice.choice([one for one in people[:4] if one != row.served])
+    starts = street.now + DAY
     plan = helping.HelpPlan(service, helper, row.served, starts, starts + HOUR, row.from_card, insurance="街道统一投保")
     do(helping.schedule_help_session, plan=plan, place_path=street.world.gh.path)
     yield 2

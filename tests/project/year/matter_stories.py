@@ -44,8 +44,10 @@ def _opened(street: Street, place: Place) -> str:
 
 def matter(street: Street) -> Story:
     """A unit answers by itself or through a worker; it may decline or want more time."""
-    number, unit = _opened(street, street.world.gh), street.dice.choice(street.units)
-    do, by = partial(street.do, number=number), street.dice.choice([None, street.unit_logins[unit.pk]])
+    number = _opened(street, street.world.gh)
+    unit = street.dice.choice(street.units)
+    do = partial(street.do, number=number)
+    by = street.dice.choice([None, street.unit_logins[unit.pk]])
     do(matters.assign_matter_to_unit, unit=unit)
     yield 1
     if street.chance(0.15):
@@ -109,7 +111,8 @@ def _called(street: Street, procedure: Procedure, place: Place, about: str, days
 
 
 def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> list[UUID]:
-    do, people = partial(street.do, number=number), street.residents(place)
+    do = partial(street.do, number=number)
+    people = street.residents(place)
     lines = Listed.objects.filter(meeting__thread__number=number, person__left_on=None).order_by("pk")
     seats = [do(meetings.sign_in_attendee, listed=line.uuid).uuid for line in lines]
     if not seats:
@@ -126,7 +129,8 @@ def _seated(street: Street, number: str, procedure: Procedure, place: Place) -> 
 def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> Story:
     """From the call to the signed minutes. A fickle one may be moved or called off."""
     place = street.world.yx if procedure.held_in == "village" else street.world.gh
-    about, days = _opened(street, place), procedure.notice_days + 5
+    about = _opened(street, place)
+    days = procedure.notice_days + 5
     number = _called(street, procedure, place, about, days)
     do = partial(street.do, number=number)
     if fickle:
@@ -162,7 +166,8 @@ def meeting(street: Street, procedure: Procedure, *, fickle: bool = False) -> St
 def resolution(street: Street, meeting_number: str, motion: UUID, about: str) -> Story:
     """Posted, perhaps objected to or revoked, in force, done."""
     row = street.do(room.create_resolution, number=meeting_number, motion=motion, matters=[about])
-    do, unit = partial(street.do, number=row.thread.number), street.dice.choice(street.units[1:])
+    do = partial(street.do, number=row.thread.number)
+    unit = street.dice.choice(street.units[1:])
     do(room.add_resolution_duty, owner=unit, what="换灯", due=street.day(25), matter=about)
     do(room.add_resolution_duty, owner=unit, what="数一数", due=street.day(25))
     do(room.post_resolution, where="公开栏")

@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from datetime import date, datetime, time, timedelta
 from typing import NamedTuple
 
-YEAR, WEEK = 2026, timedelta(days=7)
+YEAR = 2026
+WEEK = timedelta(days=7)
 HOUR = r"(上午|中午|下午|晚上)?(\d+)点(半|\d+分)?"
 DAY = r"\d+月\d+日"
 ONE = rf"{DAY}(?:\d+:\d\d(?:-\d+:\d\d)?|-{DAY})?"
@@ -81,7 +82,8 @@ class Listener:
     """What one person believes, by the title of each thing."""
 
     def __init__(self, titles: Iterable[str], understood: Counter[str]) -> None:
-        self.titles, self.understood = titles, understood
+        self.titles = titles
+        self.understood = understood
         self.dates: dict[str, set[Date]] = defaultdict(set)
         self.closed: dict[str, set[str]] = defaultdict(set)
         self.answer_by: dict[str, datetime] = {}
@@ -103,7 +105,9 @@ class Listener:
                 self._read_rest(title, text, warned)
 
     def _read_dates(self, title: str, text: str, warned: set[tuple[str, str]]) -> None:
-        known, off, on = self.dates[title], set(), set()
+        known = self.dates[title]
+        off = set()
+        on = set()
         for name, pattern in SENTENCES.items():
             for found in re.finditer(pattern, text):
                 said = found.groupdict(default="")

@@ -27,7 +27,8 @@ from tests.project.year.notified_resident import Date, Listener
 from tests.project.year.street import Street, StuckError
 from tests.project.year.table_auditor import rows
 
-LISTENERS, FRIDAY = 14, 4
+LISTENERS = 14
+FRIDAY = 4
 WISHES = (("call", "once"), ("sms", "once"), ("email", "once"), ("visit", "once"), ("sms", "day"), ("email", "week"))
 REASONS = ("老师有事", "修路", "场地那天另有用处，请大家互相转告一声，带好自己的东西，给各位添麻烦了，实在抱歉")
 
@@ -69,7 +70,8 @@ class ListeningStreet(Street):
                 address=phone,
                 pace=pace,
             )
-        Network.fate, Network.arrive = self._fate, lambda to, messages: self._listeners[to].hear(messages)
+        Network.fate = self._fate
+        Network.arrive = lambda to, messages: self._listeners[to].hear(messages)
 
     def _fate(self) -> str:
         fate = "works" if self.clear else self.dice.choice(("works", "refused", "lost", "unconfirmed"))
@@ -141,10 +143,12 @@ class ListeningStreet(Street):
 
     def find_faults(self) -> Iterator[str]:
         """Where somebody's last knowledge is not the truth. Who wants a weekly digest is asked on Fridays."""
-        now, closed = _local(self.now), self._find_closed()
+        now = _local(self.now)
+        closed = self._find_closed()
         asked = {phone for phone in self._listeners if phone not in self._weekly or now.weekday() == FRIDAY}
         for (phone, title), truth in sorted(self._find_truth().items()):
-            her, places = self._listeners[phone], {one.place for one in truth}
+            her = self._listeners[phone]
+            places = {one.place for one in truth}
             believed = {one for one in her.dates[title] if (one.ends or one.starts) > now}
             if phone in asked and (believed != truth or her.closed[title] & places != closed & places):
                 wrong = f"{believed - truth} for {truth - believed}, closed {her.closed[title]} for {closed}"

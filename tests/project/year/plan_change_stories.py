@@ -47,8 +47,10 @@ def _change_a_date(street: Street, activity: Activity, first: dict[int, Occasion
     rows = list(activity.occasions.filter(starts_at__gt=street.now).select_related("room").order_by("order"))
     if not rows:
         return
-    row, do = street.dice.choice(rows), partial(street.do, number=activity.number)
-    now_is, day = OccasionPlan(row.starts_at, row.ends_at, row.room, row.spot), to_local_date(row.starts_at)
+    row = street.dice.choice(rows)
+    do = partial(street.do, number=activity.number)
+    now_is = OccasionPlan(row.starts_at, row.ends_at, row.room, row.spot)
+    day = to_local_date(row.starts_at)
     other = _some_time(street, (day - street.day()).days + street.dice.choice((0, 0, 1, 2)))
     first.setdefault(row.order, now_is)
     taken = set(activity.occasions.filter(cancelled=False).exclude(pk=row.pk).values_list("starts_at", flat=True))
@@ -88,7 +90,8 @@ def _give_back_and_accept(street: Street, activity: Activity) -> None:
 
 def activity(street: Street, kind: str) -> Story:
     """A course with fewer places than pupils, or a festival of three days with a stall that wants helpers."""
-    title, do = street.name("课" if kind == "course" else "节"), street.do
+    title = street.name("课" if kind == "course" else "节")
+    do = street.do
     begins = _some_time(street, 8)
     steps = [timedelta(days=7 * n) for n in range(5)] if kind == "course" else [timedelta(days=n) for n in range(3)]
     room = begins.room if kind == "course" else None
@@ -125,7 +128,8 @@ def activity(street: Street, kind: str) -> Story:
 
 
 def meeting(street: Street) -> Story:
-    title, do = street.name("会"), street.do
+    title = street.name("会")
+    do = street.do
     thread = do(meetings.create_meeting, kind="talk", title=title, place=street.world.gh).thread
     options = [
         (street.at(9 + n, 19), street.dice.choice([*(room.name for room in street.rooms), "二楼"])) for n in range(3)
@@ -150,10 +154,12 @@ def meeting(street: Street) -> Story:
 
 def booking(street: Street) -> Story:
     """A room every week, or a tool for some days. The keeper takes single days back, and she asks for others."""
-    (person,), do = street.some_people(1), street.do
+    (person,) = street.some_people(1)
+    do = street.do
     copy = street.add_thing(room=street.chance(0.5))
     for later in (5, 8):
-        first, weekly = street.day(later), (time(9), time(11), 5)
+        first = street.day(later)
+        weekly = (time(9), time(11), 5)
         wish = (
             reservations.RequestedPeriod(first, first, *weekly)
             if copy.item.facility

@@ -26,7 +26,9 @@ from mulin.operations.tick import run_minute_tick
 from tests import world
 from tests.apps.care import town
 
-PEOPLE, VILLAGERS, UNITS = 200, 40, 15
+PEOPLE = 200
+VILLAGERS = 40
+UNITS = 15
 Story = Iterator[int]  # yields the days until it goes on
 
 
@@ -38,7 +40,8 @@ class Street:
     """A community and a village. One secretary also lives there, helps and sits on the committee."""
 
     def __init__(self, seed: int) -> None:
-        self.dice, self.now = random.Random(seed), world.NOON  # noqa: S311 - a die
+        self.dice = random.Random(seed)  # noqa: S311 - a die
+        self.now = world.NOON
         self.world = made = world.build()
         made.yx.kind = "village"
         made.yx.save()
@@ -96,7 +99,8 @@ class Street:
     def do(self, action: Callable[..., Any], by: Viewer | None = None, **facts: Any) -> Any:
         """Staff always try in the same order, so one person takes every step unless a safeguard stops her."""
         self.now += timedelta(seconds=1)
-        name, reasons = f"{action.__module__.rpartition('.')[2]}.{action.__name__}", []
+        name = f"{action.__module__.rpartition('.')[2]}.{action.__name__}"
+        reasons = []
         for viewer in [by] if by else self.staff:
             try:
                 result = action(by=viewer, now=self.now, **facts)

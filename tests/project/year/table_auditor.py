@@ -37,7 +37,8 @@ def _plain(reference: object) -> str:
 
 def without_owner(tasks: Iterable[str], now: datetime) -> Iterator[str]:
     """`tasks`: the keys of everything that stands, with a day, on anybody's list."""
-    listed, today = set(map(_plain, tasks)), now.date()
+    listed = set(map(_plain, tasks))
+    today = now.date()
     paired = rows("care.Pair", ~Q(state="ended")).values("person")
     overdue = (
         ("voice.Commitment", Q(delivered_at=None, dropped_at=None, due_on__lte=today), "matter__thread__number"),

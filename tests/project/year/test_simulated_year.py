@@ -36,7 +36,8 @@ def plan(street: Street, days: int) -> None:
     care_stories.enrol(street)
     for index, procedure in enumerate(PROCEDURES):
         street.begin(matter_stories.meeting(street, procedure), index * (days - 45) // len(PROCEDURES), forgets=0)
-    services, kinds = cycle(Service.values), cycle(["story", "notice", "letter"])
+    services = cycle(Service.values)
+    kinds = cycle(["story", "notice", "letter"])
     partings = cycle(["enough", "dies", "mistake", "moves"])
     for first, every, story in (
         (0, 30, lambda: care_stories.match(street)),
@@ -59,7 +60,8 @@ def tasks(street: Street) -> list[str]:
 
 
 def live(seed: int, days: int) -> tuple[Street, set[tuple[int, date]]]:
-    street, absent = Street(seed), set()
+    street = Street(seed)
+    absent = set()
     plan(street, days)
     for day in range(1, days + 1):
         street.live_a_day()

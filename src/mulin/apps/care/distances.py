@@ -92,13 +92,15 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
         ended_at__gte=span.start - timedelta(days=max(VISIT_INTERVALS)),
         ended_at__lt=span.end,
     )
-    said, confirmed = defaultdict[int, list[date]](list), defaultdict[int, list[date]](list)
+    said = defaultdict[int, list[date]](list)
+    confirmed = defaultdict[int, list[date]](list)
     for person, at, state in rows.order_by("ended_at").values_list("pair__person", "ended_at", "state"):
         day = to_local_date(at or span.end)
         said[person].append(day)
         confirmed[person] += [day] if state == Visit.State.CONFIRMED else []
     for person, path in {person: path for person, path, *_walk in _list_pair_walking_times(span)}.items():
-        since, every = to_local_date(began[person]), rhythm.get(person, FIRST_DAYS)
+        since = to_local_date(began[person])
+        every = rhythm.get(person, FIRST_DAYS)
         if compute_first_visit_due(since, every) <= span.last or said[person]:
             good = _were_visits_on_time(since, every, confirmed[person], span) and (
                 bool(confirmed[person]) or not said[person]
@@ -126,9 +128,11 @@ def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation
         (row.person.place_path, get_building_path(row.person.place), get_building_path(row.helper.person.place))
         for row in rows
     ]
-    buildings, last = {path for _door, *two in ends for path in two}, span.end - timedelta(seconds=1)
+    buildings = {path for _door, *two in ends for path in two}
+    last = span.end - timedelta(seconds=1)
     mapped = sorted(buildings - list_unmapped_buildings(buildings, last))
-    at, table = {path: number for number, path in enumerate(mapped)}, compute_walk_seconds(mapped, mapped, last)
+    at = {path: number for number, path in enumerate(mapped)}
+    table = compute_walk_seconds(mapped, mapped, last)
     for door, home, start in ends:
         if home in at and start in at:
             walk = int(table[at[home], at[start]])

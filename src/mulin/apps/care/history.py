@@ -21,7 +21,8 @@ def _list_visit_history(person: Person, viewer: Viewer, most: int) -> Iterator[H
     hers = Visit.objects.filter(Q(pair__person=person) | Q(pair__helper__person=person))
     rows = gate.filter_visible(hers, viewer, "list").select_related("pair__person", "pair__helper__person")
     for visit in rows.order_by("-starts_at", "-pk")[:most]:
-        helped, helper = visit.pair.person, visit.pair.helper.person
+        helped = visit.pair.person
+        helper = visit.pair.helper.person
         said = _("%(name)s来看过") if helped == person else _("去看%(name)s")
         name = {"name": (helper if helped == person else helped).name}
         yield HistoryItem(

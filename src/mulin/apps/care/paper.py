@@ -77,7 +77,8 @@ def render_pair_letters(pairs: Sequence[Pair], known: Mapping[int, Assessment], 
 
 
 def _build_letters_for_pair(pair: Pair, stands: Assessment | None, today: date) -> list[typeset.Letter]:
-    helper, home = pair.helper.person, pair.person
+    helper = pair.helper.person
+    home = pair.person
     what = _("、").join(str(word) for word in list_code_labels(stands.needs if stands else "", NEEDS))
     if pair.state == Pair.State.ACTIVE:
         hers = [_("%(name)s愿意来帮您：%(what)s。电话 %(phone)s。") % _get_letter_placeholders(helper, what)]

@@ -117,7 +117,8 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
 
 def _select_people_with_care_records() -> QuerySet[Any, Any]:
     """Return the ids of residents and helpers with a pair or an assessment, current or archived."""
-    helped, helping = Pair.objects.values("person"), Pair.objects.values("helper__person")
+    helped = Pair.objects.values("person")
+    helping = Pair.objects.values("helper__person")
     assessed = Assessment.objects.values("person")
     return Person.objects.filter(Q(pk__in=helped) | Q(pk__in=helping) | Q(pk__in=assessed)).values("pk")
 

@@ -11,7 +11,9 @@ from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergenc
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
-CARE_PERMISSION, CONFIRM, TRUST = "care.work", "care.confirm", "care.trust"
+CARE_PERMISSION = "care.work"
+CONFIRM = "care.confirm"
+TRUST = "care.trust"
 ACTIVE = Pair.State.ACTIVE
 
 

@@ -14,7 +14,9 @@ from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 from mulin.core.records.retention_laws import VILLAGES_EXEMPT
 
-YEAR, TWO_YEARS, THIRTY_YEARS = 366, 731, 10_958
+YEAR = 366
+TWO_YEARS = 731
+THIRTY_YEARS = 10_958
 _LEGAL_BASIS = _("事情办完就不该再留（个人信息保护法第十九条），天数是本地定的")
 
 

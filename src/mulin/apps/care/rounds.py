@@ -76,7 +76,8 @@ def _list_person_visiting_round_history(person: Person, viewer: Viewer, most: in
         url = (
             reverse("care:round", args=[stop.round.uuid]) if viewer.can(CARE_PERMISSION, stop.round.place_path) else ""
         )
-        what, stands = stop.round.get_kind_display(), stop.get_outcome_display()
+        what = stop.round.get_kind_display()
+        stands = stop.get_outcome_display()
         yield HistoryItem(stop.noted_at or stop.round.made_at, what, stop.round.title, stands=str(stands), url=url)
 
 

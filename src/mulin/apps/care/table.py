@@ -41,7 +41,8 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
         "帮扶人",
         "下一次",
     )
-    homes, where = defaultdict[Person, list[Pair | Assessment]](list), PersonColumns()
+    homes = defaultdict[Person, list[Pair | Assessment]](list)
+    where = PersonColumns()
     for row in rows:
         homes[row.person].append(row)
     known = load_current_assessments(person.pk for person in homes)

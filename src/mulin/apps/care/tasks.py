@@ -25,7 +25,8 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
-HELPER_NAME_COLUMN, ADVANCE_NOTICE = "helper__person__name", timedelta(days=14)
+HELPER_NAME_COLUMN = "helper__person__name"
+ADVANCE_NOTICE = timedelta(days=14)
 RESIDENT_COLUMNS: dict[str, Any] = {"place": "person__place_path", "person": "person__uuid", "sensitive": "care"}
 PAIR_RESIDENT_COLUMNS: dict[str, Any] = RESIDENT_COLUMNS | {
     "place": "pair__person__place_path",

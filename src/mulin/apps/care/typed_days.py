@@ -29,7 +29,9 @@ LABELS = {"began_at": _("到达时间"), "ended_at": _("离开时间")}
 
 
 def _validate_and_save_times(row: Visit, now: datetime) -> None:
-    began, ended, pair = row.began_at or now, row.ended_at or now, row.pair
+    began = row.began_at or now
+    ended = row.ended_at or now
+    pair = row.pair
     require(began <= ended, _("走的时间比到的时间还早，请检查。"))
     require(
         ended - began <= CHECK_OUT_LIMIT, _("%(name)s：一次走访没有这么长，请看看回条。") % {"name": pair.person.name}
@@ -45,14 +47,18 @@ def _validate_and_save_times(row: Visit, now: datetime) -> None:
 
 def _apply_visit_time_correction(row: Visit, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Reverse a corrected visit's hours and have it confirmed again, as the confirmation was of the old times."""
-    by, now = writer.by, writer.now
+    by = writer.by
+    now = writer.now
     require(
         not is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid),
         _("这件事和您自己有关，要请同事来办。"),
     )
     if row.state in {Visit.State.ENDED, Visit.State.CONFIRMED}:
         publish_event(VisitMoved(str(row.uuid), by.ref, get_actor_uuid(by), now))
-        row.state, row.recorder, row.confirmer, row.confirmed_at = Visit.State.ENDED, get_actor_uuid(by), "", None
+        row.state = Visit.State.ENDED
+        row.recorder = get_actor_uuid(by)
+        row.confirmer = ""
+        row.confirmed_at = None
     _validate_and_save_times(row, now)
 
 

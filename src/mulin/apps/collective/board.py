@@ -45,7 +45,8 @@ def compute_account_summary(books: Books, first: date, last: date) -> BoardData:
     # The balance with which the books began is not income, so it always counts towards the opening balance.
     early = Case(When(Q(day__lt=first) | Q(kind=OPENING), then=Value(1)), default=Value(0))
     rows = queries.list_money_lines(books).filter(day__lte=last).annotate(early=early).values_list("kind", "early")
-    opening, sums = 0, Counter[str]()
+    opening = 0
+    sums = Counter[str]()
     for kind, before, fen in rows.annotate(Sum("fen")).order_by():
         if before:
             opening += int(fen) if KINDS[kind].incoming else -int(fen)
@@ -86,7 +87,8 @@ def serialize_lease(
     row: Contract, paid: Mapping[date, int], known: Mapping[str, list[Price]], today: date
 ) -> BoardData:
     """Return a contract as the public board shows it, given its payments and the comparison prices."""
-    others, terms = [one[2] for one in list_comparable_prices(row, known)], row.terms
+    others = [one[2] for one in list_comparable_prices(row, known)]
+    terms = row.terms
     optional = {
         "rise_fen": row.rise_fen,
         "arrears": row.arrears,
@@ -125,7 +127,8 @@ def _is_contract_on_public_board(row: Contract, today: date) -> bool:
     """
     if row.state != Contract.State.DROPPED:
         return True
-    listed, dropped = to_local_date(row.thread.opened_at), to_local_date(row.thread.changed_at)
+    listed = to_local_date(row.thread.opened_at)
+    dropped = to_local_date(row.thread.changed_at)
     known = row.ground == Contract.Ground.BEFORE and (dropped - listed).days > law.MISTAKE_DAYS
     return (known or row.called_off_on is not None) and (today - dropped).days <= law.DROPPED_DAYS
 
@@ -135,7 +138,8 @@ def list_public_board_leases(books: Books, today: date) -> list[BoardData]:
     shown = Q(ends_on__gte=today) | Q(next_due__isnull=False) | Q(state=Contract.State.DROPPED)
     found = Contract.objects.filter(shown, books=books.pk).select_related("thread").only(*LOADED_FIELDS).order_by("pk")
     rows = [row for row in found if _is_contract_on_public_board(row, today)]
-    paid, known = queries.get_rent_paid_by_thread(books), load_comparison_prices(rows, today)
+    paid = queries.get_rent_paid_by_thread(books)
+    known = load_comparison_prices(rows, today)
     return [serialize_lease(row, paid[row.thread_id], known, today) for row in rows]
 
 

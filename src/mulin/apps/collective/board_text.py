@@ -18,7 +18,8 @@ from mulin.core.parsing import amounts
 BoardData = dict[str, Any]
 Pairs = list[tuple[str, str]]
 Ground = Contract.Ground
-MONTHS, FOUND = dict(Contract.MONTHS), {one.value: one.label for one in Contract.Found}
+MONTHS = dict(Contract.MONTHS)
+FOUND = {one.value: one.label for one in Contract.Found}
 _ENGLISH = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _PAYOUTS = {
     "draft": gettext_lazy("%(title)s：打算%(day)s分给成员 %(sum)s，还要开会决定。"),
@@ -112,7 +113,8 @@ def describe_untracked_rent(one: BoardData) -> str:
 
 
 def _describe_payment_status(one: BoardData) -> str:
-    by, earlier = rent.get_public_arrears_cutoff(date.fromisoformat(one["day"])), describe_untracked_rent(one)
+    by = rent.get_public_arrears_cutoff(date.fromisoformat(one["day"]))
+    earlier = describe_untracked_rent(one)
     facts = {"day": format_full_date(by), "owed": format_yuan(one["owed"]), "paid": format_yuan(one["paid"])}
     if one["owed"]:
         said = _("欠 %(owed)s（算到%(day)s）") % facts

@@ -44,10 +44,8 @@ class RentIncreaseField(ParsedTextField):
 
     def describe(self, text: str, value: tuple[int, int, int]) -> str:
         """Return the rent increase in words, or "" if it was typed as the help text shows."""
-        years, rise = (
-            value[1],
-            f"{amounts.format_hundredths(value[2])}元" if value[2] else f"{amounts.format_hundredths(value[0])}%",
-        )
+        years = value[1]
+        rise = f"{amounts.format_hundredths(value[2])}元" if value[2] else f"{amounts.format_hundredths(value[0])}%"
         typed_so = parsing.normalize_input(text).replace(" ", "") in {f"每{years}年{rise}", f"每年{rise}"}
         if typed_so or not (value[0] or value[2]):
             return ""

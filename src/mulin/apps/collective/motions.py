@@ -66,15 +66,14 @@ def _format_payout_motion(row: Payout) -> str:
     funds = (("公积金", row.reserve), ("公益金", row.welfare))
     aside = "".join(f"先提{name}{_format_chinese_amount(fen)}，" for name, fen in funds if fen)
     source = "土地补偿费" if row.source else "收益"
-    total, shared = _format_chinese_amount(row.fen), _format_chinese_amount(row.shared)
+    total = _format_chinese_amount(row.fen)
+    shared = _format_chinese_amount(row.shared)
     return f"同意“{row.title}”：{source}{total}，{aside}按表决当天的份额分配{shared}"
 
 
 def _format_amendment_motion(row: Amendment) -> str:
-    lease, since = (
-        f"{row.contract.tenant}租用{row.contract.what}",
-        f"从{_format_chinese_date(row.first)}那一期起" if row.first else "",
-    )
+    lease = f"{row.contract.tenant}租用{row.contract.what}"
+    since = f"从{_format_chinese_date(row.first)}那一期起" if row.first else ""
     if row.first == queries.get_arrears_due_date(row.contract):
         since = "从旧账欠租起"
     if row.kind == Amendment.Kind.REMISSION:
@@ -115,11 +114,14 @@ def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | Non
     if row is None:
         return None
     if isinstance(row, Payout):
-        duty, due = f"发放“{row.title}”", row.pay_on
+        duty = f"发放“{row.title}”"
+        due = row.pay_on
     elif isinstance(row, Contract):
-        duty, due = f"签订{row.what}的合同", row.starts_on
+        duty = f"签订{row.what}的合同"
+        due = row.starts_on
     else:
-        duty, due = f"把{row.contract.what}合同的变更书面告知承租方", date.min
+        duty = f"把{row.contract.what}合同的变更书面告知承租方"
+        due = date.min
     return drafts.DraftProposal(format_draft_motion(row), get_draft_decision_category(row), duty, due)
 
 

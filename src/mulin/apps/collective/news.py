@@ -27,9 +27,11 @@ def _list_news_on_posted_accounts(span: news.NewsPeriod) -> Iterator[news.Story]
         thread__changed_at__lte=span.until,
     )
     for row in {row.books_id: row for row in rows.select_related("thread").order_by("last", "pk")}.values():
-        board, number = json.loads(row.content), row.thread.number
+        board = json.loads(row.content)
+        number = row.thread.number
         came, went = (board_text.format_yuan(sum(fen for _kind, fen in board[way])) for way in ("came", "went"))
-        period, closing = board_text.format_date_range(row.first, row.last), board_text.format_yuan(board["closing"])
+        period = board_text.format_date_range(row.first, row.last)
+        closing = board_text.format_yuan(board["closing"])
         said = f"{period}，收入 {came}，支出 {went}，还剩 {closing}。"
         yield news.Story(
             key=f"account:{number}",

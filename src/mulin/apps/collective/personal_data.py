@@ -23,7 +23,9 @@ from mulin.core.records import retention
 from mulin.core.refusals import require
 
 RETENTION_REASON = _("成员名册和分配记录是集体的会计档案，也是您权利的凭据")
-STAKE, PORTION, ACCOUNT = _("集体的份额"), _("集体收益分配"), _("领分红的账号")
+STAKE = _("集体的份额")
+PORTION = _("集体收益分配")
+ACCOUNT = _("领分红的账号")
 ACCOUNT_DAYS = 2 * 365
 
 
@@ -86,10 +88,8 @@ def _list_person_history_items(person: Person, viewer: Viewer, most: int) -> lis
         found.append(history.HistoryItem(start_of_day(row.starts_on), STAKE, _describe_stake(row), url=url))
     for one in gate.filter_visible(_list_person_payout_portions(person), viewer, "counter")[:most] if stakes else ():
         plan = one.payout
-        text, url = (
-            f"{plan.title} · {board_text.describe_member_payout_calculation(one, plan)}",
-            reverse("collective:payout", args=[plan.thread.number]),
-        )
+        text = f"{plan.title} · {board_text.describe_member_payout_calculation(one, plan)}"
+        url = reverse("collective:payout", args=[plan.thread.number])
         found.append(history.HistoryItem(plan.thread.changed_at, PORTION, text, plan.get_state_display(), url))
     return sorted(found, key=lambda one: one.at, reverse=True)
 
@@ -132,7 +132,8 @@ def register_personal_data() -> None:
         "collective", merging.MergeRules(moves=("collective.Stake.person",), settle=_require_mergeable_stakes)
     )
     history.register("collective", _list_person_history_items)
-    title, source = _("份额终止以后的银行账号"), _("最后一次分红发完就用不着了，是本地定的")
+    title = _("份额终止以后的银行账号")
+    source = _("最后一次分红发完就用不着了，是本地定的")
     retention.register(
         retention.RetentionCategory(
             "collective.accounts", title, ACCOUNT_DAYS, source, _list_expired_bank_accounts, _clear_bank_accounts

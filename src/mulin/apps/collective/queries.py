@@ -45,7 +45,8 @@ def list_contract_instalments(row: Contract, since: date | None = None) -> Itera
     """Return a contract's tracked rent instalments from a day on, with old arrears and less remissions."""
     if not row.earns:
         return iter(())
-    terms, day = row.terms, get_arrears_due_date(row)
+    terms = row.terms
+    day = get_arrears_due_date(row)
     if not (row.arrears or terms.adjustments):
         return rent.list_instalments(terms, since or row.counts_from)
     # A remission carries over into later instalments, so start from the beginning and skip ahead afterwards.

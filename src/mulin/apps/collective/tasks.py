@@ -45,7 +45,8 @@ def _build_local_threshold_subquery(name: str) -> Coalesce:
 
 def _list_unpublished_large_transactions(viewer: Viewer, _now: datetime) -> QuerySet[Money]:
     """Return the large transactions that no publicly posted statement covers, with the task key `days:number`."""
-    same, day = {"thread__holder_ref": OuterRef("thread__holder_ref")}, OuterRef("day")
+    same = {"thread__holder_ref": OuterRef("thread__holder_ref")}
+    day = OuterRef("day")
     posted = Statement.objects.filter(first__lte=day, last__gte=day, upto__gte=OuterRef("pk"), **same)
     rows = Money.objects.filter(
         viewer.build_scope_filter(KEEPER_PERMISSION, "thread__place_path"), thread__kind__in=queries.THREADS

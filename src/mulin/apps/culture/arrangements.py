@@ -29,7 +29,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, is_permanently_closed
 
-WATCH, State = "culture.setback", SignUp.State
+WATCH = "culture.setback"
+State = SignUp.State
 SUCCESSOR_LEAD_TIME = timedelta(days=14)  # so long before an office ends, a successor is asked for
 
 
@@ -110,7 +111,8 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
     if not dates:
         return
     activities = list(Activity.objects.filter(pk__in=dates).select_related("thread", "group", "parent").order_by("pk"))
-    listed, today = _count_sign_ups(activities), to_local_date(now)
+    listed = _count_sign_ups(activities)
+    today = to_local_date(now)
     history = HoursHistory(row.room_id for some in dates.values() for row in some if row.room_id)
     offices = Office.objects.filter(group__in={one.group_id for one in activities if one.group_id})
     by_group: dict[int | None, list[Office]] = defaultdict(list)
@@ -118,7 +120,9 @@ def list_activity_arrangements(now: datetime) -> Iterator[Arrangement]:
         by_group[office.group_id].append(office)
     festivals = FestivalDays(activities, dates)
     for activity in activities:
-        own, people, title = dates[activity.pk], listed[activity.pk], activity.title
+        own = dates[activity.pk]
+        people = listed[activity.pk]
+        title = activity.title
         whole = Arrangement(
             key=f"{activity.number}/seats",
             title=title,

@@ -44,7 +44,8 @@ def replay_activity_entries(lines: list[EntryData]) -> RegisteredActivity:
 
 
 def _find_lottery_inconsistencies(row: Activity, said: RegisteredActivity) -> Iterator[str]:
-    closed, drawn = said.last.get("sign_up_closed"), said.last.get("places_drawn")
+    closed = said.last.get("sign_up_closed")
+    drawn = said.last.get("places_drawn")
     tickets = sign_up_lists.list_lottery_tickets(row)
     if (sample.list_hash(tickets), row.drawn_for) != (
         (closed["list"], closed["places"]) if closed else (sample.list_hash([]), 0)

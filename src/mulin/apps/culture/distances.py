@@ -25,7 +25,8 @@ from mulin.core.records.indicator_definitions import (
 )
 from mulin.engines import reach
 
-WALK_LIMIT_S, ELDERLY_AGE = 600, 75
+WALK_LIMIT_S = 600
+ELDERLY_AGE = 75
 WHAT_IS_ON = (IndicatorLink(_("看最近有什么事"), "calendar", query="place={path}"),)
 
 
@@ -36,7 +37,8 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     used = set(held.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
     rooms = np.array(sorted({(lon, lat) for lon, lat, _path in used if lon is not None}), np.int64)
     unsure = tuple(get_community_path(path) for lon, _lat, path in used if lon is None)  # that room may be next door
-    known, near = load_walking_map(span.end, day=span.last), dict[str, int]()
+    known = load_walking_map(span.end, day=span.last)
+    near = dict[str, int]()
     if known:
         reached = np.zeros(len(known.buildings), bool)
         if len(rooms):
@@ -65,7 +67,8 @@ def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
     rows = SignUp.objects.filter(
         **span.build_range_lookups("activity__closes_at"), occasion=None, activity__places__isnull=False
     )
-    rows, state = rows.exclude(person__guest=True), SignUp.State
+    rows = rows.exclude(person__guest=True)
+    state = SignUp.State
     no_answer = {state.ENTERED, state.OFFERED, state.PENDING, state.DECLINED, state.DOUBLE}
     for home, there, how, lost in rows.values_list("person__place_path", "activity__place_path", "state", "lost"):
         # Who gave up after losing the draw did not get a place; who left otherwise no longer asked for one.

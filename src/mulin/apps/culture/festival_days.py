@@ -45,7 +45,8 @@ class _OccasionHistory:
         if span:
             self.spans[order] = span
             self.given_up.pop(to_local_date(span[0]), None)
-        self.arranged[order], self.versions[seq] = seq, dict(self.spans)
+        self.versions[seq] = dict(self.spans)
+        self.arranged[order] = seq
         if before and not _select_time_spans_on_day(self.spans, day := to_local_date(before[0])):
             self.given_up[day] = seq, order
 
@@ -93,9 +94,11 @@ def _find_disruptive_festival_change(
 
 def _build_festival_change_warning(cause: Cause, part: Activity, festival: Activity, when: str) -> Obstacle:
     if cause == Cause.FESTIVAL_DAY:
-        news, short = f"有变动，{when}这一项办不办还没有定", f"{when}可能不办，请先打电话"
+        news = f"有变动，{when}这一项办不办还没有定"
+        short = f"{when}可能不办，请先打电话"
     else:
-        news, short = f"改了时间，{when}这一项几点办还没有定", f"{when}时间未定，请先打电话"
+        news = f"改了时间，{when}这一项几点办还没有定"
+        short = f"{when}时间未定，请先打电话"
     text = f"“{part.title}”：“{festival.title}”{news}。去以前请先打电话问社区。"
     return Obstacle(cause, MessageWording(text, ShortMessage(short, title=part.title)))
 
@@ -125,7 +128,9 @@ class FestivalDays:
         for day in dict.fromkeys(to_local_date(row.starts_at) for row in self.dates[part.pk]):
             own = [row for row in self.dates[part.pk] if to_local_date(row.starts_at) == day]
             rests_on = [row.pk for row in self.dates.get(festival.pk, ()) if to_local_date(row.starts_at) == day]
-            obstacle, left, when = None, [], format_brief_time(day)
+            obstacle = None
+            left = []
+            when = format_brief_time(day)
             for row in self._list_occasions_outside_festival(part, own):
                 arranged = self.histories[part.thread_id].arranged.get(row.order, 0)
                 if loss := _find_disruptive_festival_change(self.histories[festival.thread_id], row, arranged):

@@ -21,7 +21,8 @@ from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
 from mulin.core.workbench import Link
 
-MOST_DATES, MOST_CODES = 4, 120
+MOST_DATES = 4
+MOST_CODES = 120
 
 
 def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]]:
@@ -29,7 +30,8 @@ def _list_activity_date_lines(file: ActivityDetails) -> Iterator[tuple[str, str]
     own = [slot.row for slot in file.slots if slot.activity == file.row]
     coming = [row for row in own if row.ends_at > file.now]
     held = [row for row in coming if not row.cancelled]
-    shown, rooms = held[:MOST_DATES], {row.where for row in held}
+    shown = held[:MOST_DATES]
+    rooms = {row.where for row in held}
     if held:
         spans = [
             f"{formatting.format_day_and_hours(row.starts_at, row.ends_at)} {row.where if len(rooms) > 1 else ''}"

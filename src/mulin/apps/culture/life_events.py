@@ -69,7 +69,8 @@ def _cancel_departing_person_sign_ups(work: DepartureContext) -> None:
             if row.occasion:
                 leader = activity.leader or (activity.parent.leader if activity.parent else None)
                 shift = f"“{activity.title}”：{format_spoken_time(row.occasion.starts_at)}的一场"
-                text, undone = f"{shift}，有一位帮手来不了，又缺人了。", f"{shift}，那位帮手照旧来。"
+                text = f"{shift}，有一位帮手来不了，又缺人了。"
+                undone = f"{shift}，那位帮手照旧来。"
                 work.notify_affected([leader] if leader else [], text, undone=undone, subject=str(row.uuid))
             elif row.first:
                 party = activity.sign_ups.filter(code=row.code, state__in=ACTIVE).values("person")
@@ -103,7 +104,8 @@ def _restore_sign_ups(work: DepartureUndoContext) -> None:
 
 def _report_restored_sign_up(work: DepartureUndoContext, held: ActivityTransaction, row: SignUp, before: str) -> None:
     """Tell the worker and the person if a restored sign-up differs from what it was before."""
-    said, text = {"title": held.activity.title}, ""
+    said = {"title": held.activity.title}
+    text = ""
     if row.state == State.GONE:
         work.replaced.add(str(row.uuid))
         work.add_warning(_("“%(title)s”的报名没有恢复：这期间已经满员或者办过了。") % said)

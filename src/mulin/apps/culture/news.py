@@ -40,7 +40,8 @@ def _build_past_activity_news_story(file: ActivityDetails, span: news.NewsPeriod
     there = [slot for slot in file.slots if span.since < slot.row.starts_at <= span.until]
     held = [slot for slot in there if slot.row.came]
     days = dict.fromkeys(news.format_chinese_date(to_local_date(slot.row.starts_at)) for slot in (held[0], held[-1]))
-    came, times = sum(slot.row.came for slot in held), len(held)
+    came = sum(slot.row.came for slot in held)
+    times = len(held)
     counted = f"来了{came}位" if times == 1 else f"办了{times}场，到场{came}人次"
     text = [f"{'到'.join(days)}，{row.group.name if row.group else row.place.name}的“{row.title}”{counted}"]
     whole = len(there) == len(file.slots)
@@ -66,7 +67,8 @@ def _build_past_activity_news_story(file: ActivityDetails, span: news.NewsPeriod
 
 
 def _build_upcoming_activity_news_story(file: ActivityDetails) -> news.Story:
-    row, first = file.row, next(slot.row for slot in file.slots if slot.open)
+    row = file.row
+    first = next(slot.row for slot in file.slots if slot.open)
     text = [f"{format_spoken_time(first.starts_at)}，{first.where}", row.text]
     if row.closes_at and row.closes_at > file.now:
         text.append(

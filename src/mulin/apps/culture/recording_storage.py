@@ -17,7 +17,8 @@ from django.conf import settings
 from mulin.core import storage
 from mulin.core.storage.filesystem import fsync_path
 
-FOLDER, URL = "lessons", "/films/"
+FOLDER = "lessons"
+URL = "/films/"
 NAME = re.compile(r"[0-9a-f]{64}\.mp[34](\.part)?")
 
 

@@ -33,7 +33,8 @@ from mulin.apps.culture.rules import kinds
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
-SOON, A_WEEK = timedelta(days=3), timedelta(days=7)
+SOON = timedelta(days=3)
+A_WEEK = timedelta(days=7)
 OCCASION_KEY = Concat("activity__thread__number", Value("/"), Cast("order", TextField()), output_field=TextField())
 
 

@@ -31,7 +31,8 @@ from mulin.core.publications.news import (
 )
 from mulin.core.records.models import Attachment
 
-MAX_MEETING_STORIES, MAX_UPCOMING_MEETINGS = 24, 8
+MAX_MEETING_STORIES = 24
+MAX_UPCOMING_MEETINGS = 8
 MAX_QUOTED_GISTS = 3  # of each side
 SPEAKER_PREFIX_LENGTH = 14  # a gist names its speaker, if at all, within this many characters
 
@@ -48,9 +49,11 @@ def _list_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
 
 
 def _build_meeting_story(read: MeetingPage) -> Story:
-    meeting, number = read.meeting, read.meeting.thread.number
+    meeting = read.meeting
+    number = read.meeting.thread.number
     assert meeting.starts_at is not None  # noqa: S101  it was held
-    on, kind = format_chinese_date(to_local_date(meeting.starts_at)), str(meeting.get_kind_display())
+    on = format_chinese_date(to_local_date(meeting.starts_at))
+    kind = str(meeting.get_kind_display())
     photos = Attachment.objects.filter(thread=meeting.thread, audience=Attachment.PUBLIC).exclude(caption="")
     photo = photos.order_by("-pk").values_list("uuid", flat=True).first()
     voted = any(topic.votes for topic in read.topics)
@@ -74,8 +77,10 @@ def _build_meeting_story(read: MeetingPage) -> Story:
 
 
 def _write_meeting_story_opening(read: MeetingPage, on: str, kind: str) -> str:
-    meeting, came = read.meeting, read.total
-    where, asked = meeting.room or meeting.place.name, ensure_full_stop(meeting.notice)
+    meeting = read.meeting
+    came = read.total
+    where = meeting.room or meeting.place.name
+    asked = ensure_full_stop(meeting.notice)
     units = sum(power.came for power in read.powers)
     beside = f"，有权办事的也来了{format_chinese_count(units)}家" if units else ""
     if not asked:
@@ -90,7 +95,8 @@ def _write_meeting_story_opening(read: MeetingPage, on: str, kind: str) -> str:
 
 def _quote_speeches_for_or_against(side: str, texts: list[str]) -> str:
     """Quote the summaries of the speeches for or against, naming the side where a summary names no speaker."""
-    told, quoted = [], 0
+    told = []
+    quoted = 0
     for text in map(ensure_full_stop, texts[:MAX_QUOTED_GISTS]):
         if "说" in text[:SPEAKER_PREFIX_LENGTH] or "问" in text[:SPEAKER_PREFIX_LENGTH]:
             told.append(text)

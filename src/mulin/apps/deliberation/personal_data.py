@@ -79,7 +79,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    hers, stays = {"seat__person": person}, _describe_retention_reason()
+    hers = {"seat__person": person}
+    stays = _describe_retention_reason()
     yield ErasureOutcome(_list_person_objections(person))
     yield ErasureOutcome(Speech.objects.filter(**hers).exclude(gist=None).exclude(gist__text=""))
     yield ErasureOutcome(Opinion.objects.filter(**hers).exclude(text__text=""))
@@ -98,10 +99,8 @@ def list_speech_and_opinion_texts(
 
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     before = list(_list_personal_data_rows(person))
-    speeches, opinions = (
-        _select_meeting_rows_of_person(Speech, person).select_related("gist"),
-        _select_meeting_rows_of_person(Opinion, person).select_related("text"),
-    )
+    speeches = _select_meeting_rows_of_person(Speech, person).select_related("gist")
+    opinions = _select_meeting_rows_of_person(Opinion, person).select_related("text")
     gone = redact_sealed_texts(list_speech_and_opinion_texts(speeches, opinions), by=by, now=now)
     gone += erase_objections(list(_list_person_objections(person)), by, now)
     return ErasureResult(gone, tuple(personal_data.count_retention_reasons(row.stays for row in before)))

@@ -23,9 +23,12 @@ from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
-MANAGE_PERMISSION, RECORD_PERMISSION = "meeting.call", "voice.record"
-DAY, WEEK = timedelta(days=1), timedelta(days=7)
-State, ResolutionState = Meeting.State, Resolution.State
+MANAGE_PERMISSION = "meeting.call"
+RECORD_PERMISSION = "voice.record"
+DAY = timedelta(days=1)
+WEEK = timedelta(days=7)
+State = Meeting.State
+ResolutionState = Resolution.State
 
 
 def _build_meeting_organiser_task_query(

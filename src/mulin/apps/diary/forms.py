@@ -86,7 +86,8 @@ class DiaryForm(BaseEntryForm):
 class QuickNoteForm(BaseEntryForm):
     """A form for a quick note (随手记) with text, recording, photos and place, kept in the diary or also as a voice."""
 
-    DIARY, REPORT = "diary", "report"
+    DIARY = "diary"
+    REPORT = "report"
 
     uuid = forms.UUIDField(widget=forms.HiddenInput)
     text = WordsField(label=_("情况"), required=False, widget=forms.Textarea(attrs={"rows": 3}))

@@ -26,7 +26,8 @@ def render_diary_volume(
     rows: Sequence[DiaryEntry], *, writer: str, year: int, part: int, until: datetime | None
 ) -> HttpResponse:
     """Render a year's diary entries, or one part of them, as a book."""
-    first, last = to_local_date(rows[0].heard_at), to_local_date(rows[-1].heard_at)
+    first = to_local_date(rows[0].heard_at)
+    last = to_local_date(rows[-1].heard_at)
     said = {"from": format_short_date(first), "to": format_short_date(last), "count": len(rows)}
     about = [_("%(from)s至%(to)s，共 %(count)s 条") % said]
     if until:

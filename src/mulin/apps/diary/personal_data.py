@@ -69,7 +69,8 @@ def redact_person_from_entry(row: DiaryEntry, person: Person) -> None:
     row.text = row.text.replace(person.name, REDACTED_NAME) or REDACTED_NAME  # a note of photos alone had no words
     if row.place_id == person.place_id:
         row.text = (row.text.replace(row.door, "") if row.door else row.text).strip() or REDACTED_NAME
-        row.door, row.place = "", Place.objects.get(path=get_community_path(row.place.path))
+        row.door = ""
+        row.place = Place.objects.get(path=get_community_path(row.place.path))
     row.save(update_fields=["household", "text", "door", "place"])
     for more in row.additions.filter(text__contains=person.name):
         more.text = more.text.replace(person.name, REDACTED_NAME)

@@ -16,7 +16,8 @@ CLOCK_TOLERANCE = timedelta(minutes=5)  # a phone's clock may run so much fast
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 MAX_ENTRY_AGE = timedelta(days=365 * 60)
 FORMS_OF_ADDRESS = "奶奶|爷爷|婆婆|公公|阿姨|叔叔|伯伯|大爷|大妈|大叔|大姐|大哥|师傅|老师|先生|女士|嫂|家"
-WITH_WHOM, WITH_DAY = frozenset({"together"}), frozenset({"watched"})
+WITH_WHOM = frozenset({"together"})
+WITH_DAY = frozenset({"watched"})
 
 
 def clean_entry_text(text: str) -> str:
@@ -83,5 +84,6 @@ def is_name_mentioned(name: str, text: str) -> bool:
     """
     if not name:
         return False
-    one, two = re.escape(name[0]), re.escape(name[:2])  # 王奶奶, 欧阳奶奶
+    one = re.escape(name[0])  # 王奶奶
+    two = re.escape(name[:2])  # 欧阳奶奶
     return name in text or re.search(f"(?:{one}|{two})(?:{FORMS_OF_ADDRESS})|[老小]{one}", text) is not None

@@ -19,10 +19,13 @@ def get_author_search_tags(author: str) -> list[str]:
 
 
 def _list_diary_search_index_texts(keys: Sequence[int] | None) -> Iterator[SearchText]:
-    rows, added = DiaryEntry.objects.order_by("pk"), DiaryAddition.objects.order_by("pk")
+    rows = DiaryEntry.objects.order_by("pk")
+    added = DiaryAddition.objects.order_by("pk")
     things = DiaryThing.objects.order_by("pk")
     if keys is not None:
-        rows, added, things = rows.filter(pk__in=keys), added.filter(entry__in=keys), things.filter(entry__in=keys)
+        rows = rows.filter(pk__in=keys)
+        added = added.filter(entry__in=keys)
+        things = things.filter(entry__in=keys)
     later: dict[int, list[str]] = {}
     for entry, text in added.values_list("entry_id", "text"):
         later.setdefault(entry, []).append(text)

@@ -41,7 +41,10 @@ def list_election_arrangements(now: datetime) -> Iterator[Arrangement]:
     for row in rows:
         if (room := _find_election_venue_facility(row, facilities)) is None:
             continue
-        title, number, day, obstacle = row.thread.title, row.thread.number, to_local_date(row.starts_at), None
+        title = row.thread.title
+        number = row.thread.number
+        day = to_local_date(row.starts_at)
+        obstacle = None
         if is_permanently_closed(room, day):
             text = f"{title}：{room.name}停用了。请先别去，社区定好地方再通知您。"
             obstacle = Obstacle(

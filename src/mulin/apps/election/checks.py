@@ -37,7 +37,8 @@ def _describe_vote_record_mismatches(file: ElectionFile, vote: Vote) -> Iterator
 
 
 def _describe_election_faults(file: ElectionFile) -> Iterator[str]:
-    row, state = file.row, file.state
+    row = file.row
+    state = file.state
     if any(getattr(row, name) != value for name, value in build_election_column_values(state).items()):
         yield "选举的日子或者进度和台账不一致"
     if row.listed_on and not state.rules.by_meeting and row.voters.count() != state.listed:

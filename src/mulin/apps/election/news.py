@@ -22,7 +22,8 @@ def _list_election_stories(span: news.NewsPeriod) -> Iterator[news.Story]:
         thread__entries__at__lte=span.until,
     )
     for file in map(load_election_with_state, ended.distinct()):
-        first, day = file.state.decided[0], file.state.day
+        first = file.state.decided[0]
+        day = file.state.day
         won = [
             f"{post.title}{row.name}（{row.line.yes}票）"
             for report in count.list_vote_reports(file)

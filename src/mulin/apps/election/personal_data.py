@@ -27,7 +27,8 @@ from mulin.core.refusals import require
 
 KEPT_WHILE_RUNNING = _("选举还没有结束，名单要留着")
 KEPT_AS_PUBLIC_RECORD = _("候选人和得票要依法公布、存档")
-OVER, TABLE_OVER = Q(election__phase__in=ENDED_PHASES), Q(table__election__phase__in=ENDED_PHASES)
+OVER = Q(election__phase__in=ENDED_PHASES)
+TABLE_OVER = Q(table__election__phase__in=ENDED_PHASES)
 
 
 def erase_election_objections(rows: QuerySet[Objection], by: Viewer, now: datetime) -> int:

@@ -55,7 +55,8 @@ class ElectionRowPolicy:
     """The access policy for rows tied to an election by `column`: public if `public`, else for its staff."""
 
     def __init__(self, column: str, *, public: bool = False) -> None:
-        self.lookup, self.public = f"{column}__in", public
+        self.lookup = f"{column}__in"
+        self.public = public
 
     def build_resident_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
         """Return the filter for the rows that a resident may read; none by default."""

@@ -17,7 +17,9 @@ from mulin.core.records import tasks
 
 TASK_LEAD_TIME = timedelta(days=14)
 MANAGE = "access.manage"
-LOGINS_DUE, LOGINS_LISTED = timedelta(days=7), timedelta(days=30)  # not everybody wants one, so the task lapses
+# not everybody wants one, so the task lapses
+LOGINS_DUE = timedelta(days=7)
+LOGINS_LISTED = timedelta(days=30)
 
 
 def _list_elections_due_soon(viewer: Viewer, now: datetime) -> QuerySet[Election]:

@@ -60,11 +60,13 @@ def _save_corrected_custody_times(row: Election, lines: list[EntryData]) -> None
 
 
 def _list_correctable_days(row: Election) -> Iterator[CorrectableDate]:
-    seen, lines = Counter[int](), load_thread_entries(row.thread)
+    seen = Counter[int]()
+    lines = load_thread_entries(row.thread)
     for nth, (one, line) in enumerate(_pair_box_handovers_with_entries(row, lines)):
         seen[one.box_id] += 1
         label = format_lazy("{} {} {}", one.box.name, _("交接时间"), seen[one.box_id])
-        entry, derive = (HANDED, nth, "at"), partial(_compute_corrected_custody_digest, one)
+        entry = (HANDED, nth, "at")
+        derive = partial(_compute_corrected_custody_digest, one)
         yield CorrectableDate(f"{HANDED}_{nth}", label, one.at, entry, typed_at=line.at, derive=derive)
     yield from list_entry_dates(
         lines,

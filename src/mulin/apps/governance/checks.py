@@ -18,10 +18,8 @@ MODELS_BY_THREAD_KIND: dict[str, type[Demand | Mandate | Review]] = {
 
 def _verify_governance_records() -> Iterator[int | checks.Finding]:
     for thread in Thread.objects.filter(kind__in=MODELS_BY_THREAD_KIND):
-        row, lines = (
-            MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first(),
-            load_thread_entries(thread),
-        )
+        row = MODELS_BY_THREAD_KIND[thread.kind].objects.filter(thread=thread).first()
+        lines = load_thread_entries(thread)
         if row is None or not lines or row.facts() != lines[-1].payload:
             yield checks.Finding(thread.number, f"{thread.title}和台账不一致")
         yield 1

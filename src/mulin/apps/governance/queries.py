@@ -94,7 +94,8 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
     for place in places.annotate(**{body: build_last_meeting_subquery(body) for body in rules.REGULAR}):
         found = []
         for body in rules.REGULAR:
-            code, at = rules.PROCEDURES[body][place.kind], getattr(place, body)
+            code = rules.PROCEDURES[body][place.kind]
+            at = getattr(place, body)
             procedure = apply_community_rule_overrides(known[code], own.get((place.pk, code)))
             if procedure.every_months:
                 last = to_local_date(at) if at else None

@@ -22,7 +22,8 @@ def _anonymize_signatures(rows: Sequence[Signature], _now: datetime) -> int:
 
 
 def register_retention() -> None:
-    title, source = _("联名的名单"), _("跟会议记录一起保存，是本地定的")
+    title = _("联名的名单")
+    source = _("跟会议记录一起保存，是本地定的")
     retention.register(
         retention.RetentionCategory(
             "governance.signatures",

@@ -71,8 +71,10 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         return rules.apply_mediation_entry(self.state, entry)
 
     def project_entry(self, entry: EntryData, _before: rules.MediationState, /) -> None:
-        case, before = self.case, self.case.phase
-        case.phase, case.due_on = self.state.phase, self.state.due_on
+        case = self.case
+        before = self.case.phase
+        case.phase = self.state.phase
+        case.due_on = self.state.due_on
         case.save()
         self.writer.update_thread(case.thread, state=case.phase)
         self.update_meeting()
@@ -86,7 +88,8 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         """Store an erasable private text of the mediation case and write its register entry."""
         if self.is_replay:
             return
-        words, day = clean_long_text(text, MAX_NOTE_LENGTH), on or to_local_date(self.writer.now)
+        words = clean_long_text(text, MAX_NOTE_LENGTH)
+        day = on or to_local_date(self.writer.now)
         require(words, _("请写内容。"))
         row, sealed = store_sealed_text(words)
         self.case.notes.create(kind=kind, text=row, on=day)

@@ -12,11 +12,10 @@ from mulin.core.records.writing import load_thread_entries
 
 
 def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
-    case, lines = Case.objects.filter(thread=thread).first(), load_thread_entries(thread)
-    state, texts = (
-        rules.compute_mediation_state(lines),
-        [one.payload["text"]["sealed"] for one in lines if "text" in one.payload],
-    )
+    case = Case.objects.filter(thread=thread).first()
+    lines = load_thread_entries(thread)
+    state = rules.compute_mediation_state(lines)
+    texts = [one.payload["text"]["sealed"] for one in lines if "text" in one.payload]
     if (
         case is None
         or (case.phase, case.due_on, case.parties.count()) != (state.phase, state.due_on, len(state.parties))

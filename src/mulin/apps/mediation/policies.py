@@ -33,7 +33,8 @@ class CaseFilePolicy:
     """
 
     def __init__(self, case: str, shared: Q) -> None:
-        self.lookup, self.shared = f"{case}__in", shared
+        self.lookup = f"{case}__in"
+        self.shared = shared
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         """Return the rows of cases the viewer works on and, unless the purpose is `work`, is a party to."""

@@ -61,7 +61,8 @@ def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
     rows = Case.objects.select_related("thread", "place", "meeting__thread")
     worked = gate.filter_visible(rows, by, "work").filter(thread__number=number).first()
     case = worked or gate.get_visible_or_404(rows, by, "read", thread__number=number)
-    parties, lines = list(case.parties.select_related("person__place")), load_thread_entries(case.thread)
+    parties = list(case.parties.select_related("person__place"))
+    lines = load_thread_entries(case.thread)
     subjects = [one.person.uuid for one in parties if one.person and worked]
     with log_access(subjects=subjects, field="mediation", purpose=gettext_noop("办理调解"), by=by, now=now):
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))

@@ -16,7 +16,9 @@ from mulin.core.laws import Provision
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
-COURT_WITHIN, NEXT_STEP, MOST_PARTIES = timedelta(days=30), timedelta(days=7), 20
+COURT_WITHIN = timedelta(days=30)
+NEXT_STEP = timedelta(days=7)
+MOST_PARTIES = 20
 OTHER_WAYS = _("调解不成，可以通过仲裁、行政、司法等途径维护自己的权利。")
 SIGNING = _(
     "各方签名、盖章或者按指印，调解员签名，加盖调解委员会印章，协议当天生效。各方各执一份，调解委员会留存一份。"
@@ -106,7 +108,8 @@ class MediationState:
 
 
 def _parse_event_date(fact: Fact, earliest: date | None, today: date) -> date:
-    day, first = date.fromisoformat(fact["on"]), earliest or today - timedelta(days=366)
+    day = date.fromisoformat(fact["on"])
+    first = earliest or today - timedelta(days=366)
     require(first <= day <= today, _("日子要在 %(first)s 和今天之间。") % {"first": first})
     return day
 

@@ -34,7 +34,8 @@ def list_mediation_cases(request: Request) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def show_mediation_case(request: Request, number: str) -> HttpResponse:
     """Show a mediation case; a party sees the shared part and can give or refuse consent."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     file = queries.load_case_file(number, by, now)
     if file.working:
         return serve_staff_case_page(request, file)

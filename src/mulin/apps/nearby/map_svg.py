@@ -29,7 +29,10 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 
 HOUSE_M = 9  # half the side of a house that is only known as a point
-GREEN, WARM, INK, WATER = "#0f5a50", "#b3441d", "#52605c", "#bcd6d6"
+GREEN = "#0f5a50"
+WARM = "#b3441d"
+INK = "#52605c"
+WATER = "#bcd6d6"
 LINE_STYLES = {  # colour, width, dashes, ends; what lies lower is drawn first
     "water": (WATER, 14, "none", "butt"),
     "wall": ("#b9b2a3", 3, "2 5", "butt"),
@@ -68,10 +71,8 @@ def project_to_metres(ground: WalkingMap, lon7: int, lat7: int) -> Metres:
 def unproject_from_metres(ground: WalkingMap, at: Metres) -> tuple[int, int]:
     """Convert the map's local metres to a longitude and latitude."""
     lon7, lat7 = (int(axis) for axis in ground.net.origin)
-    (x, y), (east, north) = (
-        project_to_metres(ground, lon7, lat7),
-        project_to_metres(ground, lon7 + 100_000, lat7 + 100_000),
-    )
+    (x, y) = project_to_metres(ground, lon7, lat7)
+    (east, north) = project_to_metres(ground, lon7 + 100_000, lat7 + 100_000)
     return lon7 + round((at[0] - x) * 100_000 / (east - x)), lat7 + round((at[1] - y) * 100_000 / (north - y))
 
 
@@ -87,7 +88,8 @@ def _choose_line_style(flags: int) -> str:
 
 def list_visible_lines(ground: WalkingMap, shown: Frame) -> list[MapLine]:
     """Return the paths, walls and waters within a map frame."""
-    raw, xy = ground.net.raw, ground.net.xy
+    raw = ground.net.raw
+    xy = ground.net.xy
     near: NDArray[np.bool_] = np.all(np.abs(xy - (shown.x, shown.y)) <= shown.half * 1.05, axis=1)
     steps = np.flatnonzero(near[raw.refs])
     found = []

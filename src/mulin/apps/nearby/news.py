@@ -27,7 +27,8 @@ MAX_LINES = 10
 
 
 def _build_facility_changes_news_piece(span: NewsPeriod) -> Iterator[Story]:
-    first, last = to_local_date(span.since), to_local_date(span.until)
+    first = to_local_date(span.since)
+    last = to_local_date(span.until)
     here = Facility.objects.filter(place_path__below=span.path)
     entered = here.filter(key="")  # of a row from a list or a map, only the day of the import is known
     opened = list(entered.filter(starts_on__gt=first, starts_on__lte=last).order_by("starts_on", "pk")[:MAX_LINES])

@@ -68,7 +68,8 @@ def _render_poster_pdf(
             typeset.Heading(_("走不动，请上门")),
             typeset.Facts([(one.work, f"{one.title} {one.phone}") for one in coming[:5]]),
         ]
-    home, whole = find_community_of_path(place.path), find_subdistrict()
+    home = find_community_of_path(place.path)
+    whole = find_subdistrict()
     here = format_full_address(place).removeprefix(home.title if home else "").strip()  # the band says whose it is
     piece = typeset.Poster(
         community=home.title if home else "",

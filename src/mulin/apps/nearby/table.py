@@ -24,10 +24,8 @@ def build_facility_export_rows(rows: QuerySet[Facility]) -> Iterator[tuple[objec
     homes = {place.path: place.name for place in list_communities()}
     needs = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     for row in rows.iterator(chunk_size=2000):
-        home, hours = (
-            homes.get(get_community_path(row.place_path), ""),
-            describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else "",
-        )
+        home = homes.get(get_community_path(row.place_path), "")
+        hours = describe_opening_hours(parse_opening_hours(row.hours)) if row.hours else ""
         point = format_degrees(row.lat_e7), format_degrees(row.lon_e7)
         wheels = STEP_FREE_LABELS.get(row.step_free, "")
         yield row.name, needs.get(row.need, ""), home, *point, hours, row.phone, wheels, row.name_en, row.source

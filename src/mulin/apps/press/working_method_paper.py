@@ -25,7 +25,8 @@ def render_working_method_pdf(
     request: HttpRequest, method: Method, told: Sequence[MethodFigure], *, today: date
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
-    card, written = method.card, format_english_date if is_english_active() else format_chinese_date
+    card = method.card
+    written = format_english_date if is_english_active() else format_chinese_date
     blocks: list[Block] = [
         typeset.Paragraph(card.problem),
         typeset.Heading(_("怎么做")),

@@ -21,7 +21,8 @@ from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
-WRITE, KIND = "press.write", "method"
+WRITE = "press.write"
+KIND = "method"
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
     "method_written": lambda _fact: (_("在写一张工作法"), ""),
     "method_copied": lambda fact: (_("学了 %(from)s 的工作法，在改成适合这里的") % fact, ""),
@@ -36,7 +37,8 @@ class MethodPolicy:
 
     def visible(self, rows: QuerySet[Method], viewer: Viewer, purpose: str) -> QuerySet[Method]:
         """Return working methods: the viewer's own for staff pages, own and published to read, else published."""
-        writing, shown = viewer.build_scope_filter(WRITE), Q(state=SHOWN)
+        writing = viewer.build_scope_filter(WRITE)
+        shown = Q(state=SHOWN)
         return rows.filter({"desk": writing, "read": writing | shown}.get(purpose, shown))
 
     def may(self, viewer: Viewer, verb: str, row: Method) -> bool:
@@ -61,7 +63,8 @@ def _verify_working_methods() -> Iterator[int | Finding]:
         state = content = ""
         try:
             for verb, digest in said[method.thread_id]:
-                state, content = rules.compute_next_working_method_state(state, verb), digest or content
+                state = rules.compute_next_working_method_state(state, verb)
+                content = digest or content
         except (Refusal, KeyError):
             state = ""
         if state != method.state or (state == SHOWN and content != method.digest):

@@ -81,7 +81,10 @@ def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str,
         require(row.approved is None, _("这份表已经有人定过了。"))
         require(by.ref not in {row.made_by, *row.staff.split()}, _("填表的人和名单上的人不能审批，请换一位。"))
         require(approved or note.strip(), _("请写明要改什么。"))
-        row.approved, row.note, row.decided_by, row.decided_at = approved, note, by.ref, now
+        row.approved = approved
+        row.note = note
+        row.decided_by = by.ref
+        row.decided_at = now
         row.save()
 
 
@@ -93,5 +96,6 @@ def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now
         require(
             to_local_date(row.decided_at or now) <= on <= to_local_date(now), _("报送的日子要在批准那天和今天之间。")
         )
-        row.filed_with, row.filed_on = authority, on
+        row.filed_with = authority
+        row.filed_on = on
         row.save()

@@ -186,7 +186,8 @@ def compute_compliance_sheet_statistics(kind: str, year: int, staff: Sequence[st
 
 def build_compliance_sheet_sections(row: Sheet) -> list[DocumentSection]:
     """Build the sections of a compliance sheet for display and printing."""
-    who, answers = get_public_actor_names([row.made_by, row.decided_by]), json.loads(row.answers)
+    who = get_public_actor_names([row.made_by, row.decided_by])
+    answers = json.loads(row.answers)
     about = [(_("年份"), str(row.year)), *((_(name), value) for name, value in json.loads(row.facts))]
     steps = [(_("填表人"), f"{who.get(row.made_by, '')} {to_local_date(row.made_at)}")]
     if row.decided_at:

@@ -45,7 +45,9 @@ def build_returned_compliance_filter(viewer: Viewer) -> Q:
     have been asked to change the subject, so a sheet with a new subject that the same author submits after
     the return counts too.
     """
-    kind, subject, pk = OuterRef("kind"), OuterRef("subject"), OuterRef("pk")
+    kind = OuterRef("kind")
+    subject = OuterRef("subject")
+    pk = OuterRef("pk")
     known_subject = Exists(Sheet.objects.filter(kind=kind, subject=subject, pk__lt=pk))
     renamed = Q(~known_subject, made_by=viewer.ref, made_at__gte=OuterRef("decided_at"))
     same = Q(subject=subject) | Q(kind=SheetKind.AUDIT, year=OuterRef("year"))

@@ -63,7 +63,9 @@ def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
 
 def _close_report(row: Report, text: str, by: Viewer, now: datetime) -> None:
     require(text.strip(), _("请写明是谁接的报告，或者为什么不用报告。"))
-    row.outcome, row.closed_by, row.closed_at = store_sealed_text(text.strip())[0], by.ref, now
+    row.outcome = store_sealed_text(text.strip())[0]
+    row.closed_by = by.ref
+    row.closed_at = now
     row.save()
 
 
@@ -80,7 +82,8 @@ def record_report_to_authority(
         )
         require(at <= now, _("报告的时间还没有到。请先报告，再来记。"))
         require(at.year >= row.noted_at.year - 1, _("报告的时间太早了，请核对年份。"))
-        row.authority, row.reported_at = authority, at
+        row.authority = authority
+        row.reported_at = at
         _close_report(row, text, by, now)
 
 

@@ -10,7 +10,10 @@ from PIL import Image, ImageDraw, ImageFont
 from mulin.core.web.bar_charts import WIDTH, compute_bar_widths
 from mulin.engines.typeset import FontBook
 
-WIDE, ROW, LETTER, GAP = 1840, 76, 48, 24  # pixels: 156 mm at 300 an inch, letters of 12 point
+WIDE = 1840  # pixels: 156 mm at 300 an inch
+ROW = 76
+LETTER = 48  # pixels: 12 point
+GAP = 24
 LINE = 4
 
 
@@ -27,7 +30,8 @@ def render_bar_chart_png(rows: Sequence[tuple[str, int, bool]]) -> bytes:
     for row, ((name, n, filled), width) in enumerate(
         zip(rows, compute_bar_widths([one[1] for one in rows]), strict=True)
     ):
-        middle, right = row * ROW + ROW // 2, left + round(room * width / WIDTH)
+        middle = row * ROW + ROW // 2
+        right = left + round(room * width / WIDTH)
         draw.text((left - GAP, middle), name, "black", small, anchor="rm")
         box = (left, middle - LETTER // 2, right, middle + LETTER // 2)
         draw.rectangle(box, fill="black" if filled else "white", outline="black", width=LINE if n else 0)

@@ -37,14 +37,18 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import get_community_title
 from mulin.engines.typeset import NoFont
 
-BODY, HEADS, LATIN = "仿宋", "黑体", "Times New Roman"  # WPS and Word both come with these
+# WPS and Word both come with these
+BODY = "仿宋"
+HEADS = "黑体"
+LATIN = "Times New Roman"
 TITLE_FONT = "方正小标宋简体"  # government offices have it; elsewhere a Song face stands in
 DOCX_CONTENT_TYPE = "application/vnd.openxmlformats-officedocument.wordprocessingml.document"
 TEXT_WIDTH = 156  # mm of text
 SIZES = {"Normal": (BODY, 16), "Title": (TITLE_FONT, 22), "Heading 1": (HEADS, 16), "Footer": ("宋体", 14)}
 LINE_SPACING = Pt(28.9)  # 22 lines fill the 225 mm of text
 NUMERALS = ("一", "二", "三", "四", "五", "六", "七", "八", "九", "十", "十一", "十二")
-IN_TABLES, SMALL = "Table Text", "Table Text Small"
+IN_TABLES = "Table Text"
+SMALL = "Table Text Small"
 INDENT = Pt(32)  # two characters
 CENTER = WD_ALIGN_PARAGRAPH.CENTER
 
@@ -60,13 +64,12 @@ class DocxCell(NamedTuple):
 def _set_up_page_and_styles(document: Document) -> None:
     """Set the document's page size and styles, and number its pages."""
     section = document.sections[0]
-    section.page_width, section.page_height = Mm(210), Mm(297)
-    section.top_margin, section.bottom_margin, section.left_margin, section.right_margin = (
-        Mm(37),
-        Mm(35),
-        Mm(28),
-        Mm(26),
-    )
+    section.page_width = Mm(210)
+    section.page_height = Mm(297)
+    section.top_margin = Mm(37)
+    section.bottom_margin = Mm(35)
+    section.left_margin = Mm(28)
+    section.right_margin = Mm(26)
     styles = document.styles
     for name, points in ((IN_TABLES, 12), (SMALL, 10.5)):
         styles.add_style(name, WD_STYLE_TYPE.PARAGRAPH).base_style = styles["Normal"]
@@ -74,15 +77,20 @@ def _set_up_page_and_styles(document: Document) -> None:
         styles[name].font.size = Pt(points)
     for name, (font, points) in SIZES.items():
         style = styles[name]
-        style.font.name, style.font.size, style.font.bold = LATIN, Pt(points), False
+        style.font.name = LATIN
+        style.font.size = Pt(points)
+        style.font.bold = False
         style.font.color.rgb = RGBColor(0, 0, 0)
         fonts = style.element.get_or_add_rPr().get_or_add_rFonts()
         for part in ("asciiTheme", "hAnsiTheme", "eastAsiaTheme", "cstheme"):
             fonts.attrib.pop(qn(f"w:{part}"), None)  # a theme's font would win over the one that is named
         fonts.set(qn("w:eastAsia"), font)
-    styles["Normal"].paragraph_format.line_spacing, styles["Normal"].paragraph_format.space_after = LINE_SPACING, Pt(0)
+    styles["Normal"].paragraph_format.line_spacing = LINE_SPACING
+    styles["Normal"].paragraph_format.space_after = Pt(0)
     heading = styles["Heading 1"].paragraph_format
-    heading.space_before, heading.space_after, heading.first_line_indent = Pt(0), Pt(0), INDENT
+    heading.space_before = Pt(0)
+    heading.space_after = Pt(0)
+    heading.first_line_indent = INDENT
     title = styles["Title"]
     title.paragraph_format.alignment = CENTER
     for line in title.element.pPr.findall(qn("w:pBdr")):
@@ -177,12 +185,14 @@ def _add_summary_section(document: Document, report: MonthReport, where: str) ->
         except NoFont:
             return
         holder = document.add_paragraph(style=IN_TABLES)
-        holder.paragraph_format.keep_with_next, holder.paragraph_format.space_before = True, Pt(12)
+        holder.paragraph_format.keep_with_next = True
+        holder.paragraph_format.space_before = Pt(12)
         holder.add_run().add_picture(io.BytesIO(drawn), width=Mm(TEXT_WIDTH))
         for about in holder._p.iter(qn("wp:docPr")):  # noqa: SLF001 - the library has no name for what is read aloud
             about.set("descr", "; ".join(f"{bar.label} {bar.n}" for bar in picture.bars))
         caption = document.add_paragraph(_("图%(n)s　%(title)s") % {"n": n, "title": picture.title}, style=IN_TABLES)
-        caption.alignment, caption.paragraph_format.space_after = CENTER, Pt(12)
+        caption.alignment = CENTER
+        caption.paragraph_format.space_after = Pt(12)
 
 
 def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> bytes:
@@ -207,12 +217,14 @@ def render_month_report_docx(report: MonthReport, *, where: str, site: str) -> b
     whose = {"where": where, "month": dateformat.format(month.first, _("Y年n月"))}
     about = document.core_properties
     about.title = title = _("%(where)s %(month)s 月报") % whose
-    about.author, about.comments = where, ""
+    about.author = where
+    about.comments = ""
     about.created = about.modified = report.made_at.astimezone(UTC)
     document.add_heading(title, level=0)
     made = {"day": _format_full_date(report.made_at)}
     source = document.add_paragraph(_("%(day)s根据公开台账统计。点击数字可查看明细。") % made, style=IN_TABLES)
-    source.alignment, source.paragraph_format.space_after = CENTER, Pt(16)
+    source.alignment = CENTER
+    source.paragraph_format.space_after = Pt(16)
     _add_summary_section(document, report, where)
     for n, section in enumerate(report.sections, 1):
         _add_numbered_heading(document, section.title, n)
@@ -310,7 +322,8 @@ def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) ->
 def _add_hot_topics(document: Document, report: MonthReport, site: str) -> None:
     for topic in report.topics:
         people = ngettext("%(n)s 个人", "%(n)s 个人", topic.people) % {"n": topic.people}
-        said, where = topic.public_title or _("尚未受理的问题"), topic.where or _("不止一处")
+        said = topic.public_title or _("尚未受理的问题")
+        where = topic.where or _("不止一处")
         line = document.add_paragraph(f"{said} · {where} · ", style="List Bullet")
         _add_linked_text(line, DocxCell(people, site + reverse("reports:topic", args=[topic.uuid])))
     if not report.topics:

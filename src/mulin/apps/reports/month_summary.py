@@ -53,7 +53,8 @@ def build_rate_comparison_rows(report: MonthReport) -> list[tuple[str, list[str]
 
 def describe_office_follow_up(matter: Matter) -> str:
     """Describe how often the sub-district office has chased an overdue matter and whether it supervises it."""
-    urged, watched = getattr(matter, "urged", 0), getattr(matter, "watched", False)
+    urged = getattr(matter, "urged", 0)
+    watched = getattr(matter, "watched", False)
     said = [_("催办 %(n)s 次") % {"n": urged} if urged else "", _("在督办") if watched else ""]
     return " · ".join(filter(None, said))
 
@@ -105,7 +106,8 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
 
 def build_summary_sentences(report: MonthReport, where: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
-    month, today = report.month, to_local_date(report.made_at)
+    month = report.month
+    today = to_local_date(report.made_at)
     when = dateformat.format(month.first, _("Y年n月"))
     if month.start <= report.made_at < month.end:
         when = _("%(month)s（到%(day)s为止）") % {"month": when, "day": format_short_date(today, today)}
@@ -156,9 +158,11 @@ def build_summary_charts(report: MonthReport) -> list[BarChart]:
         if n is not None
     ]
     if report.across:
-        title, parts = _("各社区诉求量"), [(name, lines[0]) for name, lines in report.across]
+        title = _("各社区诉求量")
+        parts = [(name, lines[0]) for name, lines in report.across]
     else:
         heard = [line for _section, line in report.iter_lines() if line.parted == "channel"]
-        title, parts = _("诉求来源"), [(line.label, line) for line in heard]
+        title = _("诉求来源")
+        parts = [(line.label, line) for line in heard]
     bars = sorted((ChartBar(name, line.n, line, month) for name, line in parts), key=lambda bar: -bar.n)
     return [one for one in (BarChart(_("环比和同比"), compared), BarChart(title, bars)) if one.bars]

@@ -75,7 +75,10 @@ class OverviewPanels:
     """A builder of the overview template's panels."""
 
     def __init__(self, found: Overview, place: str, now: datetime) -> None:
-        self.found, self.place, self.now, self.links = found, place, now, OverviewLinks(place)
+        self.found = found
+        self.place = place
+        self.now = now
+        self.links = OverviewLinks(place)
         self.month = Period(found.year.months[-1:])
         self.heads = [
             _("本月受理"),
@@ -98,7 +101,8 @@ class OverviewPanels:
         return LinkedFigure(label or STATE_NAMES[state], n, self.links.build_state_url(state, group), style=style)
 
     def _build_completion_and_solved_rates(self, group: str) -> list[LinkedFigure]:
-        kept, solved = self.found.get_completion_rate(group), self.found.get_solved_rate(group)
+        kept = self.found.get_completion_rate(group)
+        solved = self.found.get_solved_rate(group)
         due, judged = (self.links.build_figure_url(name, self.found.period, group) for name in ("due", "judged"))
         return [
             LinkedFigure(self.heads[3], kept.n, due, format_rate(kept), style="" if kept.enough else "soft"),
@@ -130,7 +134,8 @@ class OverviewPanels:
 
     def build_trend_chart(self) -> dict[str, Any]:
         """Return the twelve-month trend chart with its data as table headings and rows."""
-        months, series = self.found.year.months, [self.found.list_monthly_counts(name) for name in TREND]
+        months = self.found.year.months
+        series = [self.found.list_monthly_counts(name) for name in TREND]
         labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
         heads = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
         rows = []
@@ -185,7 +190,8 @@ class OverviewPanels:
     def build_channel_counts(self) -> list[LinkedFigure]:
         """Return this month's number of residents' reports (voices) for each intake channel."""
         rows = reverse("reports:month_rows", args=[self.month.months[0].text, "heard"])
-        names, counted = STAFF_CHANNELS, self.found.count_channels()
+        names = STAFF_CHANNELS
+        counted = self.found.count_channels()
         return [
             LinkedFigure(
                 names.get(code, code),
@@ -213,7 +219,8 @@ def list_overview_export_rows(
         *(f"{month.text} 受理" for month in found.year.months),
     ]
     for group, name in groups:
-        kept, solved = found.get_completion_rate(group), found.get_solved_rate(group)
+        kept = found.get_completion_rate(group)
+        solved = found.get_solved_rate(group)
         shares = [(rate.n, rate.good, format_rate(rate) if rate.enough else "") for rate in (kept, solved)]
         counts = found.sum_period("opened", group), found.counts["running", group], found.counts["late", group]
         yield [

@@ -23,7 +23,8 @@ from mulin.core.i18n.language import format_short_date, is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 
-MAX_QUOTE_LENGTH, QUOTES = 300, 8  # signs in a quotation; how many
+MAX_QUOTE_LENGTH = 300
+QUOTES = 8
 MAX_TIMELINE_EVENTS = 24
 
 

@@ -126,7 +126,8 @@ def show_records_behind_brief_figure(request: Request, number: str, what: str) -
     one = _get_brief_or_404(request, number)
     which, _dash, part = what.partition("-")
     get = request.GET
-    place, category = clean_public_place_path(get.get("place", "")), get.get("category", "")[:40].replace("\x00", "")
+    place = clean_public_place_path(get.get("place", ""))
+    category = get.get("category", "")[:40].replace("\x00", "")
     month = parse_month_parameter(get.get("month", ""))
     if which in {*RateKind} and part in PARTS:
         found = brief_queries.list_rounds_behind_brief_rate(one, RateKind(which), part, now=timezone.now())

@@ -75,7 +75,9 @@ def _list_station_arrangements(today: date) -> Iterator[Arrangement]:
     for office in Office.objects.filter(group__in={one.group_id for one in stations}).select_related("person"):
         offices[office.group_id].append(office)
     for station in stations:
-        name, (count, first), own = station.facility.name, busy[station.pk], offices[station.group_id]
+        name = station.facility.name
+        (count, first) = busy[station.pk]
+        own = offices[station.group_id]
         text = f"{name}停用了。借着的、留好的都请先别去，怎么还、怎么拿，请打电话问社区。"
         obstacle = None
         if is_permanently_closed(station.facility, today):
@@ -149,7 +151,8 @@ def _build_loan_arrangement(
 
 def _find_book_obstacle(shelf: _ItemStock, loan: Loan, place: int, today: date) -> Obstacle | None:
     """Return why the reader at position `place` (from 0) of a station's queue cannot get the book."""
-    station, due = loan.station.facility.name, {one.copy_id: one.due_on for one in shelf.out}
+    station = loan.station.facility.name
+    due = {one.copy_id: one.due_on for one in shelf.out}
     usable = [one for one in shelf.copies if one.state in {Copy.State.KEPT, Copy.State.TRAVELLING}]
     if not usable:
         text = f"您在{station}等的书坏了、丢了或者不再外借，眼下借不到。再有了就给您留着。"
@@ -202,11 +205,11 @@ def _find_reservation_obstacle(
     shelf: _ItemStock, loan: Loan, ahead: list[Loan], now: datetime, open_days: OpenDays
 ) -> Obstacle | None:
     """Return what prevents an approved reservation of a thing; those `ahead` asked earlier and go first."""
-    title, station, today = shelf.item.title, loan.station.facility.name, to_local_date(now)
-    stock, first = (
-        sum(one.state == Copy.State.KEPT for one in shelf.copies),
-        to_local_date(get_requested_loan_period(loan)[0]),
-    )
+    title = shelf.item.title
+    station = loan.station.facility.name
+    today = to_local_date(now)
+    stock = sum(one.state == Copy.State.KEPT for one in shelf.copies)
+    first = to_local_date(get_requested_loan_period(loan)[0])
     if count_spare_copies(stock, ahead, *get_item_unavailable_period(loan), now) <= 0:
         text = f"给您留的“{title}”坏了、丢了或者不再外借，怕是借不成。先别白跑，来以前请打电话问{station}。"
         return Obstacle(Cause.NO_COPY, _build_obstacle_message(text, "怕是借不成，来以前请先打电话", title))
@@ -235,7 +238,8 @@ def _list_reservation_arrangements(
     shelf: _ItemStock, now: datetime, open_days: OpenDays, history: HoursHistory
 ) -> Iterator[Arrangement]:
     """Yield an obstacle check for each approved reservation, with its first date that cannot be honoured."""
-    room, title = shelf.item.facility, shelf.item.title
+    room = shelf.item.facility
+    title = shelf.item.title
     ahead: list[Loan] = []
     requests: dict[object, tuple[Loan, Obstacle | None]] = {}
     for loan in shelf.loans:
@@ -269,7 +273,9 @@ def _list_reservation_arrangements(
 
 def list_loan_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each station with open loans, each waiting reader and each approved request, with any obstacle."""
-    today, open_days, shelves = to_local_date(now), OpenDays(), _load_requested_items()
+    today = to_local_date(now)
+    open_days = OpenDays()
+    shelves = _load_requested_items()
     history = HoursHistory(shelf.item.facility_id for shelf in shelves if shelf.item.facility_id)
     yield from _list_station_arrangements(today)
     for shelf in shelves:

@@ -19,7 +19,8 @@ from mulin.core.forms.fields import ClockField, DayField, TokenField, WholeNumbe
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
-MOST_SCANS, CHOOSE = 300, _("请选一个")
+MOST_SCANS = 300
+CHOOSE = _("请选一个")
 COPY_STATES = {
     Copy.State.KEPT: _("正常"),
     Copy.State.TRAVELLING: _("运送中"),

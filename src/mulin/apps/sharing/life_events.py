@@ -83,7 +83,9 @@ def _restore_reservations(work: DepartureUndoContext) -> None:
 
 
 def _reopen_loan(loan: Loan, state: str) -> None:
-    loan.state, loan.why, loan.closed_at = state, "", None
+    loan.state = state
+    loan.why = ""
+    loan.closed_at = None
     loan.save()
 
 
@@ -93,7 +95,8 @@ def _restore_reserved_date(work: DepartureUndoContext, loan: Loan) -> None:
     if not list_unavailable_reservation_dates(loan.item, [loan], loans.list_open_loans(loan.item), work.now):
         _reopen_loan(loan, State.READY)
         return
-    loan.state, loan.why = State.MISSED, Loan.Why.TAKEN
+    loan.state = State.MISSED
+    loan.why = Loan.Why.TAKEN
     loan.save()
     notices.notify_borrower(loan, notices.MISSED, work.now)
     work.replaced.add(str(loan.series))
@@ -107,7 +110,9 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
     A copy now held for somebody behind her goes back to her, unless it has been lent. If she was only
     queueing, it goes back only while the other reader has not heard of it.
     """
-    today, kept_until, item = to_local_date(work.now), loan.due_on, loan.item
+    today = to_local_date(work.now)
+    kept_until = loan.due_on
+    item = loan.item
     if not was_ready and kept_until < today:
         return
     since = Loan.objects.filter(item=item, station=loan.station_id, state=State.READY).exclude(pk__in=promised)
@@ -123,12 +128,15 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
             .exists()
         )
         if was_ready or not heard:
-            loan.copy_id, still_free = behind.copy_id, was_ready
+            loan.copy_id = behind.copy_id
+            still_free = was_ready
             _requeue_loan(behind, today + QUEUE_PERIOD, work.now, tell=heard)
     if still_free and kept_until >= today:
         _reopen_loan(loan, State.READY)
     else:
-        loan.copy, loan.due_on, loan.untold = None, today + QUEUE_PERIOD if was_ready else kept_until, False
+        loan.copy = None
+        loan.due_on = today + QUEUE_PERIOD if was_ready else kept_until
+        loan.untold = False
         _reopen_loan(loan, State.ASKED)
     assign_free_copies(item, work.now)
     if was_ready and Loan.objects.filter(pk=loan.pk, state=State.ASKED).exists():
@@ -138,7 +146,10 @@ def _restore_queue_position(work: DepartureUndoContext, loan: Loan, *, was_ready
 
 
 def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None:
-    loan.state, loan.copy, loan.due_on, loan.untold = State.ASKED, None, until, False
+    loan.state = State.ASKED
+    loan.copy = None
+    loan.due_on = until
+    loan.untold = False
     loan.save()
     notices.withdraw_loan_notices(loan, now)
     if tell:
@@ -147,7 +158,8 @@ def _requeue_loan(loan: Loan, until: date, now: datetime, *, tell: bool) -> None
 
 def drop_merged_duplicate_requests(work: MergeContext) -> None:
     """Drop a merged person's duplicate requests, keeping the one on loan, else approved, else the earliest."""
-    better, seen = [State.OUT, State.READY, State.ASKED], set()
+    better = [State.OUT, State.READY, State.ASKED]
+    seen = set()
     rows = Loan.objects.filter(person__in=(work.kept, work.other), state__in=OPEN_STATES).order_by("asked_at", "pk")
     for loan in sorted(rows, key=lambda loan: better.index(State(loan.state))):
         wanted = (loan.item_id, loan.starts_at, loan.ends_at)

@@ -27,7 +27,9 @@ from mulin.core.refusals import require
 from mulin.engines import typeset
 from mulin.engines.typeset import Column
 
-NEW_BOOK_PERIOD, MOST_NEW, MOST_ROWS = timedelta(days=60), 8, 2000
+NEW_BOOK_PERIOD = timedelta(days=60)
+MOST_NEW = 8
+MOST_ROWS = 2000
 
 
 def _build_pdf_header(station: Station) -> dict[str, Any]:

@@ -26,7 +26,8 @@ def _list_correctable_days(loan: Loan) -> list[CorrectableDate]:
 
 
 def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterWriter) -> None:
-    out, until = loan.out_at or writer.now, loan.closed_at or writer.now
+    out = loan.out_at or writer.now
+    until = loan.closed_at or writer.now
     require(out <= until, _("归还的时间不能早于借出。"))
     others = Loan.objects.filter(copy=loan.copy_id or 0, state__in=LENT_STATES).exclude(pk=loan.pk)
     overlapping = others.filter(Q(closed_at=None) | Q(closed_at__gt=out), out_at__lt=until)
@@ -39,7 +40,8 @@ def _apply_date_correction(loan: Loan, was: Mapping[str, Any], writer: RegisterW
             last = get_lending_terms(loan.item, loan.station, to_local_date(out)).compute_last_day(to_local_date(out))
             if (due := compute_due_date(loan.station, last, out)) != loan.due_on:
                 reminders.withdraw_loan_reminder(loan, writer.now)
-                loan.due_on, loan.reminder = due, Loan.Reminder.NONE
+                loan.due_on = due
+                loan.reminder = Loan.Reminder.NONE
     loan.save()
 
 

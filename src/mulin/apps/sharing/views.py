@@ -35,7 +35,9 @@ from mulin.core.records import retention
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
-ROWS, MOST_FOUND, BOOKINGS_SHOWN_AHEAD = 20, 200, timedelta(days=62)
+ROWS = 20
+MOST_FOUND = 200
+BOOKINGS_SHOWN_AHEAD = timedelta(days=62)
 State = Loan.State
 
 
@@ -50,7 +52,9 @@ def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, s
 @declare_page_access(everybody=True)
 def show_catalogue(request: Request) -> HttpResponse:
     """Show the searchable catalogue of what can be borrowed where, and which stations are open now."""
-    viewer, now, asked = request.viewer, timezone.now(), request.GET
+    viewer = request.viewer
+    now = timezone.now()
+    asked = request.GET
     serving = list(stations.list_active_stations(to_local_date(now)))
     at = next((one for one in serving if str(one.uuid) == asked.get("at")), None)
     words = asked.get("q", "").replace("\x00", "").strip(" \u3000。《》")[:60]
@@ -94,12 +98,14 @@ def _build_request_form(
         groups = Group.objects.filter(clubs) if keeper else list_groups_managed_by(request.viewer, to_local_date(now))
         form.set_queryset("group", groups.order_by("place_path", "name"))
     if keeper and not request.viewer.person:
-        form.fields["reader"].required, form.fields["reader"].help_text = True, _("扫邻里卡，或者写姓名和门牌")
+        form.fields["reader"].required = True
+        form.fields["reader"].help_text = _("扫邻里卡，或者写姓名和门牌")
     return form
 
 
 def _submit_book_request(request: Request, item: Item, person: Person, data: dict[str, Any], now: datetime) -> None:
-    station, viewer = data["station"], request.viewer
+    station = data["station"]
+    viewer = request.viewer
     loan = waiting_list.request_book(
         item=item, person=person, station=station, to_door=data["to_door"], by=viewer, now=now
     )
@@ -147,7 +153,8 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
 @declare_page_access(everybody=True, post=True)
 def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     """Show an item's copies and free dates, with the form to request it for oneself or, as a keeper, another."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(
         Item.objects.select_related("picture", "station__facility"), viewer, "read", uuid=uuid
     )
@@ -184,7 +191,8 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True)
 def list_my_loans(request: Request) -> HttpResponse:
     """List the viewer's current loans, pending requests and recently ended loans."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if not viewer.person:
         raise Http404
     rows = list(gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk"))
@@ -208,7 +216,8 @@ def list_my_loans(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_lending_totals(request: Request) -> HttpResponse:
     """Show what each community lent and borrowed in a year."""
-    this, asked = timezone.localdate().year, request.GET.get("year", "")
+    this = timezone.localdate().year
+    asked = request.GET.get("year", "")
     year = next((one for one in range(this - 50, this) if str(one) == asked), this)
     context = {
         "year": year,

@@ -122,7 +122,9 @@ class AnswerForm(TokenForm):
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.survey, self.questions, self.typed = survey, questions, typed
+        self.survey = survey
+        self.questions = questions
+        self.typed = typed
         groups = rules.list_age_groups(survey.youngest, survey.oldest)
         self.groups = groups
         if coded:

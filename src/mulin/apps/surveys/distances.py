@@ -23,7 +23,9 @@ from mulin.core.records.indicator_definitions import (
     Observation,
 )
 
-HOUR, BURST = timedelta(hours=1), 30  # so many forms in an hour, of one worker or else of one community, are marked
+# so many forms in an hour, of one worker or else of one community, are marked
+HOUR = timedelta(hours=1)
+BURST = 30
 SENTENCES = {
     "recognition": (_("觉得自己是这里的人"), _("每 100 位大人，有 %(n)s 位觉得自己是这里的人。")),
     "participation": (_("觉得说得上话的人"), _("每 100 位大人，有 %(n)s 位觉得这里的事自己说得上话。")),
@@ -44,7 +46,8 @@ def _get_survey_period(span: MonthRange) -> tuple[str, date, date] | None:
 
 def _find_suspiciously_rapid_answers(came: Sequence[tuple[str, datetime]]) -> set[int]:
     """Return the indices of questionnaires that arrived in an hour with too many from one worker or place."""
-    sources, found = defaultdict(list), set[int]()
+    sources = defaultdict(list)
+    found = set[int]()
     for at in sorted(range(len(came)), key=lambda at: came[at][1]):
         sources[came[at][0]].append(at)
     for forms in sources.values():
@@ -90,7 +93,8 @@ def _list_question_indicator_observations(key: str, span: MonthRange) -> Iterato
 
 
 def _list_unreached_household_observations(span: MonthRange) -> Iterator[Observation]:
-    survey, outcome = _find_yearly_survey(span), Invitation.Outcome
+    survey = _find_yearly_survey(span)
+    outcome = Invitation.Outcome
     drawn = Invitation.objects.filter(survey=survey).exclude(stratum="").exclude(outcome=outcome.EMPTY)
     for path, how in drawn.values_list("place_path", "outcome") if survey else ():
         yield Observation(path, int(how in {outcome.WAITING, outcome.AWAY}), weight=1)

@@ -144,12 +144,11 @@ def render_questionnaires_pdf(
     pieces: list[typeset.Form | typeset.LargePrint] = []
     for row in rows:
         place: Place | None = named.get(get_community_path(row.place_path)) or whole
-        name, phone, code = (
-            place.title if place else "",
-            (place.phone if place else "") or duty,
-            get_invitation_code(row),
-        )
-        here, to = f"{link}#{code}", row.household.door.title if row.household else ""
+        name = place.title if place else ""
+        phone = (place.phone if place else "") or duty
+        code = get_invitation_code(row)
+        here = f"{link}#{code}"
+        to = row.household.door.title if row.household else ""
         if large:
             pieces.append(
                 _build_large_print_form(survey, code=code, link=here, place=name, phone=phone, today=today, to=to)

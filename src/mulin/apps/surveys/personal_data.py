@@ -22,7 +22,8 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
-A_YEAR, THREE_YEARS = 365, 1096
+A_YEAR = 365
+THREE_YEARS = 1096
 
 
 def _list_person_survey_answers(person: Person) -> QuerySet[SurveyAnswer]:

@@ -23,7 +23,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.engines import typeset
 
-WRITE_MM, LINES = 12, 16  # a row one can write in, and how many fit on the page
+WRITE_MM = 12  # a row one can write in
+LINES = 16  # how many fit on the page
 
 
 def _get_subdistrict_path() -> str:

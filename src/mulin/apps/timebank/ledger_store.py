@@ -19,7 +19,10 @@ from mulin.engines.ledger.schema import build_create_triggers_sql, build_drop_tr
 
 PREFIX = "timebank"
 # The numbers of the system accounts. Newly earned hours come out of ISSUE, so all balances add up to zero.
-ISSUE, DEBT, POOL, FUND = 1, 2, 3, 4
+ISSUE = 1
+DEBT = 2
+POOL = 3
+FUND = 4
 SYSTEM = "system"
 EXTENDED_LATE_DAYS = 3660  # ten years: in effect no limit on late approval
 _SYSTEM_ACCOUNTS = (("issue", ISSUE), ("debt", DEBT), ("pool", POOL), ("fund", FUND))

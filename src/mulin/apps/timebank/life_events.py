@@ -52,8 +52,12 @@ def _restore_help_appointments(work: DepartureUndoContext) -> None:
         if row.state == State.ASKED and begins > work.now:
             with suppress(Refusal):
                 availability.require_helpers_available([availability.BusyPeriod(helper, begins, until)])
-                row.state, row.helper_id, row.insurance = State.PLANNED, helper, insurance
-                row.planned_at, row.planned_from, row.planned_until = planned_at, begins, until
+                row.state = State.PLANNED
+                row.helper_id = helper
+                row.insurance = insurance
+                row.planned_at = planned_at
+                row.planned_from = begins
+                row.planned_until = until
                 row.save()
                 notices.notify_help_planned(row, work.now)
                 continue

@@ -51,7 +51,8 @@ def _find_accounts_of_merged_people(work: MergeContext) -> tuple[Account, Accoun
 
 
 def _transfer_minutes_between_merged_cards(work: MergeContext, source: Account, target: Account, minutes: int) -> None:
-    at, who = ledger_store.to_ledger_timestamp(work.now), get_actor_ledger_id(work.by) or ledger_store.SYSTEM
+    at = ledger_store.to_ledger_timestamp(work.now)
+    who = get_actor_ledger_id(work.by) or ledger_store.SYSTEM
     # A closed card must be reopened before minutes can move to or from it.
     commands = [
         Command(str(uuid.uuid4()), "thaw", card.id, at=at, made_by=who)

@@ -24,7 +24,8 @@ from mulin.core.publications.news import (
     format_chinese_date,
 )
 
-MAX_SERVICES_LISTED, MAX_HELPERS_NAMED = 4, 12
+MAX_SERVICES_LISTED = 4
+MAX_HELPERS_NAMED = 12
 
 
 def format_minutes_in_chinese(minutes: int) -> str:
@@ -52,7 +53,8 @@ def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:
     sums = rows.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
     if not sums["times"]:
         return
-    today, total = format_chinese_date(to_local_date(span.until)), format_minutes_in_chinese(sums["minutes"])
+    today = format_chinese_date(to_local_date(span.until))
+    total = format_minutes_in_chinese(sums["minutes"])
     kinds = rows.values_list("service").annotate(n=Count("pk")).order_by("-n", "service")[:MAX_SERVICES_LISTED]
     most = "，".join(f"{Service(code).label}{n}次" for code, n in kinds)
     text = [

@@ -26,7 +26,8 @@ STATEMENT_LINES = 12  # lines on her sheet; the whole copy has all
 
 def build_letterhead(path: str) -> dict[str, Any]:
     """Return a printout's community name, duty phone and language for a place path."""
-    home, whole = find_community_of_path(path), find_subdistrict()
+    home = find_community_of_path(path)
+    whole = find_subdistrict()
     place = home or whole
     return {
         "community": place.title if place else _("睦邻"),
@@ -47,7 +48,8 @@ def format_print_date(day: date) -> str:
 
 def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
     """Render a time-bank card with its number and QR code; it needs no phone and tells a finder only the name."""
-    home, whole = find_community_of_path(holder.place_path), find_subdistrict()
+    home = find_community_of_path(holder.place_path)
+    whole = find_subdistrict()
     place = home or whole
     piece = typeset.Card(
         name=holder.person.name,

@@ -90,7 +90,8 @@ def _erase_timebank_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
         # Remove the erased side first, so that the notices of the cancellation neither reach nor name that
         # person.
         setattr(row, hers, None)
-        row.words, row.insurance = row.words if hers == "helper" and row.requested else "", ""
+        row.words = row.words if hers == "helper" and row.requested else ""
+        row.insurance = ""
         helping.call_off_help(row, still_wanted=row.requested, by=by, now=now)
     helps.filter(state__in=WAITING).update(state=State.DROPPED, decided_at=now)
     helps.update(words="", objection_words="", objected_at=None, answer="", late_why="")

@@ -21,7 +21,8 @@ def export_card_rows(rows: QuerySet[Holder]) -> Iterator[tuple[object, ...]]:
     found = list(rows.select_related("person"))
     saved = {row.pk: row for row in Account.objects.filter(pk__in=rows.values("account"))}
     for row in found:
-        account, opened = saved[row.account], to_local_date(row.opened_at)
+        account = saved[row.account]
+        opened = to_local_date(row.opened_at)
         state = STATUS.get(account.status, account.status)
         yield str(row.number), row.person.name, get_community_title(row.place_path), account.posted, state, opened
 

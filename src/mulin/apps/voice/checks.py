@@ -52,7 +52,8 @@ def _verify_voices() -> Iterator[int | Finding]:
     unknown = set(states) - set(Voice.State.values)
     if unknown:
         yield Finding("民声", f"有不认识的状态：{'、'.join(sorted(unknown))}")
-    mistaken, said = states.get(Voice.State.MISTAKE, 0), Entry.objects.filter(verb="entered_by_mistake").count()
+    mistaken = states.get(Voice.State.MISTAKE, 0)
+    said = Entry.objects.filter(verb="entered_by_mistake").count()
     if mistaken != said:
         yield Finding("民声", f"台账记下 {said} 条录入有误，现有 {mistaken} 条")
     linked = set(Voice.objects.filter(links__undone_at__isnull=True, links__isnull=False).values_list("pk", flat=True))

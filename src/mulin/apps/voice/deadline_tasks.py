@@ -20,7 +20,8 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
-OPEN, STEER = "matter.open", "matter.steer"
+OPEN = "matter.open"
+STEER = "matter.steer"
 
 
 def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:

@@ -46,7 +46,8 @@ def _list_threads_of_solved_matters(place: str, since: date, until: date) -> Que
 
 
 def register_figures() -> None:
-    heard, delivered = Voice.objects.exclude(state__in=Voice.GONE), Commitment.with_unpromised.all()
+    heard = Voice.objects.exclude(state__in=Voice.GONE)
+    delivered = Commitment.with_unpromised.all()
     reopenings = exclude_undone_verdicts(Entry.objects.filter(thread__kind="matter", verb="reopened"))
     reopened = QuotableFigure(
         "reopened",

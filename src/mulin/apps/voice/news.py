@@ -30,7 +30,8 @@ NEWSWORTHY_EVENT_TYPES = (
     "settled",
 )  # worth a piece of its own
 MAX_STORIES = 40  # stories
-ROWS, LISTED = 12, 8
+ROWS = 12
+LISTED = 8
 
 
 def _is_listed_as_overdue(matter: Matter, span: NewsPeriod) -> bool:
@@ -112,7 +113,8 @@ def _build_matter_story(
 
 def _list_commitments_in_period(span: NewsPeriod) -> QuerySet[Commitment]:
     """Return the commitments that were made or fell due in the period."""
-    first, last = to_local_date(span.since), to_local_date(span.until)
+    first = to_local_date(span.since)
+    last = to_local_date(span.until)
     fresh = Q(promised_at__gt=span.since, promised_at__lte=span.until) | Q(due_on__gt=first, due_on__lte=last)
     rows = Commitment.objects.filter(fresh, matter__place_path__below=span.path, dropped_at=None)
     return (
@@ -152,7 +154,8 @@ def _compute_commitment_statuses(rows: Sequence[Commitment], span: NewsPeriod) -
 
 def _build_commitments_news_table(span: NewsPeriod, told: dict[str, str]) -> Iterator[Story]:
     """Yield the newspaper table of the period's commitments and their results."""
-    today, rows = to_local_date(span.until), list(_list_commitments_in_period(span))
+    today = to_local_date(span.until)
+    rows = list(_list_commitments_in_period(span))
     if not rows:
         return
     states = list(_compute_commitment_statuses(rows, span))

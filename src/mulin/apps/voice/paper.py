@@ -151,7 +151,8 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
     named = {place.path: place for place in list_communities()}
     whole = find_subdistrict()
-    pieces, about = [], get_receipt_subject_lines([slip.voice for slip in slips])
+    pieces = []
+    about = get_receipt_subject_lines([slip.voice for slip in slips])
     for slip in slips:
         voice = slip.voice
         place = named.get(get_community_path(voice.place_path)) or whole

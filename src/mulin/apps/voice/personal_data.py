@@ -178,7 +178,8 @@ def _describe_evaluation(evaluation: Evaluation) -> str:
 
 def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     voices = list(list_person_voices(person).prefetch_related("thread__attachments"))
-    what, texts = _get_text_type_labels(), group_sealed_texts_by_voice(voices)
+    what = _get_text_type_labels()
+    texts = group_sealed_texts_by_voice(voices)
     for voice in voices:
         number = voice.thread.number
         facts = [str(voice.get_kind_display()), str(voice.get_channel_display()), str(voice.get_state_display())]
@@ -234,7 +235,8 @@ def _erase_person_voices(person: Person, by: Viewer, now: datetime) -> ErasureRe
     # Notes of a call that also concerned other speakers cannot be separated, so they stay.
     calls = [call for call, alone in _list_calls_with_sole_speaker_flag(voices) if alone]
     for call in calls:
-        call.text, call.outcome = "", ""
+        call.text = ""
+        call.outcome = ""
         call.save(update_fields=["text", "outcome"])
     request_review_of_matters(voices, now=now)
     for voice in voices:
@@ -265,11 +267,16 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         )
         if petitioned or voice.state == Voice.State.WAITING or (voice.state == Voice.State.LINKED and running):
             writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of="")
-            voice.state, voice.due_at = Voice.State.WITHDRAWN, None
+            voice.state = Voice.State.WITHDRAWN
+            voice.due_at = None
             if voice.thread.kind == "voice":
                 writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
-        voice.speaker, voice.speaker_name, voice.speaker_phone, voice.spoken_by = None, "", "", None
-        voice.words_public, voice.slip_mac = False, ""
+        voice.speaker = None
+        voice.speaker_name = ""
+        voice.speaker_phone = ""
+        voice.spoken_by = None
+        voice.words_public = False
+        voice.slip_mac = ""
         voice.danger = ""  # its kind tells what the words said
         voice.danger_since = voice.escalates_at = None
         for untie in _unties.values():

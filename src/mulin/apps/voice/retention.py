@@ -17,7 +17,8 @@ from mulin.core.records import attachments, retention
 from mulin.core.records.models import Attachment
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
-THIRTY_YEARS, TEN_YEARS = 10_958, 3_653
+THIRTY_YEARS = 10_958
+TEN_YEARS = 3_653
 _ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.WITHDRAWN)
 
 

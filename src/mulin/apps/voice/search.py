@@ -17,7 +17,8 @@ from mulin.core.records import sealed_texts, search
 from mulin.core.records.models import Sealed
 from mulin.core.records.search import SearchKind, SearchText
 
-VOICE, MATTER = "voice", "matter"
+VOICE = "voice"
+MATTER = "matter"
 COMMUNITY_PATH_DEPTH = 2  # parts of the path of a community: the street's, and its own
 
 
@@ -45,7 +46,8 @@ def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]
     rows = Voice.objects.exclude(state=Voice.State.MISTAKE).order_by("pk")
     added = Correction.objects.exclude(words__text="").order_by("pk")
     if keys is not None:
-        rows, added = rows.filter(pk__in=keys), added.filter(voice__in=keys)
+        rows = rows.filter(pk__in=keys)
+        added = added.filter(voice__in=keys)
     later: dict[int, list[str]] = {}
     for voice, text in added.values_list("voice_id", "words__text"):
         later.setdefault(voice, []).append(text)

@@ -31,8 +31,10 @@ def iter_matter_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ..
         "几位反映人",
     )
     for row in rows.select_related("thread", "holder").iterator(chunk_size=500):
-        home, far = get_community_title(row.place_path), get_staff_status(row.phase, row.outcome).label
-        due, opened = to_last_second(row.due_at), to_local_date(row.opened_at)
+        home = get_community_title(row.place_path)
+        far = get_staff_status(row.phase, row.outcome).label
+        due = to_last_second(row.due_at)
+        opened = to_local_date(row.opened_at)
         what = row.thread.number, row.title, row.description, categories.get_category_name(row.category)
         yield *what, home, far, due, row.holder.name, row.round, row.voice_count, opened, row.speaker_count
 

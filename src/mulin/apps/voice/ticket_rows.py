@@ -56,7 +56,8 @@ COLUMNS = (
 
 
 def _build_ticket_row(reply: HotlineReply) -> SourceRow:
-    voice, matter = reply.voice, reply.matter
+    voice = reply.voice
+    matter = reply.matter
     category = matter.category if matter else voice.category
     values: dict[str, row_sources.Value] = {
         "ticket": voice.ticket,
@@ -79,7 +80,8 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
         "solved": reply.solved,
         "satisfaction": reply.satisfaction,
     }
-    url, people = reverse("voice:voice_desk", args=[voice.thread.number]), (voice.speaker or voice).uuid
+    url = reverse("voice:voice_desk", args=[voice.thread.number])
+    people = (voice.speaker or voice).uuid
     return SourceRow(voice.ticket, url, {key: None if one == "" else one for key, one in values.items()}, (people,))
 
 

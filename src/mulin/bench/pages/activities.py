@@ -24,7 +24,9 @@ from mulin.core.places.actions import add_place
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 
-FESTIVAL, OCCASIONS, ROLL = "三十个摊位", 3000, 40
+FESTIVAL = "三十个摊位"
+OCCASIONS = 3000
+ROLL = 40
 TWO_HOURS = timedelta(hours=2)
 
 
@@ -45,13 +47,12 @@ def create_year_of_sample_activities() -> Activity:
     """Create a year of weekly practices and courses plus a festival, once, and return the festival."""
     if there := Activity.objects.filter(title=FESTIVAL).first():
         return there
-    homes, made = list(list_communities()), 0
+    homes = list(list_communities())
+    made = 0
     while Occasion.objects.count() < OCCASIONS:
         made += 1
-        weeks, home = (
-            [_get_9am_days_from_today(1 + made % 7 + 7 * week) for week in range(48)],
-            homes[made % len(homes)],
-        )
+        weeks = [_get_9am_days_from_today(1 + made % 7 + 7 * week) for week in range(48)]
+        home = homes[made % len(homes)]
         _announce_activity("practice", f"第 {made} 个社团", home, weeks)
         if made % 4 == 0:
             _announce_activity("course", f"第 {made // 4} 门课", home, weeks[made % 40 :][:8])
@@ -86,7 +87,9 @@ def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
     street = add_place(parent=None, kind="street", code="BG", name="百果街道", **acting)
     home = add_place(parent=street, kind="community", code="GH", name="桂花新村社区", **acting)
     *people, teacher = (add_person(name=f"学员{n}", place=home, **acting) for n in range(ROLL + 1))
-    days, spent, waited = [_get_9am_days_from_today(100 + day) for day in range(rounds)], [], []
+    days = [_get_9am_days_from_today(100 + day) for day in range(rounds)]
+    spent = []
+    waited = []
     with transaction.atomic():
         row = _announce_activity("course", "四十个人的课", home, days, 2, leader=teacher)
         how: dict[str, Any] = {"number": row.number, **acting}
@@ -94,7 +97,8 @@ def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
         for order in range(1, rounds + 1):
             sign_ups.sign_up_helpers(order=order, people=people[:2], **how)
     for order, day in enumerate(days, 1):
-        cpu, wall = time.process_time(), time.perf_counter()
+        cpu = time.process_time()
+        wall = time.perf_counter()
         attendance.record_attendance(order=order, came=people, signed=True, **how | {"now": day + TWO_HOURS})
         spent.append(time.process_time() - cpu)
         waited.append(time.perf_counter() - wall)

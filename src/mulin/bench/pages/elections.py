@@ -23,7 +23,9 @@ from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.engines.tally import Reading
 
-VOTERS, MANY, SAVES = 3000, 5000, 40
+VOTERS = 3000
+MANY = 5000
+SAVES = 40
 POSTS = (("head", 2, 1), ("deputy", 2, 1), ("member", 8, 5))  # names and seats
 
 
@@ -35,7 +37,8 @@ def _generate_random_ballot_votes(chance: random.Random) -> str:
 
 def create_election_at_counting_stage(community: str, voters: int) -> Election:
     """Create an election with twelve candidates and one empty counting table, or return the existing one."""
-    group, now = Group.objects.get(key=f"{community}:committee"), timezone.now()
+    group = Group.objects.get(key=f"{community}:committee")
+    now = timezone.now()
     if there := Election.objects.filter(group=group).first():
         return there
     row = scheduling.open_election(
@@ -66,7 +69,8 @@ def create_election_at_counting_stage(community: str, voters: int) -> Election:
 
 def add_random_transcribed_ballots(row: Election, many: int) -> None:
     """Add random typed ballots to the election's counting table until it has `many`."""
-    table, chance = row.tables.get(), random.Random(many)  # noqa: S311
+    table = row.tables.get()
+    chance = random.Random(many)  # noqa: S311
     made = ((n, _generate_random_ballot_votes(chance)) for n in range(table.sheets.count() + 1, many + 1))
     Sheet.objects.bulk_create(Sheet(table=table, number=n, first=text, second=text, agreed=text) for n, text in made)
 

@@ -28,11 +28,9 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 
-TITLE_CHARACTERS, TIMES, BROKEN_LINES = (
-    "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远",
-    40,
-    (7, 500, 900),
-)
+TITLE_CHARACTERS = "春夏秋冬山水花鸟城乡家国日月星风雨云河桥茶米竹梅书画诗歌人生故事旧新长远"
+TIMES = 40
+BROKEN_LINES = (7, 500, 900)
 
 
 def _create_library_station(residents: int) -> Station:
@@ -79,8 +77,11 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
         # Spreadsheet lines count from 1, and the first is the header.
         rows[at - 2][column] = text
     data = build_xlsx([["书名", "作者", "出版社", "出版年", "ISBN", "索书号", "条码"], *rows])
-    began, cpu, now = time.perf_counter(), time.process_time(), timezone.now()
-    sheet, kind = read_spreadsheet(data), IMPORT_TYPES["books"]
+    began = time.perf_counter()
+    cpu = time.process_time()
+    now = timezone.now()
+    sheet = read_spreadsheet(data)
+    kind = IMPORT_TYPES["books"]
     source = history.create_import_record(kind="books", name="books.xlsx", data=data, by=SYSTEM, now=now)
     plan = import_list(
         kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=now, leave_out=True, source=source
@@ -95,11 +96,13 @@ def _bench_book_import(books: int) -> Iterator[Figure]:
 
 def _create_loan_history(station: Station) -> None:
     """Create one loan for every copy, leaving every twentieth still out."""
-    then, people = timezone.now() - timedelta(days=9), list(Person.objects.order_by("-pk")[:1000])
+    then = timezone.now() - timedelta(days=9)
+    people = list(Person.objects.order_by("-pk")[:1000])
     rows = []
     for turn, copy in enumerate(Copy.objects.select_related("item").order_by("-pk")):
         loan = waiting_list.build_loan_request(copy.item, people[turn % len(people)], station, then)
-        loan.copy, loan.out_at = copy, then
+        loan.copy = copy
+        loan.out_at = then
         loan.state, loan.closed_at = (Loan.State.BACK, then) if turn % 20 else (Loan.State.OUT, None)
         rows.append(loan)
     Loan.objects.bulk_create(rows, 500)
@@ -108,7 +111,8 @@ def _create_loan_history(station: Station) -> None:
 def _bench_library_requests(name: str, acts: list[Callable[[], bytes]]) -> Iterator[Figure]:
     """Measure a list of requests: the first warms up, the second has its queries counted, the rest are timed."""
     acts[0]()
-    queries, spent = len(measuring.capture_sql_queries(acts[1])), []
+    queries = len(measuring.capture_sql_queries(acts[1]))
+    spent = []
     for act in acts[2:]:
         began = time.process_time() + measuring.get_database_cpu_seconds()
         act()
@@ -119,14 +123,16 @@ def _bench_library_requests(name: str, acts: list[Callable[[], bytes]]) -> Itera
 
 def bench_library(books: int, residents: int) -> Iterator[Figure]:
     """Fill an empty database with books and residents, then time import, search, lending and return."""
-    station, now = _create_library_station(residents), timezone.now()
+    station = _create_library_station(residents)
+    now = timezone.now()
     yield from _bench_book_import(books)
     _create_loan_history(station)
     town.update_planner_statistics()
     first, *readers = (issue_neighbour_card(one, by=SYSTEM, now=now) for one in Person.objects.order_by("pk")[:9])
     desk = build_signed_in_browser(sign_in_by_card(first.card, pin=first.pin, now=now), how="card")
     free = Copy.objects.exclude(loans__state=Loan.State.OUT).select_related("item").order_by("pk")
-    copies, lines = list(free[:TIMES]), []
+    copies = list(free[:TIMES])
+    lines = []
     for reader in readers:
         desk.send_request("/desk/lend/", {"code": reader.card.number})
         lines.append(desk.location)

@@ -35,10 +35,13 @@ def get_database_cpu_seconds() -> float:
 
 def _time_requests(act: Callable[[], bytes], times: int) -> tuple[float, float, float]:
     """Return this process's CPU, the database server's CPU and wall time, in milliseconds per request."""
-    served, wall, cpu = get_database_cpu_seconds(), time.perf_counter(), time.process_time()
+    served = get_database_cpu_seconds()
+    wall = time.perf_counter()
+    cpu = time.process_time()
     for _ in range(times):
         act()
-    cpu, wall = time.process_time() - cpu, time.perf_counter() - wall
+    cpu = time.process_time() - cpu
+    wall = time.perf_counter() - wall
     return cpu / times * 1e3, (get_database_cpu_seconds() - served) / times * 1e3, wall / times * 1e3
 
 
@@ -69,10 +72,12 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
             route.ours()
             route.bare()
             yardstick.ours()
-        queries, plain = len(capture_sql_queries(route.ours)), len(capture_sql_queries(route.bare))
+        queries = len(capture_sql_queries(route.ours))
+        plain = len(capture_sql_queries(route.bare))
         turns = [[sum(_time_requests(one.ours, times)[:2]) for one in (route, yardstick)] for _ in range(rounds)]
         anew, listed = (statistics.median(part) for part in zip(*turns, strict=True))
-    ours, bare = [], []
+    ours = []
+    bare = []
     for _ in range(rounds):
         ours.append(_time_requests(route.ours, times))
         bare.append(_time_requests(route.bare, times))

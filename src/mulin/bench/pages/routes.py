@@ -22,8 +22,11 @@ from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Place
 
-WORKER, UNIT, OFFICE = "gh-worker", "gh-property", "office-1"
-ORDINARY_PAGE_RATIO, COMBINED_PAGE_RATIO = 4, 10  # Today, search and the overview combine what many apps hold
+WORKER = "gh-worker"
+UNIT = "gh-property"
+OFFICE = "office-1"
+ORDINARY_PAGE_RATIO = 4
+COMBINED_PAGE_RATIO = 10  # Today, search and the overview combine what many apps hold
 SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
 
 
@@ -54,12 +57,10 @@ def _take_evenly_spaced_sample(rows: list[str]) -> list[str]:
 def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
     """Return every page to measure; the first seven are required in each release's figures."""
     gh = Place.objects.get(code="GH", kind__in=["community", "village"])
-    worker, unit, office, resident = (
-        build_signed_in_browser(Login.objects.get(username=WORKER), how="password"),
-        build_signed_in_browser(Login.objects.get(username=UNIT), how="password"),
-        build_signed_in_browser(Login.objects.get(username=OFFICE), how="password"),
-        _build_simulated_resident_browser(),
-    )
+    worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
+    unit = build_signed_in_browser(Login.objects.get(username=UNIT), how="password")
+    office = build_signed_in_browser(Login.objects.get(username=OFFICE), how="password")
+    resident = _build_simulated_resident_browser()
     here = Matter.objects.filter(place_path__startswith=gh.path).order_by("pk")
     numbers = _take_evenly_spaced_sample(list(here.values_list("thread__number", flat=True)))
     holder = str(Login.objects.select_related("group").get(username=UNIT).group.uuid)  # type: ignore[union-attr]
@@ -162,7 +163,9 @@ def _list_election_pages_to_benchmark(office: Browser, resident: Browser) -> lis
     """Return the pages of an election with nine tenths of its ballots counted at one table."""
     row = elections.create_election_at_counting_stage("YX", elections.VOTERS)
     elections.add_random_transcribed_ballots(row, elections.VOTERS * 9 // 10)
-    seat, typist, number = Seat.objects.get(table__election=row, role="first"), Browser(), row.thread.number
+    seat = Seat.objects.get(table__election=row, role="first")
+    typist = Browser()
+    number = row.thread.number
     unbind_counting_seat_from_device(seat=seat)
     typist.send_request(reverse("election:door"), {"code": compute_counting_seat_access_code(seat)})
     table = partial(elections.show_baseline_vote_counting_page, row)

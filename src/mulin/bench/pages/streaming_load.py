@@ -34,8 +34,13 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places.queries import list_communities
 from mulin.demo.serving import HOST, find_free_port
 
-PHONES, BYTES_A_SECOND, PAGES, FILM_BYTES = 30, 125_000, 30, 50 * 2**20
-FILM, FIRST_PORT, STARTUP_TIMEOUT_SECONDS = f"{'0' * 64}.mp4", 8443, 120
+PHONES = 30
+BYTES_A_SECOND = 125_000
+PAGES = 30
+FILM_BYTES = 50 * 2**20
+FILM = f"{'0' * 64}.mp4"
+FIRST_PORT = 8443
+STARTUP_TIMEOUT_SECONDS = 120
 CADDYFILE = Path(mulin.__file__).parents[2] / "deploy" / "Caddyfile"
 SERVE = (
     "import sys, django; django.setup(); from mulin.operations.serving.web import GunicornServer; "
@@ -72,7 +77,8 @@ class ProxyClient:
     """An HTTPS client for the benchmark's Caddy proxy."""
 
     def __init__(self, folder: Path, port: int, cookies: str) -> None:
-        self.port, self.cookies = port, cookies
+        self.port = port
+        self.cookies = cookies
         self.trust = ssl.create_default_context(cafile=folder / "caddy/pki/authorities/local/root.crt")
 
     def _connect(self) -> closing[http.client.HTTPSConnection]:
@@ -95,7 +101,9 @@ class ProxyClient:
         with self._connect() as line:
             line.request("GET", f"/films/{FILM}", headers={"Range": "bytes=0-"})
             line.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 2**17)
-            answer, got, began = line.getresponse(), 0, time.monotonic()
+            answer = line.getresponse()
+            got = 0
+            began = time.monotonic()
             while not stop.wait(began + got / BYTES_A_SECOND - time.monotonic()):
                 if not (piece := answer.read(2**14)):
                     raise BadAnswer(f"the film ended after {got} bytes: {answer.status}")
@@ -135,10 +143,14 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
         raise Missing("Caddy is not installed. On Debian, as root: apt-get install caddy")
     if not CADDYFILE.is_file():
         raise Missing("deploy/Caddyfile is not here. Run this bench in a checkout of the source.")
-    alone, beside, rates = list[float](), list[float](), list[float]()
+    alone = list[float]()
+    beside = list[float]()
+    rates = list[float]()
     with ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="mulin-bench-")))
-        films, inner, cookies = folder / "films", find_free_port(FIRST_PORT), _create_staff_session_cookies()
+        films = folder / "films"
+        inner = find_free_port(FIRST_PORT)
+        cookies = _create_staff_session_cookies()
         outer = find_free_port(inner + 1)
         films.mkdir()
         (films / FILM).write_bytes(os.urandom(FILM_BYTES))
@@ -157,7 +169,8 @@ def bench_film_streaming(rounds: int) -> Iterator[Figure]:
                 finally:
                     stop.set()
             rates += [phone.result() for phone in phones]
-    usual, slower = statistics.median(alone), statistics.median(beside)
+    usual = statistics.median(alone)
+    slower = statistics.median(beside)
     note = f"the desk page: {usual:.0f} ms alone, {slower:.0f} ms beside {PHONES} phones"
     yield Figure("phones30.longer_ms", round(slower - usual, 1), "ms", len(beside), target=100, note=note)
     yield Figure("phones30.slowest_mbit_s", round(min(rates), 2), "Mbit/s", rounds, target=0.95, at_most=False)

@@ -90,7 +90,8 @@ def list_cloneable_matters_and_voices() -> tuple[list[CloneSource], list[CloneSo
     links: dict[int, list[Voice]] = {}
     for link in VoiceLink.objects.filter(undone_at=None).order_by("pk"):
         links.setdefault(link.matter_id, []).append(voices[link.voice_id])
-    matters, others = [], []
+    matters = []
+    others = []
     for matter in Matter.objects.select_related("thread").order_by("pk"):
         mine = sorted(links[matter.pk], key=lambda voice: voice.thread_id != matter.thread_id)
         matters.append(_collect_thread_data_for_cloning(mine, matter, told, texts))
@@ -228,7 +229,8 @@ def clone_thread(
     words = PayloadRewriter(shift)
     sealed = {}
     for name, text in one.sealed.items():
-        row, key = Sealed(text=text), secrets.token_bytes(32)
+        row = Sealed(text=text)
+        key = secrets.token_bytes(32)
         batch.sealed.append(row)
         batch.keys.append(SealKey(sealed=row, secret=key))
         sealed[name] = row
@@ -319,10 +321,12 @@ def _clone_matter(
 
 def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> Iterator[int]:
     """Clone until the town has `matters` matters, one in twenty open, plus `others` voices; yield progress."""
-    town, beside = CloneContext(seed), RelatedRows()
+    town = CloneContext(seed)
+    beside = RelatedRows()
     told, loose = list_cloneable_matters_and_voices()
     wanted = max(0, matters - Matter.objects.count())
-    live, done = [one for one in told if one.lasts], [one for one in told if not one.lasts]
+    live = [one for one in told if one.lasts]
+    done = [one for one in told if not one.lasts]
     plan = [(town.chance.choice(live), town.chance.randint(0, OPEN_SPREAD_DAYS)) for _ in range(wanted // 20)]
     plan += [
         (town.chance.choice(done), town.chance.randint(0, CLOSED_SPREAD_DAYS)) for _ in range(wanted - wanted // 20)

@@ -31,7 +31,8 @@ class TownSize:
         return Path(tempfile.gettempdir()) / "mulin-bench" / f"{__version__}-{self.residents}-{self.matters}"
 
 
-FULL, QUICK = TownSize(50_000, 20_000), TownSize(1500, 600)
+FULL = TownSize(50_000, 20_000)
+QUICK = TownSize(1500, 600)
 
 
 def set_up_django_for_benchmark_town(size: TownSize, url: str = "") -> None:

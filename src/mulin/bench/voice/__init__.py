@@ -20,7 +20,9 @@ from mulin.bench.pages import town
 from mulin.operations.installing.schema_dump import migrate_database
 
 TITLE = "voice: recording, listing, searching and grouping 10,000 and 100,000 voices, and how each grows"
-SIZES, QUICK, MILLION = (10_000, 100_000), (1_000, 10_000), 1_000_000
+SIZES = (10_000, 100_000)
+QUICK = (1_000, 10_000)
+MILLION = 1_000_000
 SEARCH_MS = {"sqlite": 5.0, "postgresql": 10.0}
 SEED = 1
 
@@ -86,7 +88,8 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
             if figure.value and base.endswith(("p95_ms", "cpu_s")):
                 grown.setdefault(base.rpartition(".")[0], []).append((size, figure.value))
     for name, points in grown.items():
-        (few, first), (many, last) = points[0], points[-1]
+        (few, first) = points[0]
+        (many, last) = points[-1]
         # The slope on a log-log scale: 0 is constant cost, 1 is linear growth.
         slope = math.log(last / first) / math.log(many / few)
         yield Figure(
@@ -101,7 +104,8 @@ def bench_voices_at_current_size(size: int, options: Options) -> Iterator[Figure
     from mulin.apps.voice.models import Voice  # noqa: PLC0415
     from mulin.bench.voice import counter_work, search_queries  # noqa: PLC0415
 
-    at, each = format_voice_count_label(size), 10 if options.quick else 40
+    at = format_voice_count_label(size)
+    each = 10 if options.quick else 40
     texts = dict(Voice.objects.values_list("pk", "words__text"))
     asked = search_queries.generate_search_queries(list(texts.values()), each)
     yield from search_queries.bench_search_speed(asked, at, SEARCH_MS[options.database])

@@ -62,7 +62,9 @@ class VoiceGenerator:
 
     def __init__(self, *, seed: int, now: datetime) -> None:
         self.chance = random.Random(f"crowd {seed}")  # noqa: S311 - a made-up town
-        self.words, self.quarters, self.now = generate_report_texts(seed), list_doors_for_generated_voices(), now
+        self.words = generate_report_texts(seed)
+        self.quarters = list_doors_for_generated_voices()
+        self.now = now
         self.version: ResponseClass = get_response_class_on_date(KLASS, to_local_date(now))
         self.series: dict[tuple[str, int], Series] = {}
 
@@ -99,9 +101,11 @@ class VoiceGenerator:
         self, text: str, at: datetime, rows: dict[type[Any], list[Any]], *, opens: bool
     ) -> list[tuple[Thread, EntryData]]:
         quarter = self.chance.choice(self.quarters)
-        door, kind = self.chance.choice(quarter.doors), self.chance.choice(VoiceKind.values)
+        door = self.chance.choice(quarter.doors)
+        kind = self.chance.choice(VoiceKind.values)
         number = self._issue_next_register_number(quarter.code, to_local_date(at).year)
-        sealed, key = Sealed(text=text), secrets.token_bytes(32)
+        sealed = Sealed(text=text)
+        key = secrets.token_bytes(32)
         state = Voice.State.LINKED if opens else Voice.State.WAITING
         thread = Thread(
             number=number,
@@ -147,7 +151,8 @@ class VoiceGenerator:
         return [(thread, line) for line in lines]
 
     def _build_matter_opened_entry(self, voice: Voice, text: str, quarter: VoiceSource) -> EntryData:
-        at, version = voice.recorded_at, self.version
+        at = voice.recorded_at
+        version = self.version
         payload = {
             "title": text.partition("，")[0][:60],
             "description": text[:400],
@@ -168,9 +173,15 @@ class VoiceGenerator:
         state = rules.compute_matter_state_from_entries(lines)
         if state is None:
             raise RuntimeError(lines)
-        fact, thread = lines[-1].payload, voice.thread
-        thread.kind, thread.title, thread.state, thread.public = "matter", state.title, str(state.phase), True
-        thread.holder, thread.holder_ref, thread.due = quarter.committee.name, str(quarter.committee.uuid), state.due
+        fact = lines[-1].payload
+        thread = voice.thread
+        thread.kind = "matter"
+        thread.title = state.title
+        thread.state = str(state.phase)
+        thread.public = True
+        thread.holder = quarter.committee.name
+        thread.holder_ref = str(quarter.committee.uuid)
+        thread.due = state.due
         return Matter(
             thread=thread,
             description=fact["description"],

@@ -30,10 +30,13 @@ COUNTER = Viewer(ref="login:bench", name="窗口", grants=(Grant("voice.record")
 
 def bench_voice_intake(at: str, count: int) -> Figure:
     """Time recording voices with receipts one after another, each committed before the next."""
-    words, doors = generate_report_texts(2), list(Place.objects.filter(kind="door").order_by("pk")[:count])
-    spent, cpu = [], time.process_time()
+    words = generate_report_texts(2)
+    doors = list(Place.objects.filter(kind="door").order_by("pk")[:count])
+    spent = []
+    cpu = time.process_time()
     for turn in range(count):
-        text, door = next(words), doors[turn % len(doors)]
+        text = next(words)
+        door = doors[turn % len(doors)]
         began = time.perf_counter()
         intake.record_voice(by=COUNTER, now=timezone.now(), words=text, channel=Channel.COUNTER, place=door)
         spent.append((time.perf_counter() - began) * 1e3)
@@ -44,8 +47,10 @@ def bench_voice_intake(at: str, count: int) -> Figure:
 
 def bench_list_pages(at: str, pages: int) -> Figure:
     """Time whole requests for the public matter list and the worker's list, at several pages and filters."""
-    passer, worker = Browser(), build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
-    public, desk = reverse("voice:matters"), reverse("voice:desk")
+    passer = Browser()
+    worker = build_signed_in_browser(Login.objects.get(username=WORKER), how="password")
+    public = reverse("voice:matters")
+    desk = reverse("voice:desk")
     asked = [(passer, f"{public}?page={page}") for page in range(1, pages + 1)]
     asked += [(passer, f"{public}?state={state}") for state in ("running", "late", "solved")]
     asked += [(passer, f"{public}?place={place.path}") for place in list_communities()[:pages]]
@@ -60,7 +65,8 @@ def bench_similar_voice_search(at: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     said = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
     texts = [(row.words.text[:MAX_TYPED_CHARACTERS], row.place_path) for row in said]
-    now, began = timezone.now(), time.process_time()
+    now = timezone.now()
+    began = time.process_time()
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(now)))
     yield Figure(f"alike_index.cpu_s@{at}", round(time.process_time() - began, 2), "s", note="nobody waits for it")
     spent = [

@@ -37,7 +37,9 @@ def generate_report_texts(seed: int) -> Iterator[str]:
     """Yield invented report texts without end; the same seed gives the same texts."""
     dice = random.Random(f"sentences {seed}")  # noqa: S311 - made-up words
     while True:
-        estate, house, unit = dice.choice(ESTATES), dice.randint(1, 60), dice.randint(1, 4)
+        estate = dice.choice(ESTATES)
+        house = dice.randint(1, 60)
+        unit = dice.randint(1, 4)
         said = f"{estate}{house}幢{unit}单元的{dice.choice(THINGS)}{dice.choice(TROUBLES)}，{dice.choice(WISHES)}。"
         if dice.random() < RANDOM_TAIL_SHARE:
             said += "".join(dice.choices(COMMON, k=dice.randint(4, 90)))

@@ -38,7 +38,8 @@ def generate_search_queries(texts: Sequence[str], each: int, seed: int = 1) -> l
 
     def pick_random_substring(least: int, most: int) -> str:
         while True:
-            text, length = normal(dice.choice(texts)), dice.randint(least, most)
+            text = normal(dice.choice(texts))
+            length = dice.randint(least, most)
             start = dice.randrange(max(1, len(text) - length))
             part = text[start : start + length]
             if part and not set(part) & {" "}:
@@ -97,7 +98,9 @@ def bench_search_accuracy(asked: Sequence[SearchQuery], texts: dict[int, str], a
         truth = {pk for pk, text in plain.items() if all(word in text for word in words)}
         rows = search_index.filter_by_search(Voice.objects.all(), search.VOICE, one.words, exact=True)
         got = set(rows.values_list("pk", flat=True))
-        found, wanted, both = found + len(got), wanted + len(truth), both + len(got & truth)
+        found = found + len(got)
+        wanted = wanted + len(truth)
+        both = both + len(got & truth)
     note = f"{len(asked)} questions, {wanted} answers by substring"
     yield Figure(f"search.recall@{at}", both / wanted if wanted else None, target=1, at_most=False, note=note)
     yield Figure(f"search.precision@{at}", both / found if found else None, target=1, at_most=False)

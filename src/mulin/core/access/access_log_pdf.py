@@ -22,7 +22,8 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.engines import typeset
 from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
-PRINTED_PERIOD, MOST = timedelta(days=183), 60
+PRINTED_PERIOD = timedelta(days=183)
+MOST = 60
 
 
 def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = True) -> HttpResponse:
@@ -30,7 +31,8 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
     own_log = Look.objects.filter(subject=person.uuid, at__gte=now - PRINTED_PERIOD)
     # Looks at marks and the purposes of handovers can tell that the resident has a mark.
     rows = list((own_log if complete else own_log.exclude(field__in=FIELDS)).order_by("-pk")[: MOST * 4])
-    named, told = get_actor_names_for_data_subject(row.viewer for row in rows), get_access_log_field_labels()
+    named = get_actor_names_for_data_subject(row.viewer for row in rows)
+    told = get_access_log_field_labels()
     blocks: list[typeset.Heading | typeset.Paragraph] = []
     given = list(list_data_handovers(person).filter(made_at__gte=now - PRINTED_PERIOD)[:MOST]) if complete else []
     if given:
@@ -54,7 +56,8 @@ def render_access_log_pdf(person: Person, *, now: datetime, complete: bool = Tru
         blocks.insert(0, typeset.Paragraph(_("有关身份证号、登记的情况和对外提供的记录不在这一份里，请社工另外打印。")))
     if not blocks:
         blocks = [typeset.Paragraph(_("半年里没有人看过您的资料。"))]
-    home, whole = find_community_of_path(person.place_path), find_subdistrict()
+    home = find_community_of_path(person.place_path)
+    whole = find_subdistrict()
     piece = typeset.LargePrint(
         title=_("谁看过%(name)s的资料") % {"name": person.name},
         blocks=blocks[:MOST],

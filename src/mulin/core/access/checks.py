@@ -17,7 +17,9 @@ from mulin.core.records.models import Chain, Day, Entry
 
 def _verify_access_log() -> Iterator[int | Finding]:
     """Verify the access log's hourly hashes against their rows, their chain, and the hashes stored each day."""
-    head, seq, last_id = canon.GENESIS, 0, 0
+    head = canon.GENESIS
+    seq = 0
+    last_id = 0
     heads = {0: canon.GENESIS}
     removed = _load_access_log_deletion_times()
     for seal in LookSeal.objects.select_related("tombstone").order_by("seq").iterator():
@@ -31,13 +33,15 @@ def _verify_access_log() -> Iterator[int | Finding]:
         tomb = getattr(seal, "tombstone", None)
         if tomb is not None:
             yield from _verify_access_log_tombstone(seal, where, still=count, removed=removed.get(seal.seq))
-            count, looks = seal.count, tomb.looks
+            count = seal.count
+            looks = tomb.looks
         text = build_seal_hash_input(seq=seal.seq, hour=seal.hour, last_id=seal.last_id, count=seal.count, looks=looks)
         if count != seal.count:
             yield Finding(where, f"这一小时封存时有 {seal.count} 条查看记录，现在有 {count} 条")
         elif canon.compute_chain_hash(seal.previous, text) != seal.hash:
             yield Finding(where, "这一小时的查看记录被改动过")
-        head, last_id = seal.hash, seal.last_id
+        head = seal.hash
+        last_id = seal.last_id
         heads[seal.seq] = head
         yield count
     chain = Chain.objects.filter(name=CHAIN).first()

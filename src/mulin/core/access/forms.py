@@ -234,5 +234,6 @@ class StandInForm(forms.Form):
     def __init__(self, *args: Any, grants: QuerySet[RoleGrant], colleagues: QuerySet[Login], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         chosen: Any = self.fields
-        chosen["grant"].queryset, chosen["login"].queryset = grants, colleagues
+        chosen["grant"].queryset = grants
+        chosen["login"].queryset = colleagues
         chosen["grant"].label_from_instance = lambda row: f"{ROLES[row.role].name} · {row.place.title}"

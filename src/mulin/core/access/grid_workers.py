@@ -19,7 +19,8 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Grid
 from mulin.core.records import tasks
 
-MANAGE, WORK = "places.edit", "people.edit"
+MANAGE = "places.edit"
+WORK = "people.edit"
 PREFIX = "login:"
 
 
@@ -30,7 +31,8 @@ def _list_grid_worker_grants(today: date) -> QuerySet[RoleGrant]:
 
 def list_grid_worker_candidates(paths: Iterable[str], today: date) -> dict[str, dict[str, str]]:
     """Return each community's current workers as names by reference, its own staff before the office's."""
-    wanted, found = set(paths), defaultdict[str, dict[str, str]](dict)
+    wanted = set(paths)
+    found = defaultdict[str, dict[str, str]](dict)
     rows = (
         _list_grid_worker_grants(today).values_list("place__path", "login__uuid", "login__display_name")
         if wanted

@@ -19,7 +19,8 @@ from mulin.engines.typeset.rendering import DocumentKind
 
 def get_letterhead(path: str) -> tuple[str, str]:
     """Return the community name and duty telephone that head a document from a place."""
-    home, whole = find_community_of_path(path), find_subdistrict()
+    home = find_community_of_path(path)
+    whole = find_subdistrict()
     name = home.name if home else (whole.name if whole else _("社区"))
     return name, choose_duty_phone(home, whole)
 

@@ -102,7 +102,8 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     if person.work_logins.filter(is_active=True).exists():
         raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
     person.work_logins.update(resident=None, display_name=ERASED_NAME, sentences="")
-    gone, stays = _erase_cards(person, now=now), []
+    gone = _erase_cards(person, now=now)
+    stays = []
     login = _find_person_login(person)
     if login is None:
         return ErasureResult(gone)
@@ -111,7 +112,9 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     if _is_staff(login):
         if login.is_active:
             raise Refusal(_("这位居民还有工作人员的登录，请管理员先停用，再来删除。"))
-        login.person, login.display_name, login.sentences = None, ERASED_NAME, ""
+        login.person = None
+        login.display_name = ERASED_NAME
+        login.sentences = ""
         login.save(update_fields=["person", "display_name", "sentences"])
         return ErasureResult(gone, ((1, _explain_why_login_is_retained()),))
     for session in list_login_sessions(login):
@@ -121,8 +124,11 @@ def _erase_sign_in_data(person: Person, by: Viewer, now: datetime) -> ErasureRes
     # The register refers to its role grants, so this login is anonymised instead of deleted.
     if login.role_grants.exists():
         end_sessions(login)
-        login.person, login.display_name, login.username = None, ERASED_NAME, f"gone-{login.uuid}"
-        login.is_active, login.password = False, make_password(None)
+        login.person = None
+        login.display_name = ERASED_NAME
+        login.username = f"gone-{login.uuid}"
+        login.is_active = False
+        login.password = make_password(None)
         login.save()
         stays = [_explain_why_role_grant_retained()] * login.role_grants.count()
     else:
@@ -146,7 +152,8 @@ def _explain_why_access_log_retained() -> str:
 def _list_access_log_data(person: Person) -> Iterator[PersonalDataRow]:
     stays = _explain_why_access_log_retained()
     rows = list(Look.objects.filter(subject=person.uuid).order_by("pk"))
-    named, told = get_actor_names_for_data_subject(row.viewer for row in rows), get_access_log_field_labels()
+    named = get_actor_names_for_data_subject(row.viewer for row in rows)
+    told = get_access_log_field_labels()
     for row in rows:
         who = named.get(row.viewer, _("已经删掉的登录"))
         text = _("%(who)s看了%(field)s，为了%(purpose)s") % {

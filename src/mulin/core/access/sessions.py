@@ -23,12 +23,17 @@ from django_otp import login as otp_login
 from mulin.core.access import tokens
 from mulin.core.access.models import Login, SecondFactor
 
-SIGN_IN_METHOD_KEY, SINCE = "access.how", "access.since"
+SIGN_IN_METHOD_KEY = "access.how"
+SINCE = "access.since"
 CARD_SHOWN = "access.card_shown"  # the uuid of the card whose PIN opened the session
-CARD, DEMO, LINK, PASSWORD = "card", "demo", "link", "password"
+CARD = "card"
+DEMO = "demo"
+LINK = "link"
+PASSWORD = "password"  # noqa: S105 - a way of signing in
 BACKEND = "mulin.core.access.backend.LoginBackend"
 LAST_SEEN_REFRESH_SECONDS = 60  # seconds for which the cookie of the last request is not written again
-WARNING, WARNING_PART = timedelta(days=1), 8  # the end is announced a day ahead; of a short session, in its last eighth
+WARNING = timedelta(days=1)  # the end is announced so long ahead
+WARNING_PART = 8  # of a short session, in its last eighth
 
 # (in all, without a request)
 LIMITS: dict[str, tuple[timedelta, timedelta | None]] = {

@@ -11,7 +11,9 @@ from django.conf import settings
 from django.db import Error, OperationalError, connection
 
 # Advisory locks have two numbers: the street's schema, and one of these. Those from FIRST_TOKEN on name a server.
-TICK, JOINING, FIRST_TOKEN = 1, 2, 16
+TICK = 1
+JOINING = 2
+FIRST_TOKEN = 16
 
 
 def supports_multiple_servers() -> bool:

@@ -54,7 +54,8 @@ class Revision(NamedTuple):
 
 
 def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revision]:
-    found, wanted = {}, sorted(numbers)
+    found = {}
+    wanted = sorted(numbers)
     for start in range(0, len(wanted), CHUNK):
         rows = Thread.objects.filter(number__in=wanted[start : start + CHUNK])
         counted = rows.values_list("number", "opened_at", "changed_at").annotate(Count("entries"), Max("entries__at"))
@@ -95,7 +96,8 @@ def _build_ical_event(request: HttpRequest, one: FeedEvent, revision: Revision, 
 
 def serve_calendar_feed(request: HttpRequest, events: Iterable[FeedEvent], *, title: str, file: str) -> HttpResponse:
     """Return the events as an iCalendar response with the given title and file name."""
-    listed, calendar = list(events), Calendar()
+    listed = list(events)
+    calendar = Calendar()
     head = {"prodid": "-//Mulin//meetings//ZH", "version": "2.0", "method": "PUBLISH"}
     for name, value in (head | {"name": title, "x-wr-calname": title}).items():
         calendar.add(name, value)

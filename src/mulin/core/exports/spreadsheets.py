@@ -19,8 +19,11 @@ if TYPE_CHECKING:
 
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r", "＝", "＋", "－", "＠")
 _WIDTH_SAMPLE_ROWS = 200  # rows whose cells say how wide a column is
-_NARROWEST, _WIDEST = 8, 48  # characters of a column
-_DAY, _MOMENT = "yyyy-mm-dd", "yyyy-mm-dd hh:mm"
+# characters of a column
+_NARROWEST = 8
+_WIDEST = 48
+_DAY = "yyyy-mm-dd"
+_MOMENT = "yyyy-mm-dd hh:mm"
 
 
 def escape_formula(text: str) -> str:

@@ -27,7 +27,10 @@ from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Changed, Refusal
 
-LONGEST_NAME, LONGEST_ENGLISH, LONGEST_KEY, LONGEST_TITLE = 80, 120, 60, 40
+LONGEST_NAME = 80
+LONGEST_ENGLISH = 120
+LONGEST_KEY = 60
+LONGEST_TITLE = 40
 RESPONSIBLE_KINDS = {GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.UNIT, GroupKind.BUREAU, GroupKind.OFFICE}
 LEVELS = {GroupKind.COMMITTEE: EscalationLevel.COMMUNITY, GroupKind.OFFICE: EscalationLevel.STREET}
 EDITED = ("name", "name_en", "phone", "hours", "answers", "ended_on")
@@ -56,7 +59,8 @@ def create_group(
 ) -> Group:
     """Create a group; units and committees are by default responsible for matters. Writes no register entry."""
     require_permission_at(by, "places.edit", place.path)
-    kept, short = clean_place_name(name, LONGEST_NAME), collapse_whitespace(key)
+    kept = clean_place_name(name, LONGEST_NAME)
+    short = collapse_whitespace(key)
     if kind not in GroupKind.values:
         raise Refusal(_("没有这一类组织。"))
     if not short or len(short) > LONGEST_KEY:
@@ -109,9 +113,11 @@ def update_group(
         row = Group.objects.select_for_update(no_key=True).get(pk=group.pk)
         if based_on and compute_group_version(row) != based_on:
             raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
-        row.name, row.name_key = kept, build_name_key(kept, LONGEST_NAME)
+        row.name = kept
+        row.name_key = build_name_key(kept, LONGEST_NAME)
         row.name_en = collapse_whitespace(name_en)[:LONGEST_ENGLISH]
-        row.phone, row.hours = collapse_whitespace(phone)[:40], collapse_whitespace(hours)[:80]
+        row.phone = collapse_whitespace(phone)[:40]
+        row.hours = collapse_whitespace(hours)[:80]
         row.answers = row.answers if answers is None else answers
         NAMES.invalidate_cache()
         row.save(update_fields=["name", "name_key", "name_en", "phone", "hours", "answers"])
@@ -188,7 +194,8 @@ def appoint_to_office(
     after the name.
     """
     require_permission_at(by, "places.edit", group.place_path)
-    office, name = collapse_whitespace(title), person.name if person else clean_place_name(holder_name, 120)
+    office = collapse_whitespace(title)
+    name = person.name if person else clean_place_name(holder_name, 120)
     name = f"{name}（{note}）"[:120] if note else name
     if not office or len(office) > LONGEST_TITLE:
         raise Refusal(_("请写职务，最多 40 个字。"))

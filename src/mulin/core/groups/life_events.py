@@ -73,7 +73,8 @@ def _open_find_successor_task(work: DepartureContext, group: Group, title: str) 
 
 
 def _end_offices_and_memberships(work: DepartureContext) -> None:
-    last, today = work.day - A_DAY, to_local_date(work.now)
+    last = work.day - A_DAY
+    today = to_local_date(work.now)
     for office in _list_active_offices(work.now).filter(person=work.person).select_related("group").order_by("pk"):
         work.update_rows(Office.objects.filter(pk=office.pk), ends_on=max(last, office.starts_on + A_DAY))
         group = office.group

@@ -74,13 +74,15 @@ def _preview_office_erasure(person: Person) -> Iterator[ErasureOutcome]:
 
 
 def _anonymize_past_offices(person: Person, by: Viewer, now: datetime) -> ErasureResult:  # noqa: ARG001
-    gone, stays = 0, []
+    gone = 0
+    stays = []
     for row in person.offices.order_by("pk"):
         reason = _get_office_retention_reason(row, to_local_date(now))
         if reason:
             stays.append(reason)
         else:
-            row.person, row.holder_name = None, ERASED_NAME
+            row.person = None
+            row.holder_name = ERASED_NAME
             row.save(update_fields=["person", "holder_name"])
             gone += 1
     return ErasureResult(gone, tuple(personal_data.count_retention_reasons(stays)))

@@ -32,7 +32,8 @@ def list_units_for_place(path: str) -> list[Group]:
 
     A unit of one compound is left out for another; for a whole community all of its units are returned.
     """
-    home, root = get_community_path(path), path.partition("/")[0] + "/"
+    home = get_community_path(path)
+    root = path.partition("/")[0] + "/"
     rows = list_responsible_units().filter(Q(place_path__startswith=home) | Q(place_path=root))
     near = [group for group in rows if path.startswith(group.place_path) or group.place_path.startswith(path)]
     return sorted(
@@ -100,7 +101,8 @@ def may_manage_group(viewer: Viewer, group: Group, today: date) -> bool:
 
 def list_local_offices(place_path: str, today: date) -> QuerySet[Office]:
     """Return the offices held in a community's groups and then the street's: the decision makers to invite."""
-    home, root = get_community_path(place_path), place_path.partition("/")[0] + "/"
+    home = get_community_path(place_path)
+    root = place_path.partition("/")[0] + "/"
     rows = Office.objects.filter(Q(group__place_path__startswith=home) | Q(group__place_path=root))
     street_last = Case(When(group__place_path=root, then=Value(1)), default=Value(0), output_field=IntegerField())
     return filter_offices_held_on(rows, today).select_related("group").order_by(street_last, "group__name", "pk")

@@ -31,7 +31,9 @@ def _list_office_term_dates(row: Office) -> list[CorrectableDate]:
 
 def _save_corrected_office_term(row: Office, was: Mapping[str, Any], _writer: RegisterWriter) -> None:
     """Validate and save an office's corrected dates; days added to the term are checked like a new term."""
-    first, last, day = row.starts_on, row.ends_on, timedelta(days=1)
+    first = row.starts_on
+    last = row.ends_on
+    day = timedelta(days=1)
     for one in filter(None, (first, last)):
         require_plausible_year(one)
     require(last is None or first < last, _("任期结束要在开始之后。"))

@@ -58,7 +58,8 @@ class NameTranslator:
     """
 
     def __init__(self, key: str, rows: Callable[[], QuerySet[Any, Any]]) -> None:
-        self.key, self.rows = key, rows
+        self.key = key
+        self.rows = rows
 
     def translate_name(self, name: str) -> str:
         """Return a name in the active language; English names are loaded together at most once a minute."""

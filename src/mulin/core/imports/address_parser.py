@@ -102,5 +102,6 @@ def is_similar_estate_name(one: str, other: str) -> bool:
     if len(edits) != 1 or min(len(one), len(other)) < 3:
         return False
     _kind, start, end, other_start, other_end = edits[0]
-    ours, theirs = one[start:end], other[other_start:other_end]
+    ours = one[start:end]
+    theirs = other[other_start:other_end]
     return max(len(ours), len(theirs)) == 1 and not _DISTINGUISHING_CHARACTER.search(ours + theirs)

@@ -32,13 +32,15 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
 
-IMPORT_JOB, UNDO_JOB = "import.list", "import.undo"
+IMPORT_JOB = "import.list"
+UNDO_JOB = "import.undo"
 HEARTBEAT_ROWS = 1000  # rows checked between two signs of life
 
 
 def run_import_job(work: JobRun) -> None:
     """Validate an uploaded list, then import its valid rows."""
-    kind, upload = IMPORT_TYPES[work.facts["list"]], work.facts["upload"]
+    kind = IMPORT_TYPES[work.facts["list"]]
+    upload = work.facts["upload"]
     if work.cursor.get("row", 0) < work.facts["rows"]:
         by = _get_requesting_viewer(work, kind)
         staged = staging.find_staged_upload(UUID(upload), owner=by.ref, now=work.now())
@@ -90,7 +92,8 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
 
     with work.step(size=0):
         pass
-    sheet, problems = draft.sheet, []
+    sheet = draft.sheet
+    problems = []
     if kind.batch and not kind.partly:  # the others are checked when they are written
         job = kind.make(by=draft.by, now=work.now(), community=draft.community)
         problems = job.check(sheet, draft.mapped, send_heartbeat).problems
@@ -128,8 +131,10 @@ def _finish_import_record(work: JobRun) -> None:
 def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -> None:
     """Write the valid rows in batches; rows that have become invalid since the check are skipped and reported."""
     sheet = draft.sheet
-    rows, upload = len(sheet.lines), work.facts["upload"]
-    size, source = kind.batch or rows, Import.objects.get(pk=work.cursor["source"])
+    rows = len(sheet.lines)
+    upload = work.facts["upload"]
+    size = kind.batch or rows
+    source = Import.objects.get(pk=work.cursor["source"])
     known = staging.load_upload_problems(upload)
     for start in range(work.cursor.get("row", 0), rows, size):
         end = min(start + size, rows)
@@ -163,8 +168,10 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
 def run_undo_job(work: JobRun) -> None:
     """Undo a long import in batches of a few hundred rows."""
     source = Import.objects.get(uuid=work.facts["import"])
-    by, more = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now())), True
-    size, done = source.new + source.changed, work.cursor.get("row", 0)
+    by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
+    more = True
+    size = source.new + source.changed
+    done = work.cursor.get("row", 0)
     while more:
         done = min(done + undoing.CHUNK, size)
         with work.step(done=done, size=size, row=done):

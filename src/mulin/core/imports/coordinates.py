@@ -32,7 +32,8 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
     Wrong
         One of them is missing, none, or the two stand in each other's column.
     """
-    lat, lon = normalize_input(lat), normalize_input(lon)
+    lat = normalize_input(lat)
+    lon = normalize_input(lon)
     pair = _PAIR.fullmatch(lat)
     if pair and not lon:
         lat, lon = pair.groups()
@@ -44,7 +45,8 @@ def parse_coordinates(lat: str, lon: str, coordinates: str) -> Point | None:
         raise Wrong("lon" if lat else "lat", _("经度和纬度要一起写。"))
     if _is_china_longitude(lat) and not _is_china_longitude(lon):
         raise Wrong("lat", _("纬度和经度好像写反了：%(lat)s 是经度。") % {"lat": lat})
-    north, east = geometry.parse_degrees(lat, 90), geometry.parse_degrees(lon, 180)
+    north = geometry.parse_degrees(lat, 90)
+    east = geometry.parse_degrees(lon, 180)
     return (
         convert_to_wgs84(east, north, coordinates) if north or east else None
     )  # exports write 0, 0 where they know none

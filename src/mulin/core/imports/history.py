@@ -73,8 +73,10 @@ def record_import_batch(source: Import, plan: ImportPlan, journal: ImportJournal
         )
     above = commonpath(ends) if ends else ""
     source.place_path = f"{above}/" if above else ""
-    source.rows, source.new = F("rows") + plan.rows, F("new") + plan.new
-    source.changed, source.same = F("changed") + plan.changed, F("same") + plan.same
+    source.rows = F("rows") + plan.rows
+    source.new = F("new") + plan.new
+    source.changed = F("changed") + plan.changed
+    source.same = F("same") + plan.same
     source.left_out = F("left_out") + len({one.line for one in plan.problems})
     source.save()
     source.refresh_from_db()

@@ -69,7 +69,8 @@ def to_json_value(value: Any) -> Any:
 
 def fetch_current_rows(model: type[Model], keys: Iterable[int]) -> Iterator[tuple[int, str, tuple[Any, ...]]]:
     """Yield the primary key, place path and current values of the rows with the given keys."""
-    rest, names = iter(keys), list_tracked_columns(model)
+    rest = iter(keys)
+    names = list_tracked_columns(model)
     known = {one.name for one in model._meta.concrete_fields}  # noqa: SLF001
     where = OWN_PATHS.get(model) or next(path for name, path in PATHS.items() if name in known)
     while some := list(islice(rest, BATCH)):

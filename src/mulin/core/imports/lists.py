@@ -100,7 +100,8 @@ def import_list(
         draft = prepare_import_draft(kind, sheet, mapped, by=by, community=community)
         if draft.open_questions:
             return ImportPlan(rows=len(sheet.lines), questions=draft.open_questions)
-        sheet, mapped = draft.sheet, draft.mapped
+        sheet = draft.sheet
+        mapped = draft.mapped
     with reduce_garbage_collection(), transaction.atomic():
         # Locking the sub-district's row makes imports run one at a time.
         list(Place.objects.select_for_update(no_key=True).filter(kind=PlaceKind.STREET))

@@ -34,7 +34,8 @@ def list_pending_uploads() -> Iterator[StagedUpload]:
 
 def _is_person_in_upload(person: Person, staged: StagedUpload) -> bool:
     """Return whether any cell of an upload is the person's name or phone number."""
-    name, number = build_name_key(person.name), extract_phone_digits(person.phone)
+    name = build_name_key(person.name)
+    number = extract_phone_digits(person.phone)
     try:
         return any(
             build_name_key(text) == name or (bool(number) and extract_phone_digits(text) == number)

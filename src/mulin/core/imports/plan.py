@@ -65,7 +65,8 @@ class ImportRow:
     """One import row during validation: its texts and parsed values by field, its errors and its changes."""
 
     def __init__(self, texts: dict[str, str], line: int = 0) -> None:
-        self.texts, self.line = texts, line
+        self.texts = texts
+        self.line = line
         self.values: dict[str, Any] = {}
         self.faults: dict[str, str] = {}
         self.changes: list[ValueChange] = []
@@ -110,9 +111,11 @@ class ValueRange:
     def add_value(self, value: int | date, line: int) -> None:
         """Extend the range and its total with another value."""
         if value < self.least:
-            self.least, self.least_line = value, line
+            self.least = value
+            self.least_line = line
         elif value > self.greatest:
-            self.greatest, self.greatest_line = value, line
+            self.greatest = value
+            self.greatest_line = line
         if isinstance(value, int):
             self.total += value
 

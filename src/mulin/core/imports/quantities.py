@@ -15,7 +15,9 @@ from mulin.core.parsing import amounts
 from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import ImportField
 
-WAN, YI = 10**4 * 100, 10**8 * 100  # fen
+# fen
+WAN = 10**4 * 100
+YI = 10**8 * 100
 
 
 class Measure(NamedTuple):

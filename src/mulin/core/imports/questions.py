@@ -132,10 +132,14 @@ class ImportDraft:
         given: Mapping[str, str] | None = None,
         remembered: Mapping[str, str] | None = None,
     ) -> None:
-        self.sheet, self.fields, self.mapped = sheet, fields, dict(mapped)
-        self.by, self.community = by, community
+        self.sheet = sheet
+        self.fields = fields
+        self.mapped = dict(mapped)
+        self.by = by
+        self.community = community
         self.asked: dict[str, AskedQuestion] = {}
-        self._given, self._remembered = given or {}, remembered or {}
+        self._given = given or {}
+        self._remembered = remembered or {}
         self._fields = {one.code: one for one in fields}
         self.further: dict[int, tuple[str, Callable[[str], str]]] = {}
         self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []  # new buildings, by estate

@@ -37,7 +37,8 @@ from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells
 
 REASONS_HEADING = "哪里不对"
 CHOICES_PREFIX = "上次导入时的选择（请不要改）："
-DIVIDED, COORDINATES = "divided", "coordinates"
+DIVIDED = "divided"
+COORDINATES = "coordinates"
 MAX_CELL_LENGTH = 30_000  # that a cell holds
 EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
@@ -61,7 +62,8 @@ def _get_rejection_reason_headings() -> set[str]:
 
 def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection and without example rows."""
-    known, sheet = _get_rejection_reason_headings(), _extract_embedded_import_choices(sheet)
+    known = _get_rejection_reason_headings()
+    sheet = _extract_embedded_import_choices(sheet)
     keep = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in known]
     examples = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
     if len(keep) == len(sheet.head) and not examples:
@@ -198,7 +200,8 @@ def _build_xlsx_file(
     from openpyxl.worksheet.cell_range import CellRange, MultiCellRange  # noqa: PLC0415
 
     struck = cells.flag_struck_through(SheetCell("x")).fault
-    wrapped, strike = Alignment(wrap_text=True, vertical="top"), Font(strike=True)
+    wrapped = Alignment(wrap_text=True, vertical="top")
+    strike = Font(strike=True)
 
     def build_cell(cell: SheetCell, *, wrap: bool = True) -> object:
         value, form = _get_xlsx_value_and_format(cell, struck=cell.fault == struck)

@@ -43,7 +43,8 @@ class RememberedChoices:
 
     def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: ImportDraft) -> RememberedChoices:
         """Return the remembered choices updated with an import's columns and answers."""
-        guessed, unsure = guess_column_mapping(draft.fields, head), find_ambiguous_fields(draft.fields, head)
+        guessed = guess_column_mapping(draft.fields, head)
+        unsure = find_ambiguous_fields(draft.fields, head)
         codes = [one.code for one in draft.fields]
         columns = {code: mapped.get(code) for code in codes if code in unsure or mapped.get(code) != guessed.get(code)}
         given = [one for one in draft.asked.values() if one.origin is AnswerOrigin.GIVEN and one.question.remember]

@@ -31,7 +31,8 @@ class SheetChoice(NamedTuple):
 
 def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None = None) -> Place | None:
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
-    key, places = build_name_key(sheet), list(list_communities()) if known is None else known
+    key = build_name_key(sheet)
+    places = list(list_communities()) if known is None else known
     bare = key.strip("0123456789、-_")
     found = [place for place in places if place.name_key in key]
     found = [place for place in found if not any(place.name_key in one.name_key for one in found if one != place)]

@@ -121,7 +121,8 @@ def _store_indicator_rows(rows: Sequence[Measured], top: str, turn: int, now: da
         if Measured.objects.filter(month=month, turn=turn).exists():  # another worker was faster
             return
         for row in rows:
-            row.turn, row.counted_at = turn, now
+            row.turn = turn
+            row.counted_at = now
         Measured.objects.bulk_create(rows)
         acts.add_entry(
             "month_recounted" if turn else "month_kept", month=str(month), turn=turn, digest=_hash_indicator_rows(rows)
@@ -154,11 +155,9 @@ def _was_personal_data_erased_since(at: datetime) -> bool:
 
 def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = lambda _done: None) -> None:
     """Store the indicators of every ended month not yet stored; if there is none, recount the last month."""
-    top, wanted, last = (
-        find_subdistrict(),
-        shift_month(to_local_date(now), -1),
-        find_latest_indicator_month(to_local_date(now)),
-    )
+    top = find_subdistrict()
+    wanted = shift_month(to_local_date(now), -1)
+    last = find_latest_indicator_month(to_local_date(now))
     if top is None or not Entry.objects.filter(at__lt=MonthRange(wanted, last_day_of_month(wanted)).end).exists():
         return
     if last != wanted:
@@ -167,7 +166,8 @@ def store_monthly_indicators(*, now: datetime, between: Callable[[int], None] = 
                 _store_indicator_rows(compute_monthly_indicators(month, top.path, between), top.path, 0, now)
         return
     kept = list(Measured.objects.filter(month=wanted).order_by("turn"))
-    before, counted = _index_displayed_indicator_values(kept), compute_monthly_indicators(wanted, top.path, between)
+    before = _index_displayed_indicator_values(kept)
+    counted = compute_monthly_indicators(wanted, top.path, between)
     versions = {(row.key, row.version) for row in kept}
     changed = {
         key for key, cells in _index_displayed_indicator_values(counted).items() if before.get(key, cells) != cells
@@ -206,7 +206,8 @@ def _verify_indicator_digests() -> Iterator[int | Finding]:
 
 def list_indicators_changed_by_recount(now: datetime) -> Iterator[Finding]:
     """Yield last month's stored indicators that a recount changes; corrected records make this normal."""
-    top, month = find_subdistrict(), find_latest_indicator_month(to_local_date(now))
+    top = find_subdistrict()
+    month = find_latest_indicator_month(to_local_date(now))
     if top is None or month is None:
         return
     kept = list(Measured.objects.filter(month=month, turn=0))

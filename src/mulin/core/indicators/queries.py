@@ -24,7 +24,8 @@ from mulin.engines.sample import cover_list
 YEAR = 12
 SURVEY_VALID_MONTHS = 15  # months for which a survey stands as this year's: the next one may be a little late
 ESTATES = (VILLAGE, *Estate.values)
-NEWCOMERS, LANDLESS = "newcomers", "landless"
+NEWCOMERS = "newcomers"
+LANDLESS = "landless"
 BOUNDARY_CHANGE_DIVISOR = 5  # a place whose residents changed by more than one in so many is another place
 ADDITIVE_COLUMNS = ("good", "n", "silent", "noted", "noted_good", "rushed")
 
@@ -56,7 +57,8 @@ class IndicatorCell(NamedTuple):
 
     def compare_significantly(self, other: IndicatorCell) -> int:
         """Return 1 or -1 if this value is significantly above or below the other, otherwise 0."""
-        mine, theirs = self.interval, other.interval
+        mine = self.interval
+        theirs = other.interval
         return (mine[0] > theirs[1]) - (mine[1] < theirs[0]) if mine and theirs else 0
 
 
@@ -87,7 +89,8 @@ def _sum_monthly_counts(counts: Sequence[IndicatorCount]) -> IndicatorCount:
         place: IndicatorCell(*map(sum, [*zip(*some, strict=True)][: len(ADDITIVE_COLUMNS)]))
         for place, some in parts.items()
     }
-    last, latest = counts[-1], max(counts, key=lambda one: one.at)
+    last = counts[-1]
+    latest = max(counts, key=lambda one: one.at)
     return IndicatorCount(last.month, last.version, counts[0].first, last.last, "", latest.at, latest.erased, cells)
 
 
@@ -155,7 +158,8 @@ class IndicatorHistory:
 
     def find_current_count(self, one: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""
-        month, counts = month or self.month, self.counts[one.key]
+        month = month or self.month
+        counts = self.counts[one.key]
         if one.shape is Aggregation.ASKED:
             return next(
                 (counts[at] for at in reversed(counts) if shift_month(month, -SURVEY_VALID_MONTHS) < at <= month), None
@@ -188,7 +192,8 @@ class IndicatorHistory:
 
     def compute_suppressed_places(self, one: IndicatorDefinition, count: IndicatorCount) -> set[str]:
         """Return the places whose values are hidden: those under ten people, and others that would reveal them."""
-        top, living = self.top.path, self._find_population_nearest_month(count.month)
+        top = self.top.path
+        living = self._find_population_nearest_month(count.month)
 
         def count_smallest_respondent_group(good: int, n: int) -> int:
             # Of a survey neither those who said yes nor the others may be few.

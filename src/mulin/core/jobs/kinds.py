@@ -74,7 +74,8 @@ def get_job_title(job: Job) -> Text:
 
 def list_job_counters(job: Job) -> list[tuple[Text, Any]]:
     """Return the counters that a job reported, with their labels."""
-    kind, told = find_job_type(job.kind), json.loads(job.told)
+    kind = find_job_type(job.kind)
+    told = json.loads(job.told)
     return [(word, told[name]) for name, word in (kind.tells if kind else {}).items() if name in told]
 
 

@@ -60,11 +60,15 @@ def claim_next_job(now: datetime) -> Job | None:
             # A claimable job that is still RUNNING has an expired lease: its worker died.
             row.lost += row.state == State.RUNNING
             if kind and row.lost >= kind.attempts:
-                row.state, row.ended_at, row.failure, row.holder = State.FAILED, now, KILLED, ""
+                row.state = State.FAILED
+                row.ended_at = now
+                row.failure = KILLED
+                row.holder = ""
                 row.save(update_fields=["state", "ended_at", "failure", "holder", "lost"])
                 log.error("job given up", extra={"event": "job.killed", "job": str(row.uuid), "kind": row.kind})
                 continue
-            row.state, row.holder = State.RUNNING, secrets.token_hex(16)
+            row.state = State.RUNNING
+            row.holder = secrets.token_hex(16)
             row.taken += 1
             row.began_at = row.began_at or now
             row.lease_until = now + (kind.lease if kind else UNKNOWN_TYPE_LEASE)

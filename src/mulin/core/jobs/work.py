@@ -53,7 +53,9 @@ class JobRun:
         self.facts: dict[str, Any] = job.asked
         self.cursor: dict[str, Any] = json.loads(job.cursor)
         self._told: dict[str, Any] = json.loads(job.told)
-        self._clock, self._lease, self._stopping = clock, lease, stopping
+        self._clock = clock
+        self._lease = lease
+        self._stopping = stopping
         self._held = 0.0
 
     def now(self) -> datetime:
@@ -103,7 +105,8 @@ class JobRun:
                 lost=0,
                 lease_until=self._clock() + self._lease,
             )
-        self.job.done, self.job.size = step.done, step.size
+        self.job.done = step.done
+        self.job.size = step.size
         self.cursor = step.cursor
         self._yield_to_other_writers(time.monotonic() - began)
 

@@ -49,7 +49,8 @@ def _measure_wav_seconds(data: bytes) -> float:
 
 def _measure_amr_seconds(data: bytes) -> float:
     sizes = _AMR_WB_BYTES if data.startswith(b"#!AMR-WB") else _AMR_BYTES
-    at, frames = data.index(b"\n") + 1, 0
+    at = data.index(b"\n") + 1
+    frames = 0
     while at < len(data):
         at += sizes[data[at] >> 3 & 15]
         frames += 1
@@ -94,7 +95,8 @@ def _measure_mp3_seconds(data: bytes) -> float:
     at = 10 + sum(byte << 7 * (3 - n) for n, byte in enumerate(data[6:10])) if data.startswith(b"ID3") else 0
     seconds = 0.0
     while at + 4 < len(data) and data[at] == 0xFF and 0 < data[at + 2] >> 4 < 15:
-        version, flags = data[at + 1] >> 3 & 3, data[at + 2]
+        version = data[at + 1] >> 3 & 3
+        flags = data[at + 2]
         rate = (44100, 48000, 32000)[flags >> 2 & 3] // (4, 4, 2, 1)[version]
         samples, kbits = (1152, _MP3_KBITS) if version == 3 else (576, _MP3_LOW_KBITS)
         at += samples * 125 * kbits[flags >> 4] // rate + (flags >> 1 & 1)

@@ -8,8 +8,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import IO
 
-MP4, MP3, OTHER = "mp4", "mp3", "other"
-HEVC, PLAYABLE = {b"hvc1", b"hev1", b"dvh1", b"dvhe"}, {b"avc1", b"avc3"}
+MP4 = "mp4"
+MP3 = "mp3"
+OTHER = "other"
+HEVC = {b"hvc1", b"hev1", b"dvh1", b"dvhe"}
+PLAYABLE = {b"avc1", b"avc3"}
 _OTHER_SIGNATURES = (
     b"\x1aE\xdf\xa3",
     b"\x00\x00\x01\xba",
@@ -22,7 +25,8 @@ _OTHER_SIGNATURES = (
     b"\xff\xf9",
 )
 _CONTAINER_BOXES = {b"moov", b"trak", b"mdia", b"minf", b"stbl"}
-_MOST_BOXES, _DEEPEST = 100_000, 6
+_MOST_BOXES = 100_000
+_DEEPEST = 6
 
 
 def detect_container_format(head: bytes) -> str:
@@ -50,9 +54,12 @@ def _iter_mp4_boxes(file: IO[bytes], start: int, end: int, depth: int = 0) -> It
             return
         file.seek(start)
         head = file.read(16)
-        size, name, inner = int.from_bytes(head[:4]), head[4:8], start + 8
+        size = int.from_bytes(head[:4])
+        name = head[4:8]
+        inner = start + 8
         if size == 1:
-            size, inner = int.from_bytes(head[8:]), start + 16
+            size = int.from_bytes(head[8:])
+            inner = start + 16
         after = start + size if size else end
         if not inner <= after <= end or depth > _DEEPEST:
             raise Broken
@@ -80,7 +87,8 @@ def read_mp4_codecs(file: IO[bytes]) -> Mp4Codecs:
         It is not whole.
     """
     found: dict[bytes, set[bytes]] = {b"vide": set(), b"soun": set()}
-    kind, indexed = b"", False
+    kind = b""
+    indexed = False
     for name, _start, inner, _after in _iter_mp4_boxes(file, 0, file.seek(0, io.SEEK_END)):
         indexed |= name == b"moov"
         if name in {b"hdlr", b"stsd"}:

@@ -42,7 +42,9 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     meetings = list(called.select_related("facility", "thread").order_by("starts_at", "pk"))
     history = HoursHistory(meeting.facility_id or 0 for meeting in meetings)
     for meeting in meetings:
-        room, starts, obstacle = meeting.facility, meeting.starts_at, None
+        room = meeting.facility
+        starts = meeting.starts_at
+        obstacle = None
         assert room and starts  # noqa: S101, PT018 - by the filter
         title = audience.shorten_title(meeting.title)
         if is_permanently_closed(room, to_local_date(starts)):

@@ -77,7 +77,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
 
 
 def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
-    today, seats = to_local_date(timezone.now()), Attendance.objects.filter(person=person)
+    today = to_local_date(timezone.now())
+    seats = Attendance.objects.filter(person=person)
     held = Q(office__ends_on=None) | Q(office__ends_on__gt=today)
     yield ErasureOutcome(seats.filter(held, office__isnull=False), _describe_why_officer_name_is_kept())
     yield ErasureOutcome(seats.filter(Q(office=None) | Q(office__ends_on__lte=today)))
@@ -92,14 +93,16 @@ def _list_erasure_outcomes(person: Person) -> Iterator[ErasureOutcome]:
 def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureResult:
     words = [(row.meeting.thread, row.text) for row in _list_person_objections(person)]
     words += [(row.meeting.thread, row.words) for row in _list_person_invitation_answers(person) if row.words]
-    gone, stays = redact_sealed_texts(words, by=by, now=now), []
+    gone = redact_sealed_texts(words, by=by, now=now)
+    stays = []
     gone += _list_person_roll_lines(person).update(person=None, name=ERASED_NAME)
     for row in _list_person_attendance(person):
         reason = _get_reason_not_to_erase_name(row, to_local_date(now))
         if reason:
             stays.append(reason)
             continue
-        row.person, row.name = None, ERASED_NAME
+        row.person = None
+        row.name = ERASED_NAME
         row.save(update_fields=["person", "name"])
         gone += 1
     return ErasureResult(gone, tuple(personal_data.count_retention_reasons(stays)))
@@ -107,7 +110,8 @@ def _erase_personal_data(person: Person, by: Viewer, now: datetime) -> ErasureRe
 
 def _list_people_in_meeting_records() -> QuerySet[Any, Any]:
     """Return the ids of people on a meeting's roll or attendance list, which are kept as archives."""
-    came, listed = Attendance.objects.values("person"), Listed.objects.values("person")
+    came = Attendance.objects.values("person")
+    listed = Listed.objects.values("person")
     return Person.with_guests.filter(Q(pk__in=came) | Q(pk__in=listed)).values("pk")
 
 

@@ -13,7 +13,8 @@ from mulin.core.meetings.models import Meeting
 from mulin.core.notifications import following
 from mulin.core.registry import DeprecatedList, Registry
 
-ITEM, WORDS = "item", "words"
+ITEM = "item"
+WORDS = "words"
 
 
 @dataclass(frozen=True)

@@ -19,7 +19,8 @@ from mulin.core.meetings.rules.shipped_procedures import DEFAULT_PROCEDURES
 
 def install_shipped_procedures(*, using: str, **_more: Any) -> None:
     """Add missing built-in meeting procedures after a migration, and upgrade older editions from today on."""
-    rows, today = ProcedureVersion.objects.using(using), to_local_date(timezone.now())
+    rows = ProcedureVersion.objects.using(using)
+    today = to_local_date(timezone.now())
     with transaction.atomic(using=using):
         stored = list(rows.order_by("starts_on"))
         for order, shipped in enumerate(DEFAULT_PROCEDURES):
@@ -33,7 +34,8 @@ def install_shipped_procedures(*, using: str, **_more: Any) -> None:
 
 def _upgrade_procedure_versions(versions: list[ProcedureVersion], shipped: Procedure, today: date, using: str) -> None:
     """Upgrade a procedure's current and future versions, keeping local figures that the law allows."""
-    rows, before = ProcedureVersion.objects.using(using), parse_procedure_row(versions[0])
+    rows = ProcedureVersion.objects.using(using)
+    before = parse_procedure_row(versions[0])
     local: set[str] = set()
     for row in versions:
         held = parse_procedure_row(row)

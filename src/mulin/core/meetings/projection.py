@@ -100,7 +100,8 @@ def save_meeting_state(writer: RegisterWriter, meeting: Meeting, state: rules.Me
         setattr(meeting, name, value)
     if changed:  # who comes and goes changes nothing here
         meeting.save(update_fields=changed)
-    convenor, thread = meeting.convenor, meeting.thread
+    convenor = meeting.convenor
+    thread = meeting.thread
     face = {
         "title": state.title,
         "state": state.phase.value,

@@ -34,7 +34,8 @@ def _list_expired_meeting_names(now: datetime, days: int) -> Sequence[Any]:
 def _erase_meeting_names(rows: Sequence[Any], now: datetime) -> int:
     for row in rows:
         if not isinstance(row, Objection):
-            row.person, row.name = None, ERASED_NAME
+            row.person = None
+            row.name = ERASED_NAME
             row.save(update_fields=["person", "name"])
     said = [(row.meeting.thread, row.text) for row in rows if isinstance(row, Objection)]
     redact_sealed_texts(said, by=SYSTEM, now=now)

@@ -218,7 +218,8 @@ def set_notification_preference(
         )
         for one in waiting:
             if one.way == Channel.NONE:
-                one.done_at, one.outcome = now, Notification.Outcome.LAPSED
+                one.done_at = now
+                one.outcome = Notification.Outcome.LAPSED
         Notification.objects.bulk_update(waiting, ["way", "ready_at", "done_at", "outcome"])
     return row
 

@@ -150,7 +150,9 @@ class _RecipientDates:
     """The dates one person has been told for one meeting, activity or visit, and the messages still pending."""
 
     def __init__(self, draft: Addressee, app: str, subject: AppointmentSubject) -> None:
-        self.draft, self.app, self.subject = draft, app, subject
+        self.draft = draft
+        self.app = app
+        self.subject = subject
         self.heard: dict[str, Slot | None] = {}
         self.dates: dict[str, DateBelief] = {}
         self.waiting: list[Notification] = []
@@ -185,7 +187,8 @@ class _RecipientDates:
 
     def build_message(self, now: datetime) -> Notification:
         """Build the recipient's new notification; with nothing to say it is created expired, to store the dates."""
-        wording, subject = _compose_appointment_date_message(self.subject, self.dates, now), self.subject
+        wording = _compose_appointment_date_message(self.subject, self.dates, now)
+        subject = self.subject
         ahead = [slot for date in self.dates.values() for slot in date.slots if slot.over_at > now]
         details = MessageDetails(
             kind=DATE_KIND_PREFIX + subject.style.name,
@@ -201,7 +204,8 @@ class _RecipientDates:
             "dates": [_serialize_date_known_to_recipient(key, date) for key, date in self.dates.items()],
         }
         if wording is None:
-            row.done_at, row.outcome = now, LAPSED
+            row.done_at = now
+            row.outcome = LAPSED
         return row
 
 
@@ -280,7 +284,8 @@ def _correct_superseded_message(row: Notification, now: datetime) -> None:
     for key, told in _load_dates_known_to_recipient(row).items():
         if key in account.dates:
             account.dates[key] = replace(account.dates[key], known=(told.holds,), back=True)
-    account.waiting, account.changed = [one for one in later if one.done_at is None], True
+    account.waiting = [one for one in later if one.done_at is None]
+    account.changed = True
     _replace_pending_messages([account], now)
 
 

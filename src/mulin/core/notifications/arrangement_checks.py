@@ -202,7 +202,8 @@ def _is_setback_outdated(row: Setback, one: Arrangement) -> bool:
 
 def _sync_setback_row(watch: ArrangementWatch, one: Arrangement, now: datetime) -> Setback | None:
     """Create, update or delete a blocked appointment's row; its lock serialises requests and the scheduler."""
-    rows, today = Setback.objects.select_for_update(), to_local_date(now)
+    rows = Setback.objects.select_for_update()
+    today = to_local_date(now)
     if one.obstacle is None:
         if row := rows.filter(watch=watch.name, key=one.key).first():
             _sync_setback_messages(row, one, now)
@@ -240,7 +241,8 @@ def _list_people_invited_after_warning(warnings: list[Notification], link: str) 
 def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], list[tuple[Addressee, Notification]]]:
     """Return a blocked appointment's pending messages that are no longer true, and the missing ones, unsaved."""
     warning = one.obstacle.warning if one.obstacle else None
-    wording, about = warning or one.all_clear_after.get(row.cause, one.all_clear), format_setback_reference(one.key)
+    wording = warning or one.all_clear_after.get(row.cause, one.all_clear)
+    about = format_setback_reference(one.key)
     messages = list(Notification.objects.filter(about=about).order_by("pk"))
     # An all-clear is owed for any warning that may have arrived, also one from an earlier time of the same trouble.
     found = [message for message in messages if not warning or message.done_at is None or message.at >= row.since]
@@ -256,10 +258,8 @@ def _diff_setback_messages(row: Setback, one: Arrangement) -> tuple[list[int], l
     if warning and knows and one.link:
         knows |= dict.fromkeys(_list_people_invited_after_warning(heard, one.link), "")
     people = sorted((person for person in one.people() if not (warning and person.left_on)), key=attrgetter("pk"))
-    details, missing = (
-        MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link),
-        {},
-    )
+    details = MessageDetails(kind=SETBACK_KIND.name, short=wording.short if wording else None, link=one.link)
+    missing = {}
     for app, draft in [
         *((direct_recipients.APP, direct_recipients.build_person_addressee(person)) for person in people),
         *one.others(),

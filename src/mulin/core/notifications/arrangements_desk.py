@@ -78,7 +78,8 @@ def add_dependency_check(request: Request, action: Action, *rows: Model) -> Acti
 @declare_page_access(signed_in=True, post=True)
 def show_setback(request: Request, uuid: UUID) -> HttpResponse:
     """Show why a promised appointment cannot be kept and how many people know, with a link to fix it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Setback.objects.all(), viewer, "read", uuid=uuid)
     sent = Notification.objects.filter(about=arrangement_checks.format_setback_reference(row.key), at__gte=row.since)
 

@@ -15,7 +15,8 @@ from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
 from mulin.core.publications.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
 
-NOON, EVENING = 12, 18
+NOON = 12
+EVENING = 18
 LISTED_AT_MOST = 3  # a longer series is named by its first date, where that leaves no doubt
 WEEK = timedelta(days=7)
 
@@ -175,7 +176,8 @@ def _merge_date_change_sentences(sentences: Iterable[_Sentence]) -> list[_Senten
 
 
 def _fill_sentence_templates(one: _Sentence, title: str, style: DateWordingStyle) -> tuple[str, str]:
-    end, speak = style.names_end, partial(format_time_slot_as_spoken, digits=style.digits)
+    end = style.names_end
+    speak = partial(format_time_slot_as_spoken, digits=style.digits)
     same_start = end and bool(one.when) and all(slot.starts == one.when[0].starts for slot in one.was)
     separator = "、" if one.count > 1 else "或"
     words = {
@@ -227,7 +229,8 @@ def compose_date_message(
     sentences = _merge_date_change_sentences(one for _entry, one in chosen)
     for one in sentences:
         if style.all_off and nothing_left and not one.when and one.count > LISTED_AT_MOST:
-            one.phrase, one.was = style.all_off, one.was[:1]
+            one.phrase = style.all_off
+            one.was = one.was[:1]
     filled = [_fill_sentence_templates(one, title, style) for one in sentences]
     reasons = _join_unique_texts("", (ensure_full_stop(entry.why) for entry, _one in chosen if entry.why))
     text = style.heading.format(title=title) + "".join(long for long, _short in filled) + reasons

@@ -41,7 +41,8 @@ def compute_response_deadline(
     The last day is one on which `place` is open. `latest` is the time of the event itself, which no deadline
     outlasts. To compute many deadlines, pass the same `open_days`.
     """
-    open_days, told_on = open_days or OpenDays(), to_local_date(told_at)
+    open_days = open_days or OpenDays()
+    told_on = to_local_date(told_at)
     day = told_on + timedelta(days=allowance.days)
     if rung and allowance.working_days:
         day = max(day, open_days.calendar.add_working_days(told_on, allowance.working_days))

@@ -125,7 +125,8 @@ def _fall_back_to_call_or_visit(rows: list[Notification], now: datetime) -> None
 
 
 def _send_message_group(group: list[Notification], now: datetime) -> None:
-    gateway, unsent = find_channel_backend(group[0].way), list(group)
+    gateway = find_channel_backend(group[0].way)
+    unsent = list(group)
     try:
         for rows, message in _compose_gateway_messages(group, gateway):
             backends.send_through_backend(gateway, message)

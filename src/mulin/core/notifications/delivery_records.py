@@ -25,7 +25,9 @@ def mark_notifications_delivered(rows: Sequence[Notification], *, outcome: str, 
         keys = dict(unheard.order_by("pk").select_for_update().values_list("pk", "outcome"))
         rows = [row for row in rows if row.pk in keys]
         for row in rows:
-            row.done_at, row.done_by, row.outcome = now, by_ref, outcome
+            row.done_at = now
+            row.done_by = by_ref
+            row.outcome = outcome
         Notification.objects.filter(pk__in=list(keys)).update(done_at=now, done_by=by_ref, outcome=outcome)
         reworded = [row for row in rows if kinds.get_notification_kind(row.kind).reword]
         Notification.objects.bulk_update(reworded, ["text", "short"], batch_size=200)

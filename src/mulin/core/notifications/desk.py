@@ -137,7 +137,8 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.edit")
 def download_visit_list(request: Request) -> HttpResponse:
     """Return a printable PDF of the homes to visit with a message, for residents without a telephone."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     lines = queries.build_recipient_rows(
         list(queries.list_recipients_to_call_or_visit(viewer, Channel.VISIT)[:MAX_PRINTED_RECIPIENTS]),
         viewer,
@@ -174,7 +175,9 @@ def download_visit_list(request: Request) -> HttpResponse:
 
 def _get_return_url(request: Request) -> str:
     """Return the URL of the filtered list from which a button was pressed."""
-    url, back, way = reverse("notifications:waiting"), request.POST.get("back", ""), request.POST.get("way", "")
+    url = reverse("notifications:waiting")
+    back = request.POST.get("back", "")
+    way = request.POST.get("way", "")
     if back.startswith(f"{url}?") and url_has_allowed_host_and_scheme(back, None):
         return back
     return f"{url}?way={way}" if way in actions.MANUAL_CHANNELS else url
@@ -196,7 +199,8 @@ def record_contact_outcome(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb="people.edit", get=False, post=True)
 def reveal_recipient_phone(request: Request, number: str) -> HttpResponse:
     """Show a recipient's telephone number with the message to pass on, and log the access."""
-    viewer, hers = request.viewer, {"first": number}
+    viewer = request.viewer
+    hers = {"first": number}
     row = queries.list_recipients_to_call_or_visit(viewer, Channel.CALL).filter(**hers).first()
     line = next(iter(queries.build_recipient_rows([row] if row else [], viewer, timezone.now())), None)
     if line is None:

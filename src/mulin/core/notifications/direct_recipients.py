@@ -15,7 +15,9 @@ from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 
 APP = "direct"
-PERSON, UNIT = "p", "u"  # register numbers are upper case
+# register numbers are upper case
+PERSON = "p"
+UNIT = "u"
 DIGITS = 23
 
 

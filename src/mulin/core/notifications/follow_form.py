@@ -53,7 +53,9 @@ def handle_follow_form(request: Request, thread: Thread, *, going_on: bool) -> F
     The page of a finished thread is already query-heavy, so it offers to unfollow only with `?followed`, to
     residents who come from their own list.
     """
-    viewer, meeting, sent = request.viewer, thread.kind == "meeting", request.method == "POST"
+    viewer = request.viewer
+    meeting = thread.kind == "meeting"
+    sent = request.method == "POST"
     worker = viewer.can_somewhere("people.edit")
     if sent and not (worker or viewer.person):
         raise Http404

@@ -24,6 +24,7 @@ class NotificationPreferenceForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["way"].choices = list_available_channels()  # type: ignore[attr-defined]
         if find_wechat_oauth_backend():
-            self.fields["address"].label, self.fields["address"].help_text = _("邮箱"), _("选了邮件才要写")
+            self.fields["address"].label = _("邮箱")
+            self.fields["address"].help_text = _("选了邮件才要写")
             if find_channel_backend(Channel.EMAIL) is None:
                 self.fields["address"].widget = forms.HiddenInput()

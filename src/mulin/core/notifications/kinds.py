@@ -74,5 +74,6 @@ def refresh_notification_wording(rows: Iterable[Notification], now: datetime) ->
             if wording is None:
                 stale.add(key)
             else:
-                own[key].text, own[key].short = wording.text, wording.short.serialize_fields() if wording.short else {}
+                own[key].text = wording.text
+                own[key].short = wording.short.serialize_fields() if wording.short else {}
     return [row for row in rows if row.pk not in stale]

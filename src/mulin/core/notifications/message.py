@@ -71,7 +71,8 @@ def _merge_short_message_versions(rows: Sequence[Notification]) -> dict[str, str
     shorts = [_read_notification_short_version(row) for row in rows]
     if len(shorts) == 1:
         return shorts[0]
-    title, parts = shorts[-1].get("title", ""), []
+    title = shorts[-1].get("title", "")
+    parts = []
     for one in shorts:
         own_title = one.get("title", "") if one.get("title") != title else ""
         parts += [f"{own_title}{one.get('news', '')}", one.get("note", "")]
@@ -81,7 +82,8 @@ def _merge_short_message_versions(rows: Sequence[Notification]) -> dict[str, str
 def compose_gateway_message(rows: Sequence[Notification], to: str) -> Message:
     """Compose one gateway message from several notifications; `news` and `note` cover them all."""
     latest = rows[-1]
-    home, short = find_community_of_path(latest.place_path) or find_subdistrict(), _merge_short_message_versions(rows)
+    home = find_community_of_path(latest.place_path) or find_subdistrict()
+    short = _merge_short_message_versions(rows)
     variables = {name: short.get(name, "") for name in CONTENT} | {
         "community": home.name if home else "",
         "phone": get_duty_phone(home),

@@ -37,7 +37,8 @@ def queue_personal_notes(
 
     With `gone_too`, a note for a person recorded as departed is held in case that record is reverted.
     """
-    messages, own = [], []
+    messages = []
+    own = []
     for note in notes:
         acts = str(note.person.uuid) == by.person
         if (gone_too or note.person.left_on is None) and (not acts or kinds.get_notification_kind(note.kind).on_told):

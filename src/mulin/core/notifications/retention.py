@@ -11,7 +11,8 @@ from mulin.core.notifications.models import Follow, Notification
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
-HALF_A_YEAR, A_YEAR = 183, 365
+HALF_A_YEAR = 183
+A_YEAR = 365
 
 
 def _list_expired_notifications(now: datetime, days: int) -> QuerySet[Notification]:

@@ -7,7 +7,9 @@ from datetime import datetime, time, timedelta
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.notifications.models import Pace
 
-MORNING, NIGHT = time(8, 0), time(21, 0)  # quiet from nine in the evening to eight in the morning
+# quiet from nine in the evening to eight in the morning
+MORNING = time(8, 0)
+NIGHT = time(21, 0)
 DIGEST = time(18, 0)
 FRIDAY = 4
 RETRY_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (2, 10, 50, 240))  # a gateway that is down comes back

@@ -72,7 +72,8 @@ def show_linked_message(request: Request) -> HttpResponse:
 @never_cache
 def show_my_notifications(request: Request) -> HttpResponse:
     """Show the signed-in resident's notifications, and handle the preference form."""
-    viewer, person = request.viewer, get_signed_in_resident(request.viewer)
+    viewer = request.viewer
+    person = get_signed_in_resident(request.viewer)
     if request.POST.get("do") == "read":
         return _confirm_messages_read(request, person, viewer)
     initial, context = build_preference_form_context(request, person)

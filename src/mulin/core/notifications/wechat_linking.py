@@ -55,8 +55,10 @@ def _resolve_link_token(token: str) -> tuple[Person, Viewer] | None:
 @never_cache
 def link_wechat_account(request: Request) -> HttpResponse:
     """Send the visitor to WeChat for an OAuth code, ask for confirmation, then store the openid."""
-    token, code = request.GET.get("t", ""), request.GET.get("code", "")
-    gateway, holder = backends.find_wechat_oauth_backend(), _resolve_link_token(token)
+    token = request.GET.get("t", "")
+    code = request.GET.get("code", "")
+    gateway = backends.find_wechat_oauth_backend()
+    holder = _resolve_link_token(token)
     if gateway is None or holder is None:
         return render(request, TEMPLATE, {"state": "expired"})
     if not code:

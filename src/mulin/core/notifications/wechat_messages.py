@@ -66,7 +66,8 @@ class WeChatEnvelope:
 
     def verify_signature(self, query: Mapping[str, str], now: datetime, encrypted: str | None = None) -> None:
         """Raise BadSignatureError unless WeChat recently signed the URL or the encrypted body."""
-        timestamp, nonce = query.get("timestamp", ""), query.get("nonce", "")
+        timestamp = query.get("timestamp", "")
+        nonce = query.get("nonce", "")
         given = query.get("signature" if encrypted is None else "msg_signature", "")
         fresh = re.fullmatch(r"[0-9]{1,12}", timestamp) and abs(now.timestamp() - int(timestamp)) <= CLOCK_SKEW
         if not (
@@ -98,7 +99,8 @@ class WeChatEnvelope:
         )
         if not self.aes_key:
             return reply
-        encrypted, nonce = self.encrypt(reply), str(secrets.randbelow(10**9))
+        encrypted = self.encrypt(reply)
+        nonce = str(secrets.randbelow(10**9))
         signature = compute_wechat_signature(self.token, str(moment), nonce, encrypted)
         return build_wechat_xml(Encrypt=encrypted, MsgSignature=signature, TimeStamp=moment, Nonce=nonce)
 
@@ -109,13 +111,15 @@ class WeChatEnvelope:
     def encrypt(self, message: bytes) -> str:
         """Encrypt a WeChat message, framed by 16 random bytes, its length and the AppID."""
         whole = secrets.token_hex(8).encode() + len(message).to_bytes(4, "big") + message + self.app_id.encode()
-        padder, encryptor = padding.PKCS7(PADDING_BITS).padder(), self._build_cipher().encryptor()
+        padder = padding.PKCS7(PADDING_BITS).padder()
+        encryptor = self._build_cipher().encryptor()
         padded = padder.update(whole) + padder.finalize()
         return base64.b64encode(encryptor.update(padded) + encryptor.finalize()).decode()
 
     def decrypt(self, encrypted: str) -> bytes:
         """Decrypt a WeChat message; raise unless it was encrypted with this account's key and AppID."""
-        unpadder, decryptor = padding.PKCS7(PADDING_BITS).unpadder(), self._build_cipher().decryptor()
+        unpadder = padding.PKCS7(PADDING_BITS).unpadder()
+        decryptor = self._build_cipher().decryptor()
         try:
             padded = decryptor.update(base64.b64decode(encrypted)) + decryptor.finalize()
             whole = unpadder.update(padded) + unpadder.finalize()

@@ -10,7 +10,10 @@ from django.utils.translation import gettext as _
 from mulin.core import parsing
 from mulin.core.refusals import Refusal, require
 
-MOST_OPTIONS, LONGEST_NAME, LONGEST_LINE, LARGEST = 20, 60, 200, parsing.LARGEST
+MOST_OPTIONS = 20
+LONGEST_NAME = 60
+LONGEST_LINE = 200
+LARGEST = parsing.LARGEST
 _CHINESE = "零一二两三四五六七八九十百千万"
 _THOUSANDS = re.compile(r"\.\d{3}$")  # 3.000 may be 3,000
 _NUMBERED = re.compile(

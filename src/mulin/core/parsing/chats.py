@@ -12,7 +12,8 @@ from django.utils.translation import gettext as _
 from mulin.core.parsing.text import normalize_input
 from mulin.core.refusals import require
 
-LONGEST, MOST_MESSAGES = 30_000, 120
+LONGEST = 30_000
+MOST_MESSAGES = 120
 
 _DAY = (
     r"(?:(?P<year>20\d\d)[-/.年])?(?P<month>\d{1,2})[-/.月](?P<day>\d{1,2})(?:日|/(?P<late_year>(?:20)?\d\d),?)?"
@@ -67,14 +68,16 @@ def _parse_chat_date(found: re.Match[str], today: date) -> date | None:
         return today - timedelta(days=(today.weekday() - min("一二三四五六日天".index(found["weekday"]), 6)) % 7 or 7)
     if not found["month"]:
         return None
-    month, day = int(found["month"]), int(found["day"])
+    month = int(found["month"])
+    day = int(found["day"])
     year = found["year"] or (found["late_year"] and f"20{found['late_year'][-2:]}")
     return date(int(year or today.year - ((month, day) > (today.month, today.day))), month, day)
 
 
 def _parse_chat_timestamp(found: re.Match[str], day: date | None, now: datetime) -> datetime | None:
     """Return the datetime in a regex match, or None if invalid; a time without a date is the latest such time."""
-    hour, half = int(found["hour"]), found["half"] or found["pm"]
+    hour = int(found["hour"])
+    half = found["half"] or found["pm"]
     if half in {"下午", "傍晚", "晚上", "PM"} or (half == "中午" and hour < 3):
         hour = hour % 12 + 12
     elif half in {"凌晨", "AM"}:

@@ -10,7 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.refusals import Refusal
 
-LENGTH, OLD_LENGTH = 18, 15
+LENGTH = 18
+OLD_LENGTH = 15
 _WEIGHTS = (7, 9, 10, 5, 8, 4, 2, 1, 6, 3, 7, 9, 10, 5, 8, 4, 2)
 _CHECKS = "10X98765432"
 _NOISE = re.compile(r"[\s\-\u200b-\u200f\u202a-\u202e\ufeff]|^[=`'‘’\"“]+|['’\"”]+$")

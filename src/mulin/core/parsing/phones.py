@@ -51,7 +51,8 @@ def clean_phone_number(text: str, stored: Container[str] = ()) -> str:
     kept = dialled[1] if (dialled := _DIALLED.fullmatch(kept)) else kept
     if not kept:
         return ""
-    own, said = _CHINA.sub("", kept.partition("转")[0]), {"text": kept[:40]}
+    own = _CHINA.sub("", kept.partition("转")[0])
+    said = {"text": kept[:40]}
     if _TWO.search(own):
         raise Refusal(_("“%(text)s”像是两个电话号码，请只留一个。") % said)
     if _BORN.fullmatch(own):

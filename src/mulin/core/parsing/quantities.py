@@ -109,7 +109,8 @@ def parse_money(text: str, unit: str = "元") -> Quantity:
     found = _SUM.fullmatch(written)
     if found is None:
         return _round_quantity_to_hundredths(_parse_yuan_jiao_fen(written, text), "元", text)
-    value, sign = _parse_number_part(found["number"], text), _find_largest_chinese_magnitude(found["number"])
+    value = _parse_number_part(found["number"], text)
+    sign = _find_largest_chinese_magnitude(found["number"])
     own_unit = f"{sign}元" if sign or found["yuan"] else ""
     if not own_unit and not unit:
         raise build_invalid_input_refusal(_("“%(text)s”是元还是万元？请写上单位，像 8000元 或 1.2万元。"), text)

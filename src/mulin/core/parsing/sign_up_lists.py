@@ -13,7 +13,8 @@ from mulin.core.parsing.sign_up_lines import LONGEST_LINE, SPOKEN, SignUpParty, 
 from mulin.core.parsing.text import normalize_input
 from mulin.core.refusals import require
 
-LONGEST, MOST_LINES = 30_000, 300
+LONGEST = 30_000
+MOST_LINES = 300
 
 _CIRCLED = {
     first + at: f" {value + at}、"
@@ -100,7 +101,8 @@ class _PastedLine:
 def _split_sign_ups_on_one_line(line: str) -> list[str]:
     """Split a line that holds several entries, as when line breaks were lost: 1.张三 2.李四 3.王五."""
     first = _NUMBER.match(normalize_input(line))
-    last, cuts = int(first[1]) if first and first[1] else 0, [0]
+    last = int(first[1]) if first and first[1] else 0
+    cuts = [0]
     for found in _RUN_ON.finditer(line):
         number = int(found[1] or found[2])
         if number == last + 1 or (len(cuts) > 1 and last <= number <= last + 3):  # people double and skip numbers
@@ -113,7 +115,8 @@ def _split_sign_ups_on_one_line(line: str) -> list[str]:
 
 def _split_off_line_numbers(written: list[str]) -> list[_PastedLine]:
     """Split the list number off each line; in "5 201" the 5 is a building unless the previous number is 4."""
-    lines, last = [], 0
+    lines = []
+    last = 0
     for line in written:
         text = normalize_input(line)
         found = None if _NO_NUMBER.match(text) else _NUMBER.match(text)
@@ -142,7 +145,8 @@ def _find_message_speakers(lines: list[_PastedLine]) -> dict[int, str]:
             and chats.is_timestamp_line(line.text)
             and (name := chats.parse_speaker_name(f"{lines[at - 1].text} {line.text}"))
         ):
-            speakers[at], lines[at - 1].aside = name, True
+            speakers[at] = name
+            lines[at - 1].aside = True
         line.aside = at in speakers or chats.is_timestamp_line(line.text)
     return speakers
 
@@ -156,7 +160,8 @@ def _classify_pasted_chat_messages(lines: list[_PastedLine]) -> None:
         if chats.is_system_line(line.written) or _MEDIA.fullmatch(line.text):
             line.aside = True
         elif at - 1 in speakers and not line.is_sentence:
-            line.text, line.unsure = f"{speakers[at - 1]} {line.text}", not _COMING.search(line.text)
+            line.unsure = not _COMING.search(line.text)
+            line.text = f"{speakers[at - 1]} {line.text}"
 
 
 def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list[_PastedLine], list[_PastedLine]]]:
@@ -172,7 +177,8 @@ def _split_where_numbering_restarts(lines: list[_PastedLine]) -> list[tuple[list
             runs.append((loose, [line]))
         else:
             runs[-1][1].extend([*loose, line])
-        loose, last = [], line.number
+        loose = []
+        last = line.number
     if not runs:
         return [([], loose)]
     runs[-1][1].extend(loose)
@@ -184,7 +190,8 @@ def _join_continuation_lines(run: list[_PastedLine]) -> None:
     above = None
     for line in list(run):
         if above and line.number is None and not (line.aside or above.aside or line.is_sentence):
-            said, more = parse_sign_up_line(above.text), parse_sign_up_line(line.text)
+            said = parse_sign_up_line(above.text)
+            more = parse_sign_up_line(line.text)
             adds = (more.door or more.phone or more.size > 1) and not (more.words or more.doubt)
             repeats = (more.door and said.door) or (more.phone and said.phone) or line.text.startswith("+")
             if not above.text or (adds and not repeats):
@@ -248,7 +255,8 @@ def parse_sign_up_list(text: str) -> SignUpList:
     lines = _split_off_line_numbers(written)
     _classify_pasted_chat_messages(lines)
     entries: list[SignUpLine] = []
-    runs, heading = _split_where_numbering_restarts(lines), set[str]()
+    runs = _split_where_numbering_restarts(lines)
+    heading = set[str]()
     for at, (above, run) in enumerate(runs):
         for line in [*above, *run]:
             line.aside |= bool(_EXAMPLE.match(line.text)) or (line.number is None and line.text in heading)

@@ -12,7 +12,8 @@ from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.refusals import Refusal
 
-HALF_DAY, WHOLE_DAY = timedelta(hours=12), timedelta(days=1)
+HALF_DAY = timedelta(hours=12)
+WHOLE_DAY = timedelta(days=1)
 DAY_PART_HOURS = {  # the hours that each word covers
     "凌晨": range(7),
     **dict.fromkeys(("清晨", "早晨", "早上", "上午", "早", "am"), range(12)),
@@ -23,7 +24,9 @@ DAY_PART_HOURS = {  # the hours that each word covers
     **dict.fromkeys(("夜里", "夜间", "深夜"), range(19, 25)),
 }
 DAY_PART_PATTERN = "|".join(DAY_PART_HOURS)
-LAST_DOUBTFUL_WRITTEN, LAST_DOUBTFUL_SPOKEN = 6, 7  # 7:30 is mostly the morning, 七点半 as often the evening
+# 7:30 is mostly the morning, 七点半 as often the evening
+LAST_DOUBTFUL_WRITTEN = 6
+LAST_DOUBTFUL_SPOKEN = 7
 
 _QUARTERS = {"半": 30, "1刻": 15, "3刻": 45}
 _FORMS = tuple(
@@ -74,7 +77,8 @@ def match_time_of_day(written: str) -> ParsedTime | None:
         return None
     parts = {name: part for name, part in found.groupdict().items() if part}
     minute, short = (_QUARTERS.get(parts.get(name, ""), 0) or int(parts.get(name, 0)) for name in ("minute", "short"))
-    second, micro = int(parts.get("second", 0)), int(parts.get("part", "").ljust(6, "0"))
+    second = int(parts.get("second", 0))
+    micro = int(parts.get("part", "").ljust(6, "0"))
     hour = _to_24_hour(parts)
     if hour is None or max(minute, short, second) > 59:
         return None
@@ -87,7 +91,8 @@ def match_time_of_day(written: str) -> ParsedTime | None:
 
 def _to_24_hour(parts: dict[str, str]) -> int | None:
     """Return the hour on a 24-hour clock, or None if the named part of the day has no such hour."""
-    hour, halves = int(parts["hour"]), [parts[name] for name in ("half", "after") if name in parts]
+    hour = int(parts["hour"])
+    halves = [parts[name] for name in ("half", "after") if name in parts]
     if hour == 12 and ("am" in halves or ("上午" in halves and "second" in parts)):  # programs write midnight so
         return 0
     meant = (hour, hour + 12) if 0 < hour <= 12 or "pm" in halves or "下午" in halves else (hour,)
@@ -96,7 +101,8 @@ def _to_24_hour(parts: dict[str, str]) -> int | None:
 
 def build_am_pm_refusal(read: ParsedTime, text: str) -> Refusal:
     """Build the refusal that asks whether an ambiguous time is morning or afternoon."""
-    early, late = read.time, ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
+    early = read.time
+    late = ParsedTime(read.after_midnight + HALF_DAY, certain=True).time
     asked = _("“%(text)s”分不清是 %(early)s 还是 %(late)s，请照这样按 24 小时写。")
     return Refusal(asked % {"text": text.strip()[:40], "early": f"{early:%H:%M}", "late": f"{late:%H:%M}"})
 

@@ -88,7 +88,8 @@ def _describe_booking_conflict(name: str, span: BusyPeriod) -> str:
     if span.away:
         back = {"name": name, "day": format_short_date(to_local_date(span.ends))}
         return _("%(name)s请假了，%(day)s才回来。请换个时间，或者请别人去。") % back
-    begins, ends = span.starts.astimezone(ZONE), span.ends.astimezone(ZONE)
+    begins = span.starts.astimezone(ZONE)
+    ends = span.ends.astimezone(ZONE)
     return _(
         "%(name)s %(day)s %(starts)s 到 %(ends)s 已经约好去帮忙，同一段时间不能约两次。请换个时间，或者请别人去。"
     ) % {

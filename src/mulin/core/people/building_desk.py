@@ -33,7 +33,9 @@ from mulin.core.places.queries import format_full_address
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, Record, TimelineItem, serve_record
 
-RECENT, STALE = 30, 90  # days since the last visit
+# days since the last visit
+RECENT = 30
+STALE = 90
 TONES = {
     "brand": gettext_lazy("30 天内"),
     "gold": gettext_lazy("31 至 90 天"),
@@ -80,16 +82,19 @@ def _build_door_cells(
     building: Place, residents: dict[int, list[Person]], viewer: Viewer, now: datetime
 ) -> list[DoorCell]:
     people = [person for household in residents.values() for person in household]
-    visits, cases = profile.find_last_visits(people, viewer, now), profile.find_open_cases(people, viewer)
+    visits = profile.find_last_visits(people, viewer, now)
+    cases = profile.find_open_cases(people, viewer)
     cells = []
     for door in gate.filter_visible(building.children.filter(kind=Kind.DOOR), viewer, "list").defer("shape"):
         household = residents.get(door.pk, [])
         last = max((visits[person.pk] for person in household if person.pk in visits), default=None)
         if last:
             days = (to_local_date(now) - to_local_date(last)).days
-            tone, visited = "brand" if days <= RECENT else "gold" if days <= STALE else "warm", describe_days_ago(days)
+            tone = "brand" if days <= RECENT else "gold" if days <= STALE else "warm"
+            visited = describe_days_ago(days)
         else:
-            tone, visited = "empty" if not household else "none" * profile.may_see_visits(viewer, door.path), ""
+            tone = "empty" if not household else "none" * profile.may_see_visits(viewer, door.path)
+            visited = ""
         label = door.name.removeprefix(building.name) or door.code
         cells.append(DoorCell(door, label, household, tone, visited, any(one.pk in cases for one in household)))
     return cells
@@ -139,7 +144,8 @@ def _build_floor_plan_context(building: Place, cells: list[DoorCell]) -> dict[st
 
 def _list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, list[Link]]:
     """Return the primary button and the other action links of a building or door page."""
-    links, edit_url = [], reverse("places:place", args=[place.uuid])
+    links = []
+    edit_url = reverse("places:place", args=[place.uuid])
     if viewer.can("people.edit", place.path):
         links.append(Link(_("新增居民"), reverse("people:add", query={"at": place.uuid}), "plus", frequent=True))
         links.append(Link(_("导入住户"), reverse("imports:people"), "upload"))
@@ -153,14 +159,17 @@ def _list_place_action_links(place: Place, viewer: Viewer) -> tuple[Link | str, 
 @declare_page_access(verb="people.read")
 def show_building(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's flats with their residents and marks, coloured by last visit or by mark."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     building = _get_visible_place(viewer, uuid, Kind.BUILDING)
     residents = _group_residents_by_door(building, viewer)
     cells = _build_door_cells(building, residents, viewer, now)
-    tones, occupied = Counter(cell.tone for cell in cells), [cell for cell in cells if cell.people]
+    tones = Counter(cell.tone for cell in cells)
+    occupied = [cell for cell in cells if cell.people]
     visited = tones["brand"] + tones["gold"]
     people = list({person.pk: person for household in residents.values() for person in household}.values())
-    badges, by_marks = list_resident_badges(people, viewer, now), request.GET.get("by") == "marks"
+    badges = list_resident_badges(people, viewer, now)
+    by_marks = request.GET.get("by") == "marks"
     cells = _add_resident_badges_to_door_cells(cells, badges, coloured=by_marks)
     grid = GridMap().find_grid(building.path)
     siblings = Place.objects.filter(
@@ -215,11 +224,14 @@ def _list_household_events(people: list[Person], visits: dict[int, datetime]) ->
 @declare_page_access(verb="people.read")
 def show_household(request: Request, uuid: UUID) -> HttpResponse:
     """Show a flat's residents, their open cases and its former residents."""
-    viewer, now = request.viewer, timezone.now()
-    door, today = _get_visible_place(viewer, uuid, Kind.DOOR), to_local_date(now)
+    viewer = request.viewer
+    now = timezone.now()
+    door = _get_visible_place(viewer, uuid, Kind.DOOR)
+    today = to_local_date(now)
     members = _group_residents_by_door(door, viewer).get(door.pk, [])
     gone = gate.filter_visible(Person.objects.filter(place=door, left_on__isnull=False), viewer, "list")
-    visits, cases = profile.find_last_visits(members, viewer, now), profile.find_open_cases(members, viewer)
+    visits = profile.find_last_visits(members, viewer, now)
+    cases = profile.find_open_cases(members, viewer)
     raising = [person for person in members if person.pk in cases]
     log_person_access(
         [one.uuid for one in raising], field="dealings", purpose=gettext_noop("查看住户情况"), viewer=viewer, now=now

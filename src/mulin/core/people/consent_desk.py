@@ -22,7 +22,8 @@ from mulin.core.workbench import Action, serve_action
 @declare_page_access(verb="people.edit", post=True)
 def add_consent(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that records a resident's consent."""
-    person, now = get_person_or_404(request.viewer, uuid, "people.edit"), timezone.now()
+    person = get_person_or_404(request.viewer, uuid, "people.edit")
+    now = timezone.now()
     rows = person.delegations_given.select_related("delegate").order_by("pk")
 
     def record_consent_from_form(form: ConsentForm) -> None:
@@ -44,7 +45,8 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
     person = get_person_or_404(request.viewer, uuid, "people.edit")
 
     def withdraw_consent_from_form(form: ConsentWithdrawalForm) -> None:
-        purpose, subject = form.cleaned_data["purpose"], form.cleaned_data["subject"] or None
+        purpose = form.cleaned_data["purpose"]
+        subject = form.cleaned_data["subject"] or None
         actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=request.viewer, now=timezone.now())
 
     action = Action(
@@ -60,7 +62,8 @@ def revoke_consent(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def add_delegation(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that records who may act for a resident."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
 
     def create_delegation_from_form(form: DelegationForm) -> None:

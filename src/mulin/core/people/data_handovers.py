@@ -26,10 +26,8 @@ def log_data_handover(
     Each of them can read the recipient, purpose and columns. The caller has already checked that the viewer
     may see them.
     """
-    recipient, purpose = (
-        require_max_length(collapse_whitespace(recipient), 120),
-        require_max_length(collapse_whitespace(purpose), 200),
-    )
+    recipient = require_max_length(collapse_whitespace(recipient), 120)
+    purpose = require_max_length(collapse_whitespace(purpose), 200)
     require(recipient, _("请写明这份表交给哪个单位。"))
     require(purpose, _("请写明这份表的用途。"))
     keys = list(dict.fromkeys(person.pk for person in people))

@@ -19,7 +19,9 @@ from mulin.core.people import life_events, merging
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext, OnDeparture, PersonLink
 from mulin.core.people.models import Departure, Person, Vacancy
 
-STEPS, NOTES, NEWS = "steps", "notes", "news"
+STEPS = "steps"
+NOTES = "notes"
+NEWS = "news"
 
 
 def has_died(person: Person) -> bool:

@@ -62,7 +62,8 @@ def _build_initial_address_values(place: Place) -> dict[str, object]:
 @declare_page_access(verb="people.edit", post=True)
 def add_resident(request: Request) -> HttpResponse:
     """Register a resident, at the door given as `at`; if a namesake may be the same person, ask first."""
-    viewer, mine = request.viewer, list_permitted_communities(request.viewer, "people.edit")
+    viewer = request.viewer
+    mine = list_permitted_communities(request.viewer, "people.edit")
     subject = ActionSubject(title=_("居民档案"), url=reverse("people:list"))
     asked = parse_uuid(request.GET.get("at", ""))
     at = Place.objects.filter(viewer.build_scope_filter("people.edit", "path"), uuid=asked).first() if asked else None
@@ -73,7 +74,8 @@ def add_resident(request: Request) -> HttpResponse:
     )
 
     def add_resident_from_form(form: NewPersonForm) -> HttpResponse:
-        data, place = form.cleaned_data, _resolve_typed_address(form, viewer)
+        data = form.cleaned_data
+        place = _resolve_typed_address(form, viewer)
         if place is None:
             return _render_invalid_form(request, subject, action, form)
         found = actions.find_or_add_person(
@@ -117,8 +119,10 @@ def add_resident(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
     """Edit a resident's record; after a conflicting edit, the newer values are shown beside the form."""
-    viewer, person = request.viewer, get_person_or_404(request.viewer, uuid, "people.edit")
-    subject, home = build_person_action_page_header(person), _build_initial_address_values(person.place)
+    viewer = request.viewer
+    person = get_person_or_404(request.viewer, uuid, "people.edit")
+    subject = build_person_action_page_header(person)
+    home = _build_initial_address_values(person.place)
     initial = {
         "name": person.name,
         "birth_year": person.birth_year,
@@ -164,7 +168,8 @@ def _redirect_after_transfer(request: Request, person: Person) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
     """Record that a resident moved away or died, or transfer the record to another community."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
 
     def record_departure_from_form(form: DepartureForm) -> HttpResponse | None:
@@ -200,7 +205,8 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
     """Record that a resident lives here again, or with `do=mistake` undo a mistaken departure."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
     subject = build_person_action_page_header(person)
     if request.method != "POST" and not person.left_on:
@@ -221,7 +227,8 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         return serve_action(request, subject, undo, "mistake")
 
     def record_return_from_form(form: ResidentReturnForm) -> HttpResponse | None:
-        to, based_on = form.cleaned_data["community"], form.cleaned_data["based_on"]
+        to = form.cleaned_data["community"]
+        based_on = form.cleaned_data["based_on"]
         if not viewer.can("people.edit", to.path):
             return _redirect_after_transfer(
                 request, actions.move_person(person=person, to=to, based_on=based_on, by=viewer, now=now)

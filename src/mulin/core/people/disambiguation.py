@@ -83,12 +83,14 @@ def resolve_person_or_ask(form: forms.Form, name: str, found: Sequence[Person], 
 
     If that is not certain, add a choice below the field and raise a `Refusal`.
     """
-    typed, answer = str(form.cleaned_data[name]), f"{name}_is"
+    typed = str(form.cleaned_data[name])
+    answer = f"{name}_is"
     if sure and len(found) == 1:
         return found[0]
     if len(found) > MOST:
         raise build_too_many_matches_refusal(typed)
-    people, order = [build_namesake_details(person) for person in found], list(form.fields)
+    people = [build_namesake_details(person) for person in found]
+    order = list(form.fields)
     # an answer stays on the form
     form.fields[answer] = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     form.order_fields([*order[: order.index(name) + 1], answer])

@@ -47,10 +47,12 @@ def list_encryption_keys() -> list[DerivedKey]:
 
 def encrypt_identity_number(row: IdentityNumber, number: str) -> IdentityNumber:
     """Encrypt an identity number into its row with the current key; the caller saves."""
-    key, nonce = list_encryption_keys()[0], os.urandom(NONCE)
+    key = list_encryption_keys()[0]
+    nonce = os.urandom(NONCE)
     # The row's uuid is the associated data, so the ciphertext cannot be decrypted in another row.
     row.ciphertext = base64.b64encode(nonce + key.cipher.encrypt(nonce, number.encode(), row.uuid.bytes)).decode()
-    row.mac, row.under_key = key.hash(number), key.name
+    row.mac = key.hash(number)
+    row.under_key = key.name
     return row
 
 
@@ -68,7 +70,8 @@ def decrypt_identity_number(row: IdentityNumber) -> str | None:
 
 def encrypt_file(data: bytes) -> bytes:
     """Encrypt the contents of a file that may hold identity numbers."""
-    key, nonce = list_encryption_keys()[0], os.urandom(NONCE)
+    key = list_encryption_keys()[0]
+    nonce = os.urandom(NONCE)
     return _MAGIC + key.name.encode() + nonce + key.cipher.encrypt(nonce, data, _MAGIC)
 
 

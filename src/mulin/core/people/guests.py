@@ -70,7 +70,8 @@ def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str
     merged. A name without a number identifies nobody, so it always creates a guest. An invalid number is
     refused.
     """
-    kept, number = clean_place_name(name, LONGEST_NAME), phones.clean_phone_number(phone)
+    kept = clean_place_name(name, LONGEST_NAME)
+    number = phones.clean_phone_number(phone)
     path = get_community_path(place_path) or place_path
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(path=path)  # two counters, one guest
@@ -80,7 +81,8 @@ def get_or_create_guest(*, name: str, place_path: str, now: datetime, phone: str
 
 def create_guest(*, name: str, place_path: str, now: datetime, phone: str = "") -> Person:
     """Create a guest in a community without looking for an existing record, as for self-reported details."""
-    kept, number = clean_place_name(name, LONGEST_NAME), phones.clean_phone_number(phone)
+    kept = clean_place_name(name, LONGEST_NAME)
+    number = phones.clean_phone_number(phone)
     place = Place.objects.get(path=get_community_path(place_path) or place_path)
     return Person.records.create(
         guest=True,

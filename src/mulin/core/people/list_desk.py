@@ -111,9 +111,12 @@ def _list_toolbar_links(viewer: Viewer) -> list[Link]:
 @declare_page_access(verb="people.read")
 def list_residents(request: Request) -> HttpResponse:
     """List the residents, without telephone numbers; the call button (拨打) logs each view of one."""
-    viewer, now = request.viewer, timezone.now()
-    asked, today = ResidentQuery(request, now), to_local_date(now)
-    day, may_edit = asked.selection.day, viewer.can_somewhere("people.edit")
+    viewer = request.viewer
+    now = timezone.now()
+    asked = ResidentQuery(request, now)
+    today = to_local_date(now)
+    day = asked.selection.day
+    may_edit = viewer.can_somewhere("people.edit")
     by_door = any(request.GET.get(name) for name in ("building", "grid"))
     # Marks are logged as seen, so the first page of everybody, which is opened before each search, has none.
     with_marks = bool(asked.selection.conditions or request.GET.get("q"))

@@ -41,7 +41,8 @@ from mulin.core.workbench.filters import FieldsFilter, Filter, FilterForm
 
 READ = "people.read"
 MARK = "mark"
-BEFORE_DAY, AFTER_DAY = ("age",), ("birthday", "sex", "hukou", MARK, "last_visit", "lacks", STATE)
+BEFORE_DAY = ("age",)
+AFTER_DAY = ("birthday", "sex", "hukou", MARK, "last_visit", "lacks", STATE)
 
 
 def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
@@ -61,9 +62,12 @@ class ResidentQuery:
     """The filters of one request to the residents' list; an invalid query has a `refusal` and no people."""
 
     def __init__(self, request: Request, now: datetime) -> None:
-        self.request, self.viewer, self.now = request, request.viewer, now
+        self.request = request
+        self.viewer = request.viewer
+        self.now = now
         self.grids = GridListing(request, READ)
-        self.selection, self.result = Selection(), None
+        self.selection = Selection()
+        self.result = None
         with catch_refusal() as tried:
             self.selection = Selection.from_query(request.GET)
             self.result = self.selection.run(self.viewer, now)
@@ -152,7 +156,8 @@ class ResidentQuery:
 
     def _build_building_filter(self) -> ChoiceFilter:
         """Build the building filter: all buildings if one community is in view, else only the chosen ones."""
-        viewer, asked = self.viewer, self.request.GET
+        viewer = self.viewer
+        asked = self.request.GET
         homes = asked.getlist("community") or [place.path for place in list_permitted_communities(viewer, READ)]
         chosen = Q(path__in=[path for path in asked.getlist("building") if "\0" not in path])
         wanted = chosen | Q(path__startswith=homes[0]) if len(homes) == 1 and "\0" not in homes[0] else chosen

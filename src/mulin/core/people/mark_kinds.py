@@ -9,7 +9,11 @@ from django.utils.translation import gettext_noop
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE, MarkKind
 
-ALONE, DIBAO, DISABLED, VETERAN, LANDLESS = "alone", "dibao", "disabled", "veteran", "landless"
+ALONE = "alone"
+DIBAO = "dibao"
+DISABLED = "disabled"
+VETERAN = "veteran"
+LANDLESS = "landless"
 _CARE = gettext_noop("居民委员会组织法第十条（关心老年人、残疾人和困难居民）；个人信息保护法第十三条第三项")
 _ASSISTING = gettext_noop("居民委员会组织法第十条（协助街道办事处工作）；个人信息保护法第十三条第三项")
 

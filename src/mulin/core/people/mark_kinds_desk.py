@@ -105,7 +105,9 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
 
 
 def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[str, Action]:
-    now, is_hers, waits = timezone.now(), kind.proposed_by == viewer.ref, kind.approved_at is None
+    now = timezone.now()
+    is_hers = kind.proposed_by == viewer.ref
+    waits = kind.approved_at is None
     found = {}
     if gate.has_permission(viewer, APPROVE, kind):
         found["approve"] = Action(

@@ -47,7 +47,9 @@ from mulin.core.workbench import (
 )
 
 REVIEW_PURPOSE = gettext_noop("核实登记的情况")
-HOLDS, ENDED, WRONG = "holds", "ended", "wrong"
+HOLDS = "holds"
+ENDED = "ended"
+WRONG = "wrong"
 
 
 class _MarkDetailsForm(forms.Form):
@@ -90,7 +92,8 @@ class MarkReviewForm(_MarkDetailsForm):
 @declare_page_access(verb=SENSITIVE, post=True)
 def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
     """Show and process the form that adds a tag (mark) to a resident's record."""
-    viewer, person = request.viewer, get_person_or_404(request.viewer, uuid)
+    viewer = request.viewer
+    person = get_person_or_404(request.viewer, uuid)
     require_permission_at(viewer, SENSITIVE, person.place_path)
     action = Action(
         _("添加标签"),
@@ -105,11 +108,13 @@ def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
 @never_cache
 def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
     """Confirm, correct, end or delete a tag (mark) on a resident's record."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     mark = gate.get_visible_or_404(
         Mark.objects.in_use().select_related("person__place__parent"), viewer, "list", uuid=uuid
     )
-    kind, today = get_resident_mark_kinds_by_code()[mark.kind], to_local_date(now)
+    kind = get_resident_mark_kinds_by_code()[mark.kind]
+    today = to_local_date(now)
     authorize_sensitive_read([mark.person], field="marks", purpose=REVIEW_PURPOSE, viewer=viewer, now=now)
 
     def save_review_from_form(form: MarkReviewForm) -> None:
@@ -142,7 +147,8 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 @never_cache
 def show_resident_marks_to_review(request: Request) -> HttpResponse:
     """List the residents' tags (marks) that are due for review, with a bulk action to confirm them."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     kinds = get_resident_mark_kinds_by_code()
 
     # The list shows who has which mark, so each displayed page is written to the access log.

@@ -52,7 +52,8 @@ class CandidateIndex:
         return list(dict.fromkeys((*namesakes, *self._list_similar_housemates(said), *found)))
 
     def _list_similar_housemates(self, said: PersonInRow) -> list[RegisteredPerson]:
-        door, there = said.path, self.list_at_door(said.path)
+        door = said.path
+        there = self.list_at_door(said.path)
         if there and door not in self._unlisted:
             self._unlisted[door] = {}
             for position in range(len(there)):

@@ -51,7 +51,8 @@ class ImportedListIndex:
     """
 
     def __init__(self, names: Iterable[str] = (), *, bare: bool = False) -> None:
-        self.names, self.bare = frozenset(names), bare
+        self.names = frozenset(names)
+        self.bare = bare
         self._rows = Counter[PersonInRow]()
         self._of: dict[str, set[PersonInRow]] = defaultdict(set)
         self._years: dict[tuple[str, str], set[int | None]] = defaultdict(set)
@@ -133,7 +134,8 @@ def list_person_lookup_keys(one: PersonInRow | RegisteredPerson) -> list[str]:
     ['BG/GH/王桂芳', '110王桂芳', '王桂芳']
     """
     anywhere = one.name if isinstance(one, PersonInRow) or one.left else ""
-    here, by_phone = get_community_path(one.path) + one.name, one.phone and one.phone + one.name
+    here = get_community_path(one.path) + one.name
+    by_phone = one.phone and one.phone + one.name
     return list(filter(None, (here, by_phone, one.number, anywhere)))
 
 

@@ -206,7 +206,8 @@ def _judge_same_name_candidate(
     said: PersonInRow, one: RegisteredPerson, facts: _FieldAgreement
 ) -> bool | MatchDoubt | None:
     """Judge a person with a row's name: True (sure), False (a match unless another fits), a doubt, or None."""
-    agrees, against = max(facts.door, facts.phone, facts.number) > 0, (facts.door < 0) + (facts.phone < 0)
+    agrees = max(facts.door, facts.phone, facts.number) > 0
+    against = (facts.door < 0) + (facts.phone < 0)
     nothing_else = (said.path, said.year, said.phone) == (one.path, one.year, one.phone)
     if one.left:
         return MatchDoubt.LEFT if facts.year >= 0 and (agrees or facts.year > against - 1) else None
@@ -241,7 +242,8 @@ def _judge_differently_named_candidate(
     if facts.number > 0 and not is_mere_row_counter(said.number):
         return MatchDoubt.NUMBER
     agree = facts.year + facts.door + (0 if said.shared_phone else facts.phone)
-    all_three, two = 3, 2
+    all_three = 3
+    two = 2
     slip = agree == two and min(facts) >= 0 and are_names_similar(said.name, one.name)
     return MatchDoubt.RENAMED if agree == all_three or slip else None
 

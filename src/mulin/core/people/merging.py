@@ -106,7 +106,8 @@ def list_record_figures(person: Person) -> list[RecordFigure]:
 
 def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping[str, Any]) -> None:
     """Update fields of rows and append their old values to the list of undo steps."""
-    model, keys = rows.model, list(rows.order_by("pk").values_list("pk", flat=True))
+    model = rows.model
+    keys = list(rows.order_by("pk").values_list("pk", flat=True))
     for name, value in values.items():
         column = _get_model_field(model, name)
         before = dict(_get_unfiltered_queryset(model).filter(pk__in=keys).values_list("pk", column.attname))

@@ -34,7 +34,8 @@ from mulin.core.workbench import Action, Cell, Column, Export, Link, Listing, Se
 
 MAX_CANDIDATES = 20
 MIN_PHONE_DIGITS = 7  # digits of a telephone number
-OTHER, BOTH = "other", "both"
+OTHER = "other"
+BOTH = "both"
 
 
 def _parse_duplicate_person_uuid(request: Request) -> UUID | None:
@@ -110,7 +111,8 @@ def dismiss_duplicate_pair(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def compare_and_merge_people(request: Request, uuid: UUID) -> HttpResponse:
     """Search for a person's duplicate record; once one is chosen, compare and merge the two."""
-    viewer, person = request.viewer, get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
+    viewer = request.viewer
+    person = get_person_or_404(request.viewer, uuid, "people.edit", guests=True)
     if (chosen := _parse_duplicate_person_uuid(request)) is None:
         return _serve_merge_candidates(request, person)
     other = get_person_or_404(viewer, chosen, "people.edit", guests=True)
@@ -235,8 +237,10 @@ def _build_count_comparison_rows(person: Person, other: Person) -> list[tuple[An
 @declare_page_access(verb="people.edit", post=True)
 def undo_person_merge(request: Request, uuid: UUID) -> HttpResponse:
     """Undo a merge of two records of a person, or on request (`left`) only remove the person's second home."""
-    viewer, now = request.viewer, timezone.now()
-    person, chosen = get_person_or_404(viewer, uuid, "people.edit", guests=True), _parse_duplicate_person_uuid(request)
+    viewer = request.viewer
+    now = timezone.now()
+    person = get_person_or_404(viewer, uuid, "people.edit", guests=True)
+    chosen = _parse_duplicate_person_uuid(request)
     merges = Merge.objects.filter(other__merged_into=person).select_related("other__place").order_by("-pk")
     merge = (
         merges.filter(other__uuid=chosen) if chosen else merges.none() if request.method == "POST" else merges

@@ -15,7 +15,8 @@ from mulin.core.refusals import require
 
 
 def _resolve_merge_conflicts(work: MergeContext) -> None:
-    both, today = (work.kept, work.other), to_local_date(work.now)
+    both = (work.kept, work.other)
+    today = to_local_date(work.now)
     running = Q(ends_on=None) | Q(ends_on__gte=today)
     trusts = Delegation.objects.filter(running, principal__in=both, delegate__in=both)
     require(not trusts.exists(), _("其中一份登记委托了另一份。一个人不能委托自己：请先结束这个委托。"))

@@ -28,7 +28,8 @@ _TITLE = (
 _SURNAME = re.compile(rf"[老小阿](.)|(.){_TITLE}")
 _LIKE_A_NAME = re.compile(r"[一-鿿]{2,3}|.*[·•].*")
 _ELSEWHERE = re.compile("小区|[苑村]|花园|外地|隔壁|邻居|朋友|同事|亲戚")
-_OF_MEN, _OF_WOMEN = "爷|叔|伯|公|哥|先生", "姨|妈|姐|奶|婆|婶|女士"
+_OF_MEN = "爷|叔|伯|公|哥|先生"
+_OF_WOMEN = "姨|妈|姐|奶|婆|婶|女士"
 _SEXES = {"男": Sex.MALE.value, "女": Sex.FEMALE.value}
 # 小何 with a resident's door and phone may be a son; without a recorded sex, 何叔叔 or 何阿姨 may be a relative.
 _NOT_FOR = {
@@ -160,11 +161,9 @@ def _match_by_full_name(
 
 
 def _match_pasted_line(party: SignUpParty, people: Sequence[Person], doors: set[int]) -> LineMatch:
-    words, keys, surnames = (
-        {build_name_key(word) for word in party.words},
-        _list_possible_names_in_line(party),
-        _list_surnames(party),
-    )
+    words = {build_name_key(word) for word in party.words}
+    keys = _list_possible_names_in_line(party)
+    surnames = _list_surnames(party)
     named = [one for one in people if one.name_key in words]
     by_phone = [one for one in people if party.phone and phone.extract_phone_digits(one.phone) == party.phone]
     near = [*by_phone, *(one for one in people if one.place_id in doors)]

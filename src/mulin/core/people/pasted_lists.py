@@ -18,7 +18,9 @@ from mulin.core.people.models import Person
 from mulin.core.people.pasted_lines import LineMatch, match_signups_to_residents
 from mulin.core.places.normalization import build_name_key
 
-GUEST, SKIP, ALL_NAMED = "guest", "skip", "all"
+GUEST = "guest"
+SKIP = "skip"
+ALL_NAMED = "all"
 _ORGANISERS = ("社工", "网格员", "居委", "村委", "社区")
 
 
@@ -140,7 +142,8 @@ def _preselect_choice_for_pasted_line(
     entry: SignUpLine, match: LineMatch, *, numbered: bool, taken: set[object], viewer: Viewer
 ) -> tuple[str, str, bool]:
     """Return the choice preselected for a pasted line, a remark, and whether it may not be a real sign-up."""
-    party, name = entry.party, build_name_key("".join(entry.party.words))
+    party = entry.party
+    name = build_name_key("".join(entry.party.words))
     organiser = any(word and word in name for word in (build_name_key(viewer.name), *_ORGANISERS))
     if entry.number == 1 and organiser and not party.door:
         return SKIP, _("像是发起接龙的人。"), True
@@ -167,7 +170,8 @@ def _could_line_mean_list_member(member: SignUpListMember, entry: SignUpLine, ma
 
 def _is_line_for_same_people(party: Sequence[SignUpListMember], entry: SignUpLine, match: LineMatch) -> bool:
     """Return whether an edited line, say with a telephone added, still means exactly these people."""
-    said, first = entry.party, party[0]
+    said = entry.party
+    first = party[0]
     if said.doubt or said.for_another or (said.names and not match.resident) or said.size != len(party):
         return False
     if match.resident or match.candidates:
@@ -183,7 +187,8 @@ def _join_member_names(party: Sequence[SignUpListMember]) -> str:
 
 def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped: Collection[str] = ()) -> PastePlan:
     """Compare a pasted chat sign-up list with the stored one; `skipped` are the keys of lines left out before."""
-    read, members = parse_sign_up_list(text), target.list_members()
+    read = parse_sign_up_list(text)
+    members = target.list_members()
     keys = _hash_pasted_lines(read.entries)
     parties: dict[str, list[SignUpListMember]] = {}
     for member in members:
@@ -205,7 +210,8 @@ def plan_pasted_signups(text: str, target: PasteTarget, viewer: Viewer, skipped:
     taken: set[object] = {member.person for member in staying if member.person} | {
         build_name_key(member.name) for member in staying
     }
-    numbered, new = any(entry.number is not None for entry in read.entries), []
+    numbered = any(entry.number is not None for entry in read.entries)
+    new = []
     for at, match in matches.items():
         entry = read.entries[at]
         proposal = _preselect_choice_for_pasted_line(entry, match, numbered=numbered, taken=taken, viewer=viewer)

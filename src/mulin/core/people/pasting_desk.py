@@ -141,7 +141,8 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
 
     The first line of somebody who withdrew further down counts as left out too.
     """
-    mark, now = _build_skipped_line_token_prefix(request), timezone.now()
+    mark = _build_skipped_line_token_prefix(request)
+    now = timezone.now()
     answers = [(line, form.cleaned_data[who.name]) for line, (who, _size) in form.list_rows()]
     withdrawn = [key for key in form.plan.withdrawn if form.cleaned_data[f"remove{key}"]] if form.plan else []
     with write_to_register(by=request.viewer, now=now):
@@ -152,7 +153,9 @@ def _record_skipped_lines(request: Request, form: SignUpListForm) -> None:
 
 def _save_pasted_lines(request: Request, form: SignUpListForm, target: PasteTarget) -> bool:
     """Remove the ticked lines, then add the new ones in order; return whether none was refused."""
-    data, done, refused = form.cleaned_data, {"added": 0, "removed": 0}, []
+    data = form.cleaned_data
+    done = {"added": 0, "removed": 0}
+    refused = []
     changes: list[tuple[str, str, str, Callable[[], None]]] = [
         ("removed", key, names, partial(target.remove_party, key))
         for key, names in (form.plan.vanished | form.plan.withdrawn if form.plan else {}).items()

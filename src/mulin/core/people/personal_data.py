@@ -136,7 +136,8 @@ def list_records_of_person(person: Person) -> list[Person]:
 
 def sum_erasure_results(done: Iterable[ErasureResult]) -> ErasureResult:
     """Add up the erasure results of several records of one person."""
-    gone, reasons = 0, Counter[str]()
+    gone = 0
+    reasons = Counter[str]()
     for one in done:
         gone += one.gone
         for count, reason in one.kept:

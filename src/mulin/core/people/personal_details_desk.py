@@ -89,7 +89,8 @@ def _get_person_for_sensitive_access(request: Request, uuid: UUID) -> Person:
 @never_cache
 def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
     """Edit the personal details of a resident that the viewer may see."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = get_person_or_404(viewer, uuid, "people.edit")
     details = [fact for fact in list_detail_facts() if may_see_detail(fact, person, viewer)]
     recorded = read_recorded_details([person], viewer=viewer, purpose=gettext_noop("更正居民档案"), now=now)
@@ -122,7 +123,9 @@ def edit_personal_details(request: Request, uuid: UUID) -> HttpResponse:
 @never_cache
 def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     """Set a resident's identity number, or with `do=remove` delete it; the stored one is not shown."""
-    viewer, now, person = request.viewer, timezone.now(), _get_person_for_sensitive_access(request, uuid)
+    viewer = request.viewer
+    now = timezone.now()
+    person = _get_person_for_sensitive_access(request, uuid)
     if get_requested_action(request) == "remove":
         removal = Action(
             _("删除身份证号"),
@@ -154,7 +157,8 @@ def edit_identity_number(request: Request, uuid: UUID) -> HttpResponse:
 @never_cache
 def reveal_identity_number(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's record with the identity number, and log the access."""
-    person, purpose = _get_person_for_sensitive_access(request, uuid), gettext_noop("办事时核对身份")
+    person = _get_person_for_sensitive_access(request, uuid)
+    purpose = gettext_noop("办事时核对身份")
     number = read_identity_numbers([person], viewer=request.viewer, purpose=purpose, now=timezone.now()).get(person.pk)
     if number is None:
         messages.warning(request, _("没有读得出来的身份证号。"))

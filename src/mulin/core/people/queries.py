@@ -77,7 +77,8 @@ def search_people(
         .filter(place_path__startswith=within)
         .select_related("place")
     )
-    key, by_name = build_name_key(text.strip(_DICTATED_PUNCTUATION)), ("name_key", "place_path", "pk")
+    key = build_name_key(text.strip(_DICTATED_PUNCTUATION))
+    by_name = ("name_key", "place_path", "pk")
     if not key:
         return rows.none() if text.strip() else rows.order_by(*by_name)
     by_number = _build_card_or_phone_filter(rows, text) or _build_initials_filter(
@@ -224,11 +225,13 @@ def list_former_residents_by_name(name: str, viewer: Viewer) -> list[Person]:
 
 def narrow_namesakes(people: list[Person], text: str) -> list[Person]:
     """Narrow a list of namesakes to those who fit a typed door, building, community or birth year."""
-    key, written = build_name_key(text).replace("-", ""), address.parse_address(text)
+    key = build_name_key(text).replace("-", "")
+    written = address.parse_address(text)
     homes = {place.pk for place in find_places_matching_address("", written)} if written else set()
     found = []
     for person in people:
-        place, codes = person.place, build_name_key(person.place_path).replace("-", "").strip("/").split("/")
+        place = person.place
+        codes = build_name_key(person.place_path).replace("-", "").strip("/").split("/")
         short = {codes[-1], "".join(codes[-2:]), str(person.birth_year)}  # 3201 is 3-201
         if (
             key in short

@@ -36,7 +36,8 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import ActionSubject, Cell, Link, Record, render_record
 
-ROWS, MAX_TIMELINE_PAGES = 20, 50  # lines of one page of the timeline, and its pages
+ROWS = 20  # lines of one page of the timeline
+MAX_TIMELINE_PAGES = 50
 
 
 def get_person_or_404(viewer: Viewer, uuid: UUID | None, verb: str = "read", *, guests: bool = False) -> Person:
@@ -74,7 +75,8 @@ def list_person_merges(person: Person) -> list[dict[str, Any]]:
 
 
 def _list_record_action_links(person: Person) -> list[Link]:
-    record, rights = _("档案"), _("授权和权利")
+    record = _("档案")
+    rights = _("授权和权利")
 
     def build_action_link(
         label: str, name: str, icon: str, group: str, query: str = "", *, frequent: bool = False
@@ -98,7 +100,8 @@ def _list_record_action_links(person: Person) -> list[Link]:
 
 
 def _build_timeline(request: Request, person: Person) -> dict[str, Any]:
-    asked, topic = request.GET.get("page", ""), request.GET.get("topic", "")
+    asked = request.GET.get("page", "")
+    topic = request.GET.get("topic", "")
     number = min(max(int(asked), 1), MAX_TIMELINE_PAGES) if asked.isdecimal() and len(asked) < 4 else 1
     topic = topic if topic in Topic.values else ""
     rows = history.list_person_history(person, request.viewer, number * ROWS + 1, topic)[(number - 1) * ROWS :]
@@ -146,7 +149,8 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     log_person_access(
         [guest.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=timezone.now()
     )
-    may_edit, rights = gate.has_permission(viewer, "people.edit", guest), reverse("access:rights", args=[guest.uuid])
+    may_edit = gate.has_permission(viewer, "people.edit", guest)
+    rights = reverse("access:rights", args=[guest.uuid])
     namesakes = (
         gate.filter_visible(list_resident_namesakes(guest), viewer, "search").select_related("place")
         if may_edit
@@ -183,10 +187,13 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     """Render a person's record and log the access, optionally with a revealed identity or phone number."""
     if person.guest:
         return _render_guest_record(request, person, call)
-    viewer, now = request.viewer, timezone.now()
-    today, may_edit = to_local_date(now), gate.has_permission(viewer, "people.edit", person)
+    viewer = request.viewer
+    now = timezone.now()
+    today = to_local_date(now)
+    may_edit = gate.has_permission(viewer, "people.edit", person)
     log_person_access([person.uuid], field="dealings", purpose=gettext_noop("查看居民档案"), viewer=viewer, now=now)
-    parts, merges = profile.build_resident_profile(person, viewer, now), list_person_merges(person)
+    parts = profile.build_resident_profile(person, viewer, now)
+    merges = list_person_merges(person)
     consents = gate.filter_visible(Consent.objects.filter(person=person), viewer, "read").select_related("given_by")
     consents_shown = sorted(consents, key=lambda row: (row.withdrawn_at is not None, -row.pk))
     delegations = _list_delegations(person, viewer, today)
@@ -233,7 +240,8 @@ def show_person(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="people.edit", get=False, post=True)
 def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     """Show a person's record with the phone number as a dial link, and a link back to the previous page."""
-    person, back = get_person_or_404(request.viewer, uuid, guests=True), request.POST.get("back", "")
+    person = get_person_or_404(request.viewer, uuid, guests=True)
+    back = request.POST.get("back", "")
     if not may_call_person(request.viewer, person):
         raise Http404
     url = reverse("people:person", args=[uuid])

@@ -125,14 +125,13 @@ def register_retention() -> None:
             "people.guests", _("来宾的姓名和电话"), 731, source, _list_inactive_guests, _erase_expired_people
         )
     )
-    title, source = (
-        _("结束了的、到期没有核实的标签"),
-        _("不再准确就不该再留（个人信息保护法第八条、第十九条）；两年是本地定的"),
-    )
+    title = _("结束了的、到期没有核实的标签")
+    source = _("不再准确就不该再留（个人信息保护法第八条、第十九条）；两年是本地定的")
     retention.register(
         RetentionCategory("people.marks", title, 731, source, _list_expired_resident_marks, retention.delete_rows)
     )
-    title, law = _("对外提供记录"), _("网络数据安全管理条例第十二条，至少三年")
+    title = _("对外提供记录")
+    law = _("网络数据安全管理条例第十二条，至少三年")
     retention.register(
         RetentionCategory(
             "people.handovers",

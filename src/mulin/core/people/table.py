@@ -33,7 +33,8 @@ def build_resident_export_rows(rows: QuerySet[Person]) -> Iterator[tuple[object,
 
     Sex and grid get a column only if there are any, and birth dates replace birth years if there are any.
     """
-    known, grids = PersonColumns(), GridMap()
+    known = PersonColumns()
+    grids = GridMap()
     further: dict[str, Callable[[Person], object]] = {}
     if rows.exclude(sex="").exists():
         further["性别"] = lambda person: person.get_sex_display()

@@ -25,7 +25,9 @@ from mulin.core.refusals import Changed, Refusal
 NUMBERING_CODE = re.compile(r"[A-Z]{2,8}")  # streets and communities: their code begins register numbers
 CODE = re.compile(r"[0-9A-Z]+(?:-[0-9A-Z]+)*")
 _NUMBER_AFFIXES = re.compile(r"^第|(?:号楼|幢|栋|楼|组|队|室|号|户|房|#)$")
-LONGEST_NAME, LONGEST_PATH, LONGEST_CODE = 80, 120, 20
+LONGEST_NAME = 80
+LONGEST_PATH = 120
+LONGEST_CODE = 20
 EDITED = ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape", "estate")
 
 
@@ -112,7 +114,8 @@ def _create_place(
     point: tuple[int | None, int | None] = (None, None),
     shape: str = "",
 ) -> Place:
-    kept, short = clean_place_name(name), clean_place_code(kind, code)
+    kept = clean_place_name(name)
+    short = clean_place_code(kind, code)
     if parent and kind == Kind.DOOR:
         kept = derive_door_name(kept, short, parent.name, parent.code)
     validate_coordinates(*point)
@@ -213,7 +216,8 @@ def rename_place(
             kept = derive_door_name(kept, held.code, held.parent.name, held.parent.code)
         elif held.kind == Kind.BUILDING and kept != held.name:
             _rename_doors(held, kept)
-        held.name, held.name_key = kept, build_name_key(kept, LONGEST_NAME)
+        held.name = kept
+        held.name_key = build_name_key(kept, LONGEST_NAME)
         if name_en is not None:
             held.name_en = collapse_whitespace(name_en)[:120]
         if phone is not None:
@@ -253,6 +257,8 @@ def set_place_location(
         held = _lock_place_for_edit(place, based_on)
         if (held.lat_e7, held.lon_e7) != (lat_e7, lon_e7):
             walking_network.invalidate_walking_map()
-        held.lat_e7, held.lon_e7, held.shape = lat_e7, lon_e7, outline
+        held.lat_e7 = lat_e7
+        held.lon_e7 = lon_e7
+        held.shape = outline
         held.save(update_fields=["lat_e7", "lon_e7", "shape"])
     return held

@@ -22,7 +22,8 @@ from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
 ROOM_NEEDS = ("activity", "library", "canteen", "service", "park", "school")  # the needs whose places people gather in
-OFFERED, MOST_OFFERED = "activity", 3
+OFFERED = "activity"
+MOST_OFFERED = 3
 
 
 @dataclass(frozen=True)
@@ -135,7 +136,8 @@ def _build_room_distance_sort_key(room: Facility, near: Facility) -> tuple[int, 
 
 def describe_booking(booking: Booking) -> str:
     """Describe when a room is booked and for what, as part of a sentence."""
-    starts, ends = booking.starts.astimezone(ZONE), booking.ends.astimezone(ZONE)
+    starts = booking.starts.astimezone(ZONE)
+    ends = booking.ends.astimezone(ZONE)
     until = f"{ends:%H:%M}" if ends.date() == starts.date() else f"{format_short_date(ends.date())} {ends:%H:%M}"
     return _("%(day)s %(starts)s 到 %(ends)s 已经有安排：%(who)s") % {
         "day": format_short_date(starts.date()),

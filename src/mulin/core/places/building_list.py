@@ -45,7 +45,9 @@ def list_place_tabs(viewer: Viewer) -> list[ListTab]:
 def _count_residents(buildings: list[Place]) -> list[BuildingRow]:
     living = Q(people__left_on=None, people__merged_into=None, people__guest=False)
     inside = Place.objects.filter(Q(parent__in=buildings) | Q(pk__in=[one.pk for one in buildings]))
-    doors, occupied, residents = Counter[int | None](), Counter[int | None](), Counter[int | None]()
+    doors = Counter[int | None]()
+    occupied = Counter[int | None]()
+    residents = Counter[int | None]()
     for pk, parent, kind, n in inside.annotate(n=Count("people", filter=living)).values_list(
         "pk", "parent", "kind", "n"
     ):

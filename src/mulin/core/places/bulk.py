@@ -81,7 +81,8 @@ def _clean_new_place(row: Place, by: Viewer) -> None:
     require_permission_at(by, "places.edit", row.parent.path if row.parent else "")
     validate_place_level(row.parent.kind if row.parent else None, row.kind)
     validate_coordinates(row.lat_e7, row.lon_e7)
-    row.name, row.code = clean_place_name(row.name), clean_place_code(row.kind, row.code)
+    row.name = clean_place_name(row.name)
+    row.code = clean_place_code(row.kind, row.code)
     if row.parent and row.kind == Kind.DOOR:
         row.name = derive_door_name(row.name, row.code, row.parent.name, row.parent.code)
     row.name_key = build_name_key(row.name, LONGEST_NAME)

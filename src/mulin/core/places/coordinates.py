@@ -13,7 +13,8 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.geometry import E7, Point
 
-AXIS, ECCENTRICITY = 6378245.0, 0.00669342162296594323  # Krasovsky's ellipsoid: metres, squared
+AXIS = 6378245.0  # of Krasovsky's ellipsoid, in metres
+ECCENTRICITY = 0.00669342162296594323  # squared
 TURN = pi * 3000 / 180
 STEP = 10  # results are kept to 1e-6 degree (0.1 m), so that the same list gives the same points on every machine
 ROUNDS = 8  # each brings the answer about a thousand times nearer
@@ -38,15 +39,18 @@ def convert_to_wgs84(lon_e7: int, lat_e7: int, source: str) -> Point:
     (1201551000, 302741000)
 
     """
-    lon, lat = lon_e7 / E7, lat_e7 / E7
+    lon = lon_e7 / E7
+    lat = lat_e7 / E7
     if source == CoordinateSystem.WGS84 or not _is_within_china(lon, lat):
         return lon_e7, lat_e7
     if source == CoordinateSystem.BD09:
         lon, lat = _convert_bd09_to_gcj02(lon, lat)
-    x, y = lon, lat
+    x = lon
+    y = lat
     for _round in range(ROUNDS):  # what, shifted, gives the point
         east, north = _compute_gcj02_offset(x, y)
-        x, y = lon - east, lat - north
+        x = lon - east
+        y = lat - north
     return _round_degrees_to_fixed_point(x), _round_degrees_to_fixed_point(y)
 
 
@@ -65,7 +69,8 @@ def _sum_sine_terms(x: float, lengths: tuple[tuple[float, float], ...]) -> float
 
 def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
     """Return the offset of GCJ-02 from WGS-84 at a point, in degrees east and north."""
-    x, y = lon - 105, lat - 35
+    x = lon - 105
+    y = lat - 35
     both = _sum_sine_terms(x, ((20, 6), (20, 2))) + 0.1 * x * y
     north = -100 + 2 * x + 3 * y + 0.2 * y * y + 0.2 * sqrt(abs(x)) + both
     north += _sum_sine_terms(y, ((20, 1), (40, 1 / 3), (160, 1 / 12), (320, 1 / 30)))
@@ -80,7 +85,8 @@ def _compute_gcj02_offset(lon: float, lat: float) -> tuple[float, float]:
 
 def _convert_bd09_to_gcj02(lon: float, lat: float) -> tuple[float, float]:
     """Convert a point from Baidu's BD-09 to GCJ-02."""
-    x, y = lon - 0.0065, lat - 0.006
+    x = lon - 0.0065
+    y = lat - 0.006
     far = hypot(x, y) - 0.00002 * sin(y * TURN)
     angle = atan2(y, x) - 0.000003 * cos(x * TURN)
     return far * cos(angle), far * sin(angle)

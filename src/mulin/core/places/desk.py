@@ -63,7 +63,8 @@ def _get_place_url(place: Place) -> str:
 @declare_page_access(verb="places.edit")
 def list_places(request: Request) -> HttpResponse:
     """List the places above building level; a search or a filter by kind also finds buildings and doors."""
-    viewer, asked = request.viewer, request.GET
+    viewer = request.viewer
+    asked = request.GET
     rows = gate.filter_visible(Place.objects.filter(viewer.build_scope_filter("places.edit", "path")), viewer, "list")
     if not (asked.get("q", "").strip() or asked.get("kind")):
         rows = rows.exclude(kind__in=RESIDENT_PAGE_NAMES)
@@ -117,7 +118,8 @@ def _build_place_detail_page(request: Request, row: Place) -> Record:
 @declare_page_access(verb="places.edit", post=True)
 def show_place(request: Request, uuid: UUID) -> HttpResponse:
     """Show, export or edit a place with its children; a building or door redirects to its residents' page."""
-    viewer, row = request.viewer, _get_editable_place_or_404(request, uuid)
+    viewer = request.viewer
+    row = _get_editable_place_or_404(request, uuid)
     below = Place.objects.filter(path__startswith=row.path).exclude(pk=row.pk).order_by("path")
     if file := build_spreadsheet_response(
         request, row.name, lambda: build_place_table(gate.filter_visible(below, viewer, "export")), discloses=NOBODY

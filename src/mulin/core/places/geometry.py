@@ -102,7 +102,9 @@ def _format_coordinate(number: int) -> str:
 
 
 def _is_point_on_edge(point: Point, start: Point, end: Point) -> bool:
-    (x, y), (x1, y1), (x2, y2) = point, start, end
+    (x, y) = point
+    (x1, y1) = start
+    (x2, y2) = end
     if (x2 - x1) * (y - y1) != (y2 - y1) * (x - x1):
         return False
     return min(x1, x2) <= x <= max(x1, x2) and min(y1, y2) <= y <= max(y1, y2)

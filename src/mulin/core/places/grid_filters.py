@@ -25,7 +25,9 @@ class GridListing:
     """A list's filter and column for grids (workers' areas), hidden if none exist; `column` is the place path."""
 
     def __init__(self, request: Request, verb: str, column: str = "place_path") -> None:
-        self.request, self.verb, self.column = request, verb, column
+        self.request = request
+        self.verb = verb
+        self.column = column
         self.map = GridMap()
 
     @cached_property

@@ -91,7 +91,8 @@ def _describe_building_ranges(places: list[Place]) -> Iterator[str]:
 
 def describe_grid_area(places: Iterable[Place]) -> str:
     """Describe a grid's places for residents (桂花新村 1幢至14幢); doors are private, so their building is named."""
-    whole, parts = defaultdict[Place | None, list[Place]](list), dict[str, None]()
+    whole = defaultdict[Place | None, list[Place]](list)
+    parts = dict[str, None]()
     for place in sorted(places, key=lambda place: build_natural_sort_key(place.path)):
         shown = coarsen_place_to_building(place)
         compound = shown.parent if shown.parent and shown.parent.kind not in COMMUNITIES else None

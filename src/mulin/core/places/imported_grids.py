@@ -57,11 +57,13 @@ def assign_homes_to_grids(*, names: Mapping[str, str], by: Viewer) -> GridAssign
     homes = {get_community_path(path) for path in names}
     for home in homes:
         require_permission_at(by, VERB, home)
-    communities, done = Place.objects.filter(path__in=homes).in_bulk(field_name="path"), GridAssignment()
+    communities = Place.objects.filter(path__in=homes).in_bulk(field_name="path")
+    done = GridAssignment()
     grids = {(grid.place_path, grid.name_key): grid for grid in Grid.objects.filter(place_path__in=homes)}
     listed = {}
     for place in Place.objects.filter(path__in=list(names)).select_related("parent").order_by("path"):
-        home, name = get_community_path(place.path), names[place.path]
+        home = get_community_path(place.path)
+        name = names[place.path]
         if (key := (home, normalize_grid_name(name))) not in grids:
             grids[key] = Grid.objects.create(community=communities[home], place_path=home, name=name, name_key=key[1])
             done.grids.append(grids[key])

@@ -30,10 +30,12 @@ def build_community_filter(viewer: Viewer, verb: str) -> ChoiceFilter:
 
 def build_compound_filters(viewer: Viewer, verb: str, column: str = "place_path") -> list[ChoiceFilter]:
     """Return the filter by community, or by compound for staff of one community; none if there is no choice."""
-    name, label = "community", _("社区")
+    name = "community"
+    label = _("社区")
     places = list(list_permitted_communities(viewer, verb))
     if len(places) == 1:
-        name, label = "compound", _("小区或自然村")
+        name = "compound"
+        label = _("小区或自然村")
         places = list(Place.objects.filter(parent=places[0], kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path"))
     return [build_place_filter(places, column, name=name, label=label)] if len(places) > 1 else []
 

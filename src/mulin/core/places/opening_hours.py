@@ -38,7 +38,8 @@ class OpeningHours:
         found: list[Slot] = []
         for number, slots in enumerate(self.days):
             for start, end in slots:
-                begin, stop = number * DAY + start, number * DAY + end
+                begin = number * DAY + start
+                stop = number * DAY + end
                 found += [(begin, WEEK), (0, stop - WEEK)] if stop > WEEK else [(begin, stop)]
         merged: list[Slot] = []
         for start, end in sorted(found):
@@ -111,7 +112,8 @@ def describe_opening_hours(hours: OpeningHours | None) -> str:
     if hours is None:
         return _("开放时间没有登记")
     names = (_("周一"), _("周二"), _("周三"), _("周四"), _("周五"), _("周六"), _("周日"))
-    parts, whole_day = [], _("全天")
+    parts = []
+    whole_day = _("全天")
     for days, slots in _group_days_by_slots(hours.days):
         runs = [
             names[a] if a == b else _("%(a)s至%(b)s") % {"a": names[a], "b": names[b]}

@@ -29,9 +29,12 @@ from mulin.core.places.opening_hours import (
 )
 from mulin.core.refusals import Refusal
 
-NOON, EVENING = DAY // 2, 17 * 60
+NOON = DAY // 2
+EVENING = 17 * 60
 LONGEST = 600  # characters; the short form of a week with other hours on every day fits
-EARLIEST, LATE_MORNING = 5 * 60, 11 * 60  # 5:30-11:00 can only be a morning; 2:00-4:00 and 6:00-9:00 need not be
+# 5:30-11:00 can only be a morning; 2:00-4:00 and 6:00-9:00 need not be
+EARLIEST = 5 * 60
+LATE_MORNING = 11 * 60
 MOST_EXCEPTED = 4  # days excepted from hours that name no days; more than that are the days of those hours
 _DAYS = (
     {name.lower(): number for number, name in enumerate(SHORT)}
@@ -71,7 +74,8 @@ _TOKEN = re.compile(
     r"(?:mon?|tue?|wed?|thu?|fri?|sat?|sun?|(?:mon|tues|wednes|thurs|fri|satur|sun)day)(?![a-z]))"
     r"|(?P<to>[-–—~～到至]|to)|(?P<end>[;)])|(?P<aside>\()|(?P<skip>[\s,:和及]+|每?逢(?=周|星期|礼拜)|开放|营业|开门|办公|上班|时间)"
 )
-_NEXT, _WHOLE = {"次日", "第二天", "next day"}, {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
+_NEXT = {"次日", "第二天", "next day"}
+_WHOLE = {"24/7", "24小时", "全天", "全天候", "day and night", "24 hours"}
 
 
 class _UnparsableHours(Exception):  # noqa: N818 - named by what it is
@@ -99,7 +103,8 @@ class _HoursParser:
         self.times: list[int] = []
         self.holidays = True
         self.holiday = self.span = self.next = self.but = False
-        self.half, self.before = "", list[int]()  # the half of the day that is spoken of; the days of the last rule
+        self.half = ""  # the half of the day that is spoken of
+        self.before = list[int]()  # the days of the last rule
         self.afternoon = False  # the times that are waiting were said to be in the afternoon
         self.daily = False  # the days that are waiting were called 每天
         self.outside = 0  # so many of them stand before a bracket or 除, and the exception is not about them
@@ -143,7 +148,10 @@ class _HoursParser:
             if not slots:
                 self.shut.add(day)
         self.before = list(days) if slots else []
-        self.days, self.times, self.half, self.outside = [], [], "", 0
+        self.days = []
+        self.times = []
+        self.half = ""
+        self.outside = 0
         self.afternoon = self.daily = self.bare = False
 
     def _end_opening_hours_clause(self, mark: str) -> None:
@@ -203,14 +211,16 @@ class _HoursParser:
         if "," in word and len(self.times) % 2:  # 8、10点 are two times
             raise _UnparsableHours
         if self.pause and self._is_last_time_slot_a_break():
-            self.times[-4:], self.pause = sorted(self.times[-4:]), False
+            self.times[-4:] = sorted(self.times[-4:])
+            self.pause = False
 
     def _begin_holiday_or_except_clause(self, kind: str) -> None:
         if self.times:
             self.assign_times_to_days()
         self.holiday |= kind == "holiday"
         if kind == "but":
-            self.but, self.outside = True, len(self.days)
+            self.but = True
+            self.outside = len(self.days)
 
     def _set_part_of_day(self, text: str) -> None:
         if text in _NEXT:
@@ -222,21 +232,27 @@ class _HoursParser:
     def _set_days_closed_or_open(self, text: str, *, closed: bool) -> None:
         if self.times:
             self.assign_times_to_days()
-        waiting, daily = self.days[: self.outside], self.daily  # 周一至周五（周三除外）9-17
+        # 周一至周五（周三除外）9-17
+        waiting = self.days[: self.outside]
+        daily = self.daily
         if not (self.days[self.outside :] or self.holiday):
             waiting = []
         del self.days[: len(waiting)]
         if not self.days and not self.holiday and "holidays" not in text:
             raise _UnparsableHours
         if self.holiday or "holidays" in text:
-            self.holidays, self.holiday = not closed, False
+            self.holidays = not closed
+            self.holiday = False
         if (self.days and not closed) or len(set(self.days)) < len(self.days):  # 周二至周日，周三休息
             raise _UnparsableHours
         if self.days and self.half:
             self._close_half_day()
         elif self.days:
             self._set_time_slots_for_days(self.days, set())
-        self.days, self.but, self.daily, self.outside = waiting, False, daily and bool(waiting), 0
+        self.days = waiting
+        self.but = False
+        self.daily = daily and bool(waiting)
+        self.outside = 0
 
     def _close_half_day(self) -> None:
         """Close half a day, as in 周五下午休息; reject this if the day's hours run through noon."""
@@ -274,8 +290,10 @@ class _HoursParser:
             self.times.append(self._resolve_closing_minute(read, has_half=has_half))
         else:
             self.times.append(self._resolve_opening_minute(read, has_half=has_half))
-            self.start, self.start_has_half = read, has_half
-        self.half, self.next = "", False
+            self.start = read
+            self.start_has_half = has_half
+        self.half = ""
+        self.next = False
 
     def _resolve_opening_minute(self, read: ParsedTime, *, has_half: bool) -> int:
         minute = _to_minute_of_day(read)
@@ -289,7 +307,8 @@ class _HoursParser:
         return minute
 
     def _resolve_closing_minute(self, read: ParsedTime, *, has_half: bool) -> int:
-        start, minute = self.times[-1], _to_minute_of_day(read)
+        start = self.times[-1]
+        minute = _to_minute_of_day(read)
         told = self.short_form or has_half or self.next
         if self.start_has_half and not told and 60 <= minute <= start and minute < NOON + 60:
             minute += NOON if start < minute + NOON <= DAY else 0  # 下午2点到5点, 上午8点到1点
@@ -324,7 +343,8 @@ def _numeral_to_digits(numeral: re.Match[str]) -> str:
 def _tokenize_opening_hours(text: str) -> Iterator[tuple[str, str]]:
     if len(text) > LONGEST:
         raise _UnparsableHours
-    plain, at = unicodedata.normalize("NFKC", text).lower().translate(_WORDS), 0
+    plain = unicodedata.normalize("NFKC", text).lower().translate(_WORDS)
+    at = 0
     plain = _NUMBERED_DAYS.sub(r"\1周", _IDIOM.sub(r"早\1点到晚\2点", plain))
     plain = _APART.sub("", _COUNTED.sub(_numeral_to_digits, plain))
     while at < len(plain):

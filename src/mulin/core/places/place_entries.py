@@ -18,7 +18,8 @@ class PlaceEntryWriter:
     """The writer of one transaction's register entries about a place."""
 
     def __init__(self, writer: RegisterWriter, thread: Thread) -> None:
-        self.writer, self.thread = writer, thread
+        self.writer = writer
+        self.thread = thread
 
     def add_entry(self, verb: str, **facts: Any) -> None:
         """Add a register entry to the place's history (thread); its payload must name no person."""

@@ -27,7 +27,8 @@ HOTLINE = "12345"  # right as long as the street has entered no number
 COMMUNITIES = (Kind.COMMUNITY, Kind.VILLAGE)
 NAMES = NameTranslator("mulin.places-in-english", lambda: Place.objects.exclude(kind__in=[Kind.BUILDING, Kind.DOOR]))
 FACILITY_NAMES = NameTranslator("mulin.facilities-in-english", Facility.objects.all)
-COMMUNITY_CACHE_KEY, COMMUNITY_CACHE_SECONDS = "mulin.communities", 60
+COMMUNITY_CACHE_KEY = "mulin.communities"
+COMMUNITY_CACHE_SECONDS = 60
 DUTY_KEY = "mulin.duty"
 
 
@@ -175,10 +176,8 @@ def search_places(text: str, *, viewer: Viewer, within: str = "") -> QuerySet[Pl
     key = build_name_key(text)
     if not key:
         return Place.objects.none()
-    found, written = (
-        Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text)),
-        address.parse_address(text),
-    )
+    found = Q(name_key__contains=key) | Q(name_en__icontains=normalize_input(text))
+    written = address.parse_address(text)
     if written:
         found |= Q(pk__in=[place.pk for place in find_places_matching_address(within, written)])
     return gate.filter_visible(Place.objects.filter(found, path__startswith=within), viewer, "search").order_by("path")
@@ -205,7 +204,8 @@ def find_matching_buildings(within: str, written: address.Address) -> list[Place
 
 def list_ancestor_name_keys(place: Place) -> list[str]:
     """Return the normalised Chinese and English names of a place's ancestors."""
-    names, above = [], place.parent
+    names = []
+    above = place.parent
     while above is not None:
         names += [above.name_key, build_name_key(above.name_en)]
         above = above.parent

@@ -51,7 +51,8 @@ def _get_place_level(row: Place) -> int:
 
 def _find_places_referenced_by_path(rows: Sequence[Place], but: Collection[str]) -> dict[int, str]:
     """Return the places to which some model refers by `place_path` rather than by foreign key."""
-    keys, found = {row.path: row.pk for row in rows}, dict[int, str]()
+    keys = {row.path: row.pk for row in rows}
+    found = dict[int, str]()
     for model in apps.get_models():
         if model._meta.label not in but and any(one.name == "place_path" for one in model._meta.concrete_fields):  # noqa: SLF001 - Django's documented options
             there = model._base_manager.filter(place_path__in=keys).values_list("place_path", flat=True)  # noqa: SLF001

@@ -25,7 +25,8 @@ from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_path
 from mulin.engines import reach
 
-NAMES, HOURS = "names", "hours"
+NAMES = "names"
+HOURS = "hours"
 MAX_CACHED_RESULTS = 24  # worked out of one version: paces and hours of the day
 MAX_CACHED_DAYS = 6  # days in memory: today, and those it is compared with
 

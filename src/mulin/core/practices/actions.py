@@ -16,7 +16,8 @@ from mulin.core.practices.registry import Practice, find_feature, list_switchabl
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal
 
-KIND, VERB = "practices", "places.edit"
+KIND = "practices"
+VERB = "places.edit"
 
 
 def list_features_switched_together(practice: Practice, *, on: bool) -> list[Practice]:

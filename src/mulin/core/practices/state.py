@@ -24,7 +24,8 @@ from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.records.models import Entry
 
-ON, OFF = "practices.on", "practices.off"
+ON = "practices.on"
+OFF = "practices.off"
 SECONDS = 60.0  # in case a process died between its commit and its signal
 
 
@@ -109,10 +110,12 @@ _memory = _SwitchCache()
 
 def load_feature_switches() -> FeatureSwitches:
     """Load feature on/off settings from the register; one for the sub-district replaces its communities'."""
-    found, last = FeatureSwitches(), 0
+    found = FeatureSwitches()
+    last = 0
     entries = Entry.objects.filter(verb__in=(ON, OFF)).order_by("seq")
     for seq, verb, at, text in entries.values_list("seq", "verb", "at", "payload"):
-        facts, last = json.loads(text), seq
+        facts = json.loads(text)
+        last = seq
         place = facts["place"]
         for code in facts["practices"]:
             before = found.settings.get(code, {})
@@ -132,7 +135,9 @@ def get_feature_switches() -> FeatureSwitches:
     """Return the cached feature switches, reloading them after a change and once a minute."""
     version = _read_feature_switch_version()
     if version != _memory.version or time.monotonic() > _memory.until:
-        _memory.switches, _memory.version, _memory.until = load_feature_switches(), version, time.monotonic() + SECONDS
+        _memory.switches = load_feature_switches()
+        _memory.version = version
+        _memory.until = time.monotonic() + SECONDS
     return _memory.switches
 
 

@@ -17,7 +17,11 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.registry import Registry
 
-DEEDS, TALKS, HELP, NEARBY = "说了就办", "坐下来谈", "左邻右舍", "家门口"  # sections
+# sections
+DEEDS = "说了就办"
+TALKS = "坐下来谈"
+HELP = "左邻右舍"
+NEARBY = "家门口"
 # What the program calls its sections, and what editors usually call theirs; any other name stays as it was written.
 SECTION_TITLES = {
     "说了就办": pgettext_lazy("section", "说了就办"),

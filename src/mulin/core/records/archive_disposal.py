@@ -89,7 +89,9 @@ def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datet
         # Archive law requires two people: the author of a list cannot decide on it.
         if held.asked_by == by.ref:
             raise Refusal(_("列清单的人不能自己批准，请换一位。"))
-        held.agreed, held.decided_by, held.decided_at = agreed, by.ref, now
+        held.agreed = agreed
+        held.decided_by = by.ref
+        held.decided_at = now
         held.save(update_fields=["agreed", "decided_by", "decided_at"])
     return held
 
@@ -108,9 +110,12 @@ def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Vie
         if not can_edit_disposal_list(held):
             raise Refusal(_("这份清单已经有人定过了。"))
         if left := {key: name for key, name in json.loads(held.listed).items() if name not in names}:
-            held.listed, held.size = json.dumps(left), len(left)
+            held.listed = json.dumps(left)
+            held.size = len(left)
         else:
-            held.agreed, held.decided_by, held.decided_at = False, by.ref, now
+            held.agreed = False
+            held.decided_by = by.ref
+            held.decided_at = now
         held.save()
 
 

@@ -27,7 +27,8 @@ from mulin.core.refusals import Refusal
 
 MEGABYTES = 12  # of one file; the limit of a form follows from it (portal/uploads.py)
 BYTES = MEGABYTES * 2**20
-PIXELS, PIXELS_JPEG = 50_000_000, 120_000_000
+PIXELS = 50_000_000
+PIXELS_JPEG = 120_000_000
 MAX_LONG_EDGE = 2000  # the longer edge of a stored photo
 MIN_SHORT_EDGE = 1000  # the shorter edge of a long one, say a screenshot of a chat: its text can still be read
 PHOTOS = {"JPEG", "MPO", "PNG", "WEBP"}  # MPO: a JPEG with more pictures behind it, as phones with two lenses save it
@@ -45,7 +46,8 @@ class BadFile(Refusal, ValueError):  # noqa: N818 - named by what it is
 
 def _compute_stored_image_size(width: int, height: int) -> tuple[int, int]:
     """Return the size at which an image is stored, never larger than the original."""
-    longer, shorter = max(width, height), min(width, height)
+    longer = max(width, height)
+    shorter = min(width, height)
     scale = min(1, max(MAX_LONG_EDGE / longer, MIN_SHORT_EDGE / shorter))
     return max(1, round(width * scale)), max(1, round(height * scale))
 

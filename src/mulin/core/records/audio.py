@@ -63,7 +63,8 @@ def _write_temporary_file(data: bytes) -> Iterator[Path]:
 
 def _is_audio_silent(samples: bytes, per_second: int) -> bool:
     """Return whether 16-bit samples are silent, measured by deviation so that a constant offset counts as silence."""
-    values, size = np.frombuffer(samples, "<i2", len(samples) // 2), max(per_second // 50, 1)
+    values = np.frombuffer(samples, "<i2", len(samples) // 2)
+    size = max(per_second // 50, 1)
     windows = values[: len(values) // size * size].reshape(-1, size)
     return not bool((windows.std(axis=1) > SILENCE_THRESHOLD).any())
 

@@ -25,7 +25,8 @@ from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
 VERB = "rules.set"
-KEY, SECONDS = "mulin.working-calendar", 60
+KEY = "mulin.working-calendar"
+SECONDS = 60
 DEFAULT_PLANNING_HORIZON = timedelta(days=180)  # the farthest that a unit promises by default
 
 
@@ -61,7 +62,8 @@ class EnteredDay:
 
 def load_working_calendar() -> WorkingCalendar:
     """Load the working calendar from the database, bypassing the cache."""
-    days, years = {}, set()
+    days = {}
+    years = set()
     for year, day, works in CalendarDay.objects.order_by("pk").values_list("year", "day", "works"):
         days[day] = works
         years.add(year)

@@ -28,7 +28,8 @@ from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Export, Listing, ListTab, serve_list
 
-MOST_BYTES, MOST_LINES = 100_000, 120
+MOST_BYTES = 100_000
+MOST_LINES = 120
 WORKDAY_WORDS = {"上班": True, "补班": True, "work": True, "放假": False, "休": False, "休息": False, "free": False}
 CELL_SEPARATOR = re.compile(r"[,，;；\t]+")
 COLUMNS = (
@@ -120,7 +121,8 @@ def _decode_upload(data: bytes) -> str:
 
 def _describe_rescheduled_loans(now: datetime) -> str:
     """Describe the loans whose dates the calendar moves, by station and day; "" if there are none."""
-    moves, today = Counter(calendar.collect_dates_moved_by_holidays(now)), to_local_date(now)
+    moves = Counter(calendar.collect_dates_moved_by_holidays(now))
+    today = to_local_date(now)
     lines = [
         f"{one.where} {format_short_date(one.was, today)} → {format_short_date(one.becomes, today)} × {count}"
         for one, count in sorted(moves.items())

@@ -87,7 +87,8 @@ def report_thread_differences(where: str, differences: Iterator[str], *, part: s
 
 def _verify_hash_chain() -> Iterator[int | Finding]:
     """Verify the register from its first entry: every hash, gapless numbering, and the stored head."""
-    head, seq = canon.GENESIS, 0
+    head = canon.GENESIS
+    seq = 0
     rows = Entry.objects.order_by("seq").values_list(
         "seq", "thread__number", "verb", "actor", "on_behalf_of", "at", "payload", "previous", "hash", named=True
     )

@@ -27,7 +27,8 @@ def parse_holiday_file(data: bytes | str) -> HolidayYear:
     wrong = _("这不是 holiday-cn 的年度文件：里面要有 year、papers 和 days，每一天要有 name、date 和 isOffDay。")
     try:
         whole = json.loads(data)
-        year, source = whole["year"], " ".join(["holiday-cn", *whole["papers"]])
+        year = whole["year"]
+        source = " ".join(["holiday-cn", *whole["papers"]])
         rows = [(date.fromisoformat(day["date"]), day["isOffDay"], day["name"]) for day in whole["days"]]
     except (ValueError, TypeError, KeyError, RecursionError) as fault:
         raise Refusal(wrong) from fault

@@ -31,7 +31,8 @@ OUTCOMES = {
     "respect": pgettext_lazy("outcome", "尊重"),
     "happiness": pgettext_lazy("outcome", "幸福"),
 }
-THINGS, DOORS = _("%(n)s 件里有 %(good)s 件。"), _("%(n)s 户里有 %(good)s 户。")
+THINGS = _("%(n)s 件里有 %(good)s 件。")
+DOORS = _("%(n)s 户里有 %(good)s 户。")
 PEOPLE = _("%(n)s 位里有 %(good)s 位。")
 
 

@@ -140,7 +140,8 @@ class Once(models.Model):
 class Attachment(models.Model):
     """A photo, document or recording of a thread, as stored after cleaning."""
 
-    PUBLIC, STAFF = "public", "staff"
+    PUBLIC = "public"
+    STAFF = "staff"
     WORDS = "words"  # somebody's own words, which only the thread's app hands out
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

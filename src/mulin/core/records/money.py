@@ -94,7 +94,8 @@ def record_money_for_threads(
     sums: Iterable[tuple[Thread, MoneyLineInput]], *, by: Viewer, now: datetime, key: str = ""
 ) -> list[Money]:
     """Record money lines of several threads, with one entry per thread; a repeated form token records none."""
-    listed, today = list(sums), to_local_date(now)
+    listed = list(sums)
+    today = to_local_date(now)
     for _thread, one in listed:
         require(0 < one.fen <= amounts.LARGEST, _("金额要大于零，最多十亿元。"))
         require(one.planned or one.day <= today, _("这一天还没到。钱真的收了、付了以后再记。"))

@@ -41,7 +41,8 @@ class Rate:
         """
         if not self.n:
             return 0, 100
-        share, z2 = self.good / self.n, Z * Z
+        share = self.good / self.n
+        z2 = Z * Z
         middle = share + z2 / (2 * self.n)
         wide = Z * sqrt(share * (1 - share) / self.n + z2 / (4 * self.n * self.n))
         scale = 100 / (1 + z2 / self.n)

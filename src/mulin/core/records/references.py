@@ -14,11 +14,13 @@ def find_referenced_rows(rows: Sequence[Model], *, but: Collection[str] = ()) ->
     """
     if not rows:
         return {}
-    keys, found = [row.pk for row in rows], dict[int, str]()
+    keys = [row.pk for row in rows]
+    found = dict[int, str]()
     for one in rows[0]._meta.get_fields(include_hidden=True):  # noqa: SLF001 - Django's documented options
         if not isinstance(one, ForeignObjectRel) or one.many_to_many:  # its hidden table is among the others
             continue
-        model, name = one.field.model, one.field.name
+        model = one.field.model
+        name = one.field.name
         if model._meta.label in but:  # noqa: SLF001
             continue
         pointing = model._base_manager.filter(**{f"{name}__in": keys}).values_list(name, flat=True)  # noqa: SLF001

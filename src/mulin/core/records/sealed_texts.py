@@ -29,7 +29,8 @@ def compute_text_mac(key: bytes, text: str) -> str:
 
 def store_sealed_text(text: str) -> tuple[Sealed, dict[str, Any]]:
     """Store a personal text with a new key; return its row and the uuid and MAC to put in an entry."""
-    row, key = Sealed.objects.create(text=text), secrets.token_bytes(32)
+    row = Sealed.objects.create(text=text)
+    key = secrets.token_bytes(32)
     SealKey.objects.create(sealed=row, secret=key)
     return row, {"sealed": str(row.uuid), "mac": compute_text_mac(key, text)}
 
@@ -37,7 +38,8 @@ def store_sealed_text(text: str) -> tuple[Sealed, dict[str, Any]]:
 def erase_sealed_text(row: Sealed, *, now: datetime) -> None:
     """Erase a sealed text and its key; the caller writes the redaction entry in the same transaction."""
     SealKey.objects.filter(sealed=row).delete()
-    row.text, row.shredded_at = "", now
+    row.text = ""
+    row.shredded_at = now
     row.save(update_fields=["text", "shredded_at"])
     for heard in _listeners.values():
         heard(row)

@@ -11,10 +11,8 @@ from django.db import models
 from mulin.engines.text.tokens import index_terms
 
 OVERFLOW_TERM = "0long"  # PostgreSQL: positions ran out, so the text itself has to be asked too
-MAX_POSITION, MAX_POSITIONS_PER_TERM = (
-    16_383,
-    255,
-)  # positions PostgreSQL keeps: how far into a text, how often for one term
+MAX_POSITION = 16_383  # how far into a text PostgreSQL keeps positions
+MAX_POSITIONS_PER_TERM = 255  # how many it keeps for one term
 
 
 def encode_tag_as_term(tag: str) -> str:

@@ -58,7 +58,8 @@ class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
 
     def apply_entry(self, event_type: str, payload: dict[str, Any], *, on_behalf_of: str | None = None) -> State:
         """Check an entry against the rules, add it to the register and return the new state."""
-        entry, before = self.writer.build_entry(event_type, payload, on_behalf_of=on_behalf_of), self.state
+        entry = self.writer.build_entry(event_type, payload, on_behalf_of=on_behalf_of)
+        before = self.state
         # Checked before it is added: an action that catches the refusal goes on without the entry.
         after = self.check_entry(entry)
         self.writer.add_entry(self.thread, event_type, payload, on_behalf_of=on_behalf_of)
@@ -97,7 +98,8 @@ def action_transaction(
             authorize(locked)
         # On PostgreSQL a claimed token is a lock too. Every action takes the row, then the token, then the
         # chain's head; two that took them in different orders could deadlock.
-        locked.earlier_result, locked.result = idempotency.claim_form_token(key, now=now), default_result
+        locked.earlier_result = idempotency.claim_form_token(key, now=now)
+        locked.result = default_result
         yield locked
         if not locked.is_replay and locked.result is not None:
             idempotency.store_form_token_result(key, locked.result)

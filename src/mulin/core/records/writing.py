@@ -86,7 +86,9 @@ class RegisterWriter:
     """The collector of one action's register entries; `on_behalf_of` is the uuid of a person whom `by` acts for."""
 
     def __init__(self, *, by: Viewer, now: datetime, on_behalf_of: str = "") -> None:
-        self.by, self.now, self.on_behalf_of = by, now, on_behalf_of
+        self.by = by
+        self.now = now
+        self.on_behalf_of = on_behalf_of
         self.pending: list[tuple[Thread, EntryData]] = []
 
     def open_thread(self, *, kind: str, place_code: str, place_path: str, state: str, year: int, **face: Any) -> Thread:
@@ -106,7 +108,9 @@ class RegisterWriter:
     def open_threads(self, threads: list[Thread], *, place_code: str, year: int) -> list[Thread]:
         """Number and save many new threads in bulk."""
         for thread, number in zip(threads, allocate_register_numbers(place_code, year, len(threads)), strict=True):
-            thread.number, thread.opened_at, thread.changed_at = number, self.now, self.now
+            thread.number = number
+            thread.opened_at = self.now
+            thread.changed_at = self.now
         return Thread.objects.bulk_create(threads, batch_size=200)
 
     def lock_thread(self, number: str) -> Thread:
@@ -159,7 +163,8 @@ class RegisterWriter:
                 at=entry.at,
                 payload=payload,
             )
-            previous, head = head, canon.compute_chain_hash(head, hash_input)
+            previous = head
+            head = canon.compute_chain_hash(head, hash_input)
             rows.append(
                 Entry(
                     seq=seq,
@@ -202,7 +207,8 @@ def write_to_register(
     outer = _outer_writer.get()
     inner = RegisterWriter(by=by, now=now, on_behalf_of=on_behalf_of)
     if outer is not None:
-        inner.pending, count_before = outer.pending, len(outer.pending)
+        inner.pending = outer.pending
+        count_before = len(outer.pending)
         try:
             with transaction.atomic(savepoint=savepoint):
                 yield inner

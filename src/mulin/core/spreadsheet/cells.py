@@ -29,8 +29,11 @@ _MONTH_DAY = re.compile(r"(\d{1,2})月(\d{1,2})日")
 _LITERAL = re.compile(r'"[^"]*"|[\\_*!].|\[[^\]]*\]')  # the parts of a number format that are no placeholders
 _UNIT_OR_SCALE = re.compile(r'[元万千亿亩㎡]|平[方米]|公顷|m[2²]|[!\\"]\.|0,(?![#0])')
 # formats that Chinese Excel and WPS know by number only (ECMA-376, 18.8.30)
-_DAY, _MONTH, _SHORT = 'yyyy"年"m"月"d"日"', 'yyyy"年"m"月"', 'm"月"d"日"'
-_HOUR, _SECOND = 'h"时"mm"分"', 'h"时"mm"分"ss"秒"'
+_DAY = 'yyyy"年"m"月"d"日"'
+_MONTH = 'yyyy"年"m"月"'
+_SHORT = 'm"月"d"日"'
+_HOUR = 'h"时"mm"分"'
+_SECOND = 'h"时"mm"分"ss"秒"'
 CHINESE_FORMATS = (
     dict.fromkeys((27, 36, 50, 52, 57), _MONTH)
     | dict.fromkeys((28, 29, 51, 53, 54, 58), _SHORT)
@@ -46,7 +49,8 @@ def resolve_number_format(number: int, own: str = "") -> str:
     from openpyxl.styles.numbers import BUILTIN_FORMATS  # noqa: PLC0415 - slow to load
 
     if own.startswith("reserved-0x"):  # how Apache POI writes down the formats it has no words for
-        number, own = int(own[11:] or "0", 16), ""
+        number = int(own[11:] or "0", 16)
+        own = ""
     return own or CHINESE_FORMATS.get(number) or BUILTIN_FORMATS.get(number, "General")
 
 

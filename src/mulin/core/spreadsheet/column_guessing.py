@@ -21,7 +21,9 @@ class SheetHeadings:
     """A sheet's headings; `keys` are their normalised forms, empty for a column that must not be guessed."""
 
     def __init__(self, names: Sequence[str], keys: Sequence[str]) -> None:
-        self.names, self.keys, self.people = names, keys, NameColumns(names, keys)
+        self.names = names
+        self.keys = keys
+        self.people = NameColumns(names, keys)
 
     def find_columns_named(self, field: ImportField, wanted: Collection[str]) -> list[int]:
         """Return the columns with one of the wanted headings, except those marked as somebody else's."""

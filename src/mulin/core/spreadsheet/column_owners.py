@@ -102,7 +102,8 @@ class NameColumns:
     """
 
     def __init__(self, heads: Sequence[str], keys: Sequence[str]) -> None:
-        self._heads, self._keys = heads, keys
+        self._heads = heads
+        self._keys = keys
         self.roles: dict[int, str] = {}
         for column, key in enumerate(keys):
             if named := _NAME.fullmatch(key):

@@ -50,7 +50,8 @@ def _detect_utf16_without_bom(data: bytes) -> str:
     start = data[:4000]
     if b"\x00" not in start:
         return ""
-    even, odd = start[0::2], start[1::2]
+    even = start[0::2]
+    odd = start[1::2]
     for encoding, low, high in (("utf-16-le", even, odd), ("utf-16-be", odd, even)):
         wide = sum(sign in _SEPARATOR_BYTES and not beside for sign, beside in zip(low, high, strict=False))
         if wide > sum(sign in _SEPARATOR_BYTES for sign in high):  # a NUL beside one of them may stand in any text

@@ -24,7 +24,9 @@ def is_column_legend_row(line: SheetRow) -> bool:
     texts = [cell.text for cell in line.cells if cell.text]
     if len(texts) < 2:
         return False
-    numbers, bare, instructions = list[int](), True, 0
+    numbers = list[int]()
+    bare = True
+    instructions = 0
     for written in texts:
         text = "".join(unicodedata.normalize("NFKC", written).split())
         if found := _COLUMN_NUMBER.fullmatch(text):

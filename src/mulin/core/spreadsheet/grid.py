@@ -54,7 +54,8 @@ def format_column_letters(column: int) -> str:
     >>> [format_column_letters(index) for index in (0, 25, 26, 701, 702)]
     ['A', 'Z', 'AA', 'ZZ', 'AAA']
     """
-    name, column = "", column + 1
+    name = ""
+    column = column + 1
     while column:
         column, left = divmod(column - 1, 26)
         name = chr(65 + left) + name

@@ -54,7 +54,8 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
                 _("第 %(line)s 行应该是列名，现在像是名单的内容。请在上面加一行列名，例如“姓名”“门牌”“电话”。")
                 % {"line": start[best].number}
             )
-    top, below = best, best + 1
+    top = best
+    below = best + 1
     while top and _is_upper_heading_row(start[top - 1], start[top]):
         top -= 1
     while below < len(start) and _is_lower_heading_row(grid, start[top:below], start[below], known):
@@ -89,7 +90,8 @@ def _is_lower_heading_row(grid: RawGrid, heads: Sequence[SheetRow], line: SheetR
         return False
     if any(heads[0].number <= area.top <= last < area.bottom for area in grid.merged):
         return True
-    here, above = list_filled_columns(line), {index for head in heads for index in list_filled_columns(head)}
+    here = list_filled_columns(line)
+    above = {index for head in heads for index in list_filled_columns(head)}
     if all(index in above and _UNIT.fullmatch(line.cells[index].text) for index in here):
         return True
     return 2 * count_known_headings(line, known) >= len(here) and any(index not in above for index in here)
@@ -135,7 +137,8 @@ def _pick_column_heading(texts: Sequence[str]) -> str:
 
 def _list_group_headings(rows: Sequence[Sequence[str]]) -> list[str]:
     """Return the group heading above each column, continuing it across the blank cells of a merge."""
-    found, name = [], ""
+    found = []
+    name = ""
     for above, own in zip(rows[0], rows[-1], strict=True):
         name = above or name
         found.append(name if own else "")

@@ -58,7 +58,8 @@ def _read_html_grid(root: Any, most: int) -> RawGrid:
         for one in row.iterchildren("td", "th"):
             while covered.get(column, 0) >= number:
                 column += 1
-            down, right = _read_span_attribute(one, "rowspan"), _read_span_attribute(one, "colspan")
+            down = _read_span_attribute(one, "rowspan")
+            right = _read_span_attribute(one, "colspan")
             if down > 1 or right > 1:
                 grid.merged.append(MergedArea(number, column, number + down - 1, column + right - 1))
                 covered.update(dict.fromkeys(range(column, column + right), number + down - 1))
@@ -133,9 +134,12 @@ def _build_xml_sheet_reader(sheet: Any) -> Any:
 
 
 def _read_xml_grid(sheet: Any, most: int) -> RawGrid:
-    grid, number, column = RawGrid(), 0, 0
+    grid = RawGrid()
+    number = 0
+    column = 0
     for one in sheet.iter(f"{_OFFICE}Column"):
-        column, more = int(one.get(f"{_OFFICE}Index") or column + 1), int(one.get(f"{_OFFICE}Span", 0))
+        column = int(one.get(f"{_OFFICE}Index") or column + 1)
+        more = int(one.get(f"{_OFFICE}Span", 0))
         if one.get(f"{_OFFICE}Hidden") == "1":
             grid.hide_columns(column - 1, more + 1)
         column += more
@@ -145,7 +149,8 @@ def _read_xml_grid(sheet: Any, most: int) -> RawGrid:
         column = 0
         for one in row.iterchildren(f"{_OFFICE}Cell"):
             column = int(one.get(f"{_OFFICE}Index") or column + 1)
-            right, down = int(one.get(f"{_OFFICE}MergeAcross", 0)), int(one.get(f"{_OFFICE}MergeDown", 0))
+            right = int(one.get(f"{_OFFICE}MergeAcross", 0))
+            down = int(one.get(f"{_OFFICE}MergeDown", 0))
             if right or down:
                 grid.merged.append(MergedArea(number, column - 1, number + down, column - 1 + right))
             if (data := one.find(f"{_OFFICE}Data")) is not None:

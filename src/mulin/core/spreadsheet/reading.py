@@ -14,10 +14,12 @@ from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource, format_column_letters
 from mulin.core.spreadsheet.table import BadTable, Sheet, SheetRow, WhichSheet
 
-MOST_BYTES, ALL_BYTES = 10 * 1024 * 1024, 64 * 1024 * 1024  # on the desk, for the command
+MOST_BYTES = 10 * 1024 * 1024  # for an upload
+ALL_BYTES = 64 * 1024 * 1024  # for the command
 MAX_UNPACK_RATIO = 10  # times as large as its file may a workbook be inside
 LONGEST_CELL = 2000
-WEB_ROWS, ALL_ROWS = 20_000, 100_000
+WEB_ROWS = 20_000
+ALL_ROWS = 100_000
 _MEANINGFUL_TITLE = re.compile(r"[万千亿：:（(]元|[亩㎡]|平方米|上次导入时的选择")  # such a title is read after all
 EXTRA_ROWS_ALLOWED = 1000  # titles, notes and hidden rows that may stand beside the entries
 
@@ -65,7 +67,8 @@ def read_spreadsheet(
             % {"line": grid.far, "letter": format_column_letters(MAX_COLUMNS - 1)}
         )
     last, overflow = text.join_overflow_cells(grid, above[top:], lines)
-    hidden, used = grid.hidden_columns, _find_used_columns(lines)
+    hidden = grid.hidden_columns
+    used = _find_used_columns(lines)
     del grid
     names = headings.build_column_names(above[top:], used, hidden)
     if unseen := [f"“{names[column]}”" for column in sorted(hidden & used)]:

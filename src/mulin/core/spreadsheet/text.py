@@ -19,7 +19,8 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 _SEPARATORS = ",;\t，|"
 _SEPARATOR_DIRECTIVE = re.compile(r'"?sep=(.)"?\r?\n?', re.IGNORECASE)  # a first line that only Excel reads
-_CELL_CACHE_SIZE, _LONGEST_HEAD = 20_000, 40
+_CELL_CACHE_SIZE = 20_000
+_LONGEST_HEAD = 40
 csv.field_size_limit(2**31 - 1)  # holds for the whole process, so no list may set it for itself
 
 
@@ -35,11 +36,9 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
         raise BadTable(_("这不是表格文件。只收 Excel 表格（XLSX、XLS）和 CSV。"))
     said = _SEPARATOR_DIRECTIVE.match(text)
     separator = said[1] if said else _detect_separator(text)
-    found, seen, number = (
-        RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator)),
-        dict[str, SheetCell](),
-        0,
-    )
+    found = RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator))
+    seen = dict[str, SheetCell]()
+    number = 0
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
     try:
         for number, row in enumerate(reader, start=1):

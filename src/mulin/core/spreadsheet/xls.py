@@ -69,7 +69,8 @@ def _read_xls_cell(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: i
 
 
 def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> SheetCell:
-    kind, value = sheet.cell_type(row, column), sheet.cell_value(row, column)
+    kind = sheet.cell_type(row, column)
+    value = sheet.cell_value(row, column)
     if kind == xlrd.XL_CELL_TEXT:
         return cells.build_text_cell(value)
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:

@@ -97,8 +97,10 @@ class XlsxReader:
         return self._formats
 
     def _read_sheet_grid(self, path: str, most: int) -> RawGrid:
-        grid, number = RawGrid(), 0
-        texts, formats = self._load_shared_strings(), self._load_number_formats()
+        grid = RawGrid()
+        number = 0
+        texts = self._load_shared_strings()
+        formats = self._load_number_formats()
         for one in self._stream_elements(path, "row", "mergeCell", "col"):
             if not one.tag.endswith("row"):
                 _record_sheet_layout(grid, one)
@@ -127,7 +129,8 @@ class XlsxReader:
         return grid
 
     def _read_cell(self, cell: Any, texts: list[SheetCell], formats: list[str]) -> SheetCell:
-        kind, (value, formula) = cell.get("t", "n"), _read_value_and_formula(cell)
+        kind = cell.get("t", "n")
+        (value, formula) = _read_value_and_formula(cell)
         if kind == "s":
             return texts[int(value)] if value else cells.EMPTY
         if not value:

@@ -29,7 +29,8 @@ def copy_files(
     StorageUnavailable
         A file came back otherwise than it was sent.
     """
-    listed, there = list(names), {file.name for file in target.list_files()}
+    listed = list(names)
+    there = {file.name for file in target.list_files()}
     for done, name in enumerate(listed, 1):
         digest = _hash_stored_file(name, source)
         if name not in there or _hash_stored_file(name, target) != digest:

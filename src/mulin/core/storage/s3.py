@@ -20,7 +20,10 @@ from urllib3.exceptions import HTTPError
 
 from mulin.core.storage.backend import Backend, StorageUnavailable, StoredFile
 
-CONNECT_SECONDS, READ_SECONDS, TRIES = 2, 8, 2  # a page waits this long before it says that the store is away
+# a page waits this long before it says that the store is away
+CONNECT_SECONDS = 2
+READ_SECONDS = 8
+TRIES = 2
 WRONG_SETTINGS = {400, 401, 403, 404, 301}
 
 
@@ -30,7 +33,8 @@ def _translate_boto_errors(where: str) -> Iterator[None]:
     try:
         yield
     except ClientError as error:
-        code, status = error.response["Error"].get("Code"), error.response["ResponseMetadata"]["HTTPStatusCode"]
+        code = error.response["Error"].get("Code")
+        status = error.response["ResponseMetadata"]["HTTPStatusCode"]
         if code == "NoSuchKey":
             raise FileNotFoundError(errno.ENOENT, "No such file in the store") from error
         misconfigured = status in WRONG_SETTINGS and code not in {"RequestTimeout", "RequestTimeTooSkewed"}
@@ -43,7 +47,8 @@ class _ResponseBodyStream(io.BufferedIOBase):
     """The body of an S3 response, in which a broken connection raises instead of looking like end of file."""
 
     def __init__(self, body: Any, where: str) -> None:
-        self.body, self.where = body, where
+        self.body = body
+        self.where = where
 
     def readable(self) -> bool:
         return True

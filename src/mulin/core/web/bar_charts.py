@@ -7,7 +7,8 @@ from html import escape
 
 from django.utils.safestring import SafeString, mark_safe
 
-WIDTH, LEAST = 1000, 12  # of the drawing, in its own units; a figure that is not nought can be seen
+WIDTH = 1000  # of the drawing, in its own units
+LEAST = 12  # a figure that is not nought can be seen
 _BOX = '<svg viewBox="0 0 1000 24" preserveAspectRatio="none" aria-hidden="true" focusable="false">'
 
 

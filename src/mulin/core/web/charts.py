@@ -9,10 +9,15 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 
 Text = str | Promise
-WIDTH, HEIGHT = 500, 296
-LEFT, TOP, BOTTOM = 44, 24, 268  # of the plotted area
+WIDTH = 500
+HEIGHT = 296
+# of the plotted area
+LEFT = 44
+TOP = 24
+BOTTOM = 268
 GRID_LINES = 4
-SPARK_WIDTH, SPARK_HEIGHT = 120, 30
+SPARK_WIDTH = 120
+SPARK_HEIGHT = 30
 
 
 def choose_chart_gridline_step(most: int) -> int:
@@ -89,7 +94,9 @@ def render_trend_chart(
 
 def render_sparkline(title: Text, values: Sequence[int], *, says: Text) -> SafeString:
     """Render an SVG sparkline scaled from zero to the peak; `says` is its text alternative."""
-    floor, high, last = SPARK_HEIGHT - 4, max(values, default=0) or 1, max(len(values) - 1, 1)
+    floor = SPARK_HEIGHT - 4
+    high = max(values, default=0) or 1
+    last = max(len(values) - 1, 1)
     points = [
         (4 + n * (SPARK_WIDTH - 8) // last, floor - value * (SPARK_HEIGHT - 8) // high)
         for n, value in enumerate(values)

@@ -114,11 +114,14 @@ def build_due_cell(due: date | None, today: date) -> Cell:
         return Cell()
     left = (due - today).days
     if left < 0:
-        text, style = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left}, "late"
+        text = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", -left) % {"n": -left}
+        style = "late"
     elif left:
-        text, style = ngettext("剩 %(n)s 天", "剩 %(n)s 天", left) % {"n": left}, ""
+        text = ngettext("剩 %(n)s 天", "剩 %(n)s 天", left) % {"n": left}
+        style = ""
     else:
-        text, style = _("今天到期"), "soon"
+        text = _("今天到期")
+        style = "soon"
     return Cell(text, note=format_short_date(due, today), style=style, value=due)
 
 
@@ -133,7 +136,8 @@ def resolve_attribute_path(row: Any, lookup: str) -> Any:
 
 def sort_rows(rows: Rows, order: str) -> Rows:
     """Sort rows by a lookup, descending with a leading "-"; empty values come last on both databases."""
-    lookup, descending = order.removeprefix("-"), order.startswith("-")
+    lookup = order.removeprefix("-")
+    descending = order.startswith("-")
     if isinstance(rows, QuerySet):
         return rows.order_by(F(lookup).desc(nulls_last=True) if descending else F(lookup).asc(nulls_last=True), "pk")
     value = partial(resolve_attribute_path, lookup=lookup)

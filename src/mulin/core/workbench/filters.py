@@ -87,7 +87,8 @@ class ChoiceFilter:
 
     def filter_rows(self, rows: Rows, values: dict[str, Any]) -> Rows:
         """Keep the rows that have one of the selected values."""
-        ticked, lookup = values[self.name], self.lookup or self.name
+        ticked = values[self.name]
+        lookup = self.lookup or self.name
         if self.apply:
             return self.apply(rows, ticked)
         if isinstance(rows, QuerySet):
@@ -120,7 +121,8 @@ class DateFilter:
 
     def filter_rows(self, rows: Rows, values: dict[str, Any]) -> Rows:
         """Keep the rows within the date range."""
-        first, last = values[self.first], values[self.last]
+        first = values[self.first]
+        last = values[self.last]
         if isinstance(rows, QuerySet):
             bounds = {f"{self.lookup}__gte": first, f"{self.lookup}__lte": last}
             return rows.filter(**{lookup: day for lookup, day in bounds.items() if day})

@@ -113,7 +113,8 @@ class ListRequest:
     """A staff list as filtered, sorted and selected by one request."""
 
     def __init__(self, request: HttpRequest, listing: Listing) -> None:
-        self.request, self.listing = request, listing
+        self.request = request
+        self.listing = listing
         self.form = FilterForm(request.GET, listing.filters)
         self.columns = [column for column in listing.columns if column.shown]
         order = request.GET.get("sort", "")
@@ -126,7 +127,8 @@ class ListRequest:
 
     def filter_selected_rows(self, rows: Rows) -> Rows:
         """Keep the rows whose checkboxes were selected; none if a key is malformed."""
-        name, key = self.listing.tick_name, self.listing.key
+        name = self.listing.tick_name
+        key = self.listing.key
         ticked = (self.request.POST.getlist(name) or self.request.GET.getlist(name)) if key else []
         if not isinstance(rows, QuerySet):
             return [row for row in rows if ticked and str(resolve_attribute_path(row, key)) in ticked]
@@ -147,7 +149,8 @@ class ListRequest:
 
     def build_rows(self, rows: Iterable[Any]) -> list[TableRow]:
         """Build the table rows, with their cells, for some of the list's rows."""
-        listing, found = self.listing, list(rows)
+        listing = self.listing
+        found = list(rows)
         prepared = listing.prepare(found)
         cells = name_instances_in_cells([[column.build_cell(row) for column in self.columns] for row in prepared])
         return [
@@ -175,7 +178,8 @@ class ListRequest:
 
     def is_current_tab(self, href: str) -> bool:
         """Return whether a tab's URL shows the same rows as this request."""
-        parts, mine = urlsplit(href), self.build_query("sort").urlencode()
+        parts = urlsplit(href)
+        mine = self.build_query("sort").urlencode()
         theirs = {pair for pair in parse_qsl(parts.query) if pair[0] != "sort"}
         return parts.path in {"", self.request.path} and theirs == set(parse_qsl(mine))
 
@@ -209,7 +213,8 @@ class ListRequest:
         found = []
         for one in self.listing.filters if self.form.is_valid() else ():
             if isinstance(one, ChoiceFilter) and one.count:
-                numbers, ticked = one.count(self.form.filter_rows(self.listing.rows, one)), self.form[one.name].value()
+                numbers = one.count(self.form.filter_rows(self.listing.rows, one))
+                ticked = self.form[one.name].value()
                 for value, label in one.choices:
                     is_on = ticked == [value]
                     url = self.build_url(one.name) if is_on else self.build_url(**{one.name: str(value)})
@@ -259,11 +264,9 @@ def serve_list(
     context: Mapping[str, Any] | None = None,
 ) -> HttpResponse:
     """Render a staff list, export it, or serve the action that the request names."""
-    asked, name, context = (
-        ListRequest(request, listing),
-        get_requested_action(request, listing.default_post),
-        context or {},
-    )
+    asked = ListRequest(request, listing)
+    name = get_requested_action(request, listing.default_post)
+    context = context or {}
     if name or request.method == "POST":
         return _serve_list_action(asked, name, context)
     if listing.export and "save" in request.GET and (response := _export_rows(asked, listing.export)):
@@ -285,8 +288,10 @@ def render_list(request: HttpRequest, listing: Listing, template: str, context: 
 
 
 def _serve_list_action(asked: ListRequest, name: str, context: Mapping[str, Any]) -> HttpResponse:
-    request, listing = asked.request, asked.listing
-    action, ticked = listing.actions.get(name), []
+    request = asked.request
+    listing = asked.listing
+    action = listing.actions.get(name)
+    ticked = []
     if action is None:
         if name not in listing.bulk or (build := listing.bulk[name].build) is None:
             raise Http404
@@ -311,7 +316,8 @@ def _export_rows(asked: ListRequest, export: Export) -> HttpResponse | None:
     """Return the list as a download, or None if the page must show errors in the filters."""
     if not asked.form.is_valid():
         return None
-    request, title = asked.request, asked.listing.title
+    request = asked.request
+    title = asked.listing.title
     rows = asked.select_rows(asked.listing.rows if export.rows is None else export.rows)
     only_ticked = request.GET["save"] == EXPORT_TICKED
     if only_ticked and not (rows := asked.filter_selected_rows(rows)):

@@ -96,7 +96,8 @@ def serve_record(
 
     `actions` holds only what this viewer is permitted; any other name answers 404.
     """
-    actions, name = actions or {}, get_requested_action(request, record.default_post)
+    actions = actions or {}
+    name = get_requested_action(request, record.default_post)
     if record.dated and (correction := build_date_correction_action(record.dated, cast("Request", request).viewer)):
         actions = {**actions, CORRECT_DAY: replace(correction, in_menu=CORRECT not in actions)}
     if name or request.method == "POST":

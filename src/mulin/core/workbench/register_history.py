@@ -37,17 +37,19 @@ def build_register_timeline(
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """
     lines = [line for line in parse_entry_rows(thread.entries.order_by("-seq")[:limit]) if keep is None or keep(line)]
-    names, items = actor_names.get_public_actor_names(line.actor for line in lines), []
+    names = actor_names.get_public_actor_names(line.actor for line in lines)
+    items = []
     for line in lines:
         if line.verb == money.VERB:
-            title, icon, text = money.describe_money_entry(line)[0], "piggy-bank", _describe_money_sums(line)
+            title = money.describe_money_entry(line)[0]
+            icon = "piggy-bank"
+            text = _describe_money_sums(line)
         elif line.verb == DAY_CORRECTED:
-            (title, text), icon = entry_text.describe_entry(thread.kind, line), "calendar-days"
+            (title, text) = entry_text.describe_entry(thread.kind, line)
+            icon = "calendar-days"
         else:
             word, icon = titles.get(line.verb, ("", "check"))
-            title, text = (
-                str(word) or entry_text.describe_entry(thread.kind, line)[0],
-                describe(line) if describe else "",
-            )
+            title = str(word) or entry_text.describe_entry(thread.kind, line)[0]
+            text = describe(line) if describe else ""
         items.append(TimelineItem(line.at, title, names.get(line.actor, ""), text, icon=icon))
     return items

@@ -119,7 +119,8 @@ def _build_indicator_tables(
 def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[list[object]]:
     streets = [row.street for row in totals.rows]
     month, figures = combine_resident_closeness_indicators(streets)
-    days, parts = f"{period.first_day}–{period.last_day}", {"good": "分子", "n": "分母", "median": "中位数"}
+    days = f"{period.first_day}–{period.last_day}"
+    parts = {"good": "分子", "n": "分母", "median": "中位数"}
     columns = [
         (one, part)
         for one in figures
@@ -146,7 +147,8 @@ def _build_overview_export(totals: DistrictTotals, period: Period) -> Iterator[l
         return ["" if value is None else value for value in values]
 
     for row in totals.rows:
-        street, state = row.street, "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
+        street = row.street
+        state = "没有数据" if row.counts is None else "旧数据" if row.old else "最新"
         upkeep = [build_nightly_job_cell(street, name).exported for name in ("backup", "verification")]
         kept = list_indicator_values(one.sent.get(street, {}).get("kept") for one, _part in columns)
         version = street.last_status.get("version", "")
@@ -189,9 +191,11 @@ def _describe_responding_streets(streets: Sequence[Street], now: datetime) -> st
 def show_district_overview(request: Request) -> HttpResponse:
     """Show every sub-district's figures in the fixed order, with the district totals."""
     require_district_access(request.viewer)
-    now, streets = timezone.now(), list(list_active_streets(request.viewer))
+    now = timezone.now()
+    streets = list(list_active_streets(request.viewer))
     span = next((span for span in SPANS if str(span) == request.GET.get("span")), PAGE_SPAN)
-    period, least = Period.ending_this_month(now, span), get_minimum_sample_size(to_local_date(now))
+    period = Period.ending_this_month(now, span)
+    least = get_minimum_sample_size(to_local_date(now))
     totals = sum_street_figures(streets, [month.text for month in period.months], now)
     if file := build_spreadsheet_response(
         request, TITLE, lambda: _build_overview_export(totals, period), discloses=NOBODY

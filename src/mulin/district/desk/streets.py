@@ -24,7 +24,8 @@ from mulin.district.models import Alarm, Street, WitnessedCode
 from mulin.district.policies import ADMIN_PERMISSION, VIEW_PERMISSION, has_sitewide_permission, require_district_access
 
 TITLE = pgettext_lazy("menu", "街道接入")
-RECENT_DAYS, DIFFERING_DAYS = 14, 60
+RECENT_DAYS = 14
+DIFFERING_DAYS = 60
 ALARM_EXPLANATIONS = {
     Alarm.Kind.CHANGED: gettext_lazy(
         "区里以前读到的记录，现在内容不同了。正常的更正只会追加记录，不会这样。请问街道是否从备份恢复过，或者有人动过数据库。"
@@ -44,7 +45,8 @@ ALARM_EXPLANATIONS = {
 @declare_page_access(verb=VIEW_PERMISSION, or_verb=ADMIN_PERMISSION, post=True)
 def list_connected_streets(request: Request) -> HttpResponse:
     """List the district's sub-districts, with removed ones last."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     require_district_access(by)
     offered = {
         "read": Action(
@@ -107,7 +109,8 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     """Show one sub-district with its alarms and the daily check codes that the district recorded from it."""
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"street": street, "by": request.viewer}
-    now, listed = timezone.now(), street.removed_at is None
+    now = timezone.now()
+    listed = street.removed_at is None
     offered = {
         "move": Action(
             _("更改地址"),

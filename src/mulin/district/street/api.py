@@ -46,8 +46,11 @@ def _find_entry_hash(seq: int) -> str | None:
 )
 def serve_street_status(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return the sub-district's identity, version and last backup, restore drill and verification."""
-    top, facts = get_top_place(), collect_system_status(now)
-    backup, drill, verified = facts.backup, facts.drill, facts.verified
+    top = get_top_place()
+    facts = collect_system_status(now)
+    backup = facts.backup
+    drill = facts.drill
+    verified = facts.verified
     return ApiResult(
         {
             "format": api_schemas.FORMAT,

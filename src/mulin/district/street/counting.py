@@ -43,7 +43,8 @@ def _annotate_month(rows: QuerySet[Any], column: str, period: Period, *, days: b
 
 def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     """Yield the querysets and conditions to count, the same as on the sub-district's overview and rates pages."""
-    figures, numbers = build_overview_figure_queries(to_local_date(now)), [month.number for month in period.months]
+    figures = build_overview_figure_queries(to_local_date(now))
+    numbers = [month.number for month in period.months]
     yield _annotate_month(figures["opened"].rows, "opened_at", period), "category", {"opened": ALL}
     yield _annotate_month(figures["delivered"].rows, "delivered_at", period), "matter__category", {"delivered": ALL}
     due = _annotate_month(figures["due"].rows, "due_on", period, days=True)
@@ -121,10 +122,12 @@ def collect_resident_closeness_indicators(wanted: date, now: datetime) -> dict[s
     if month is None:
         return {"month": None, "figures": []}
     counted = [one for one in indicator_definitions.list_indicators_in_force(month) if one.heading in DISTANCES]
-    book, figures = IndicatorHistory(month, counted), []
+    book = IndicatorHistory(month, counted)
+    figures = []
     for one in counted:
         if count := book.find_current_count(one):
-            top, has_amounts = book.top.path, one.shape is Aggregation.MEDIAN and count.version == one.version
+            top = book.top.path
+            has_amounts = one.shape is Aggregation.MEDIAN and count.version == one.version
             again = count.again[top] if count.again and count.again[top] != count[top] else None
             figures.append(
                 {

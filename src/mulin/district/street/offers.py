@@ -38,8 +38,11 @@ def store_working_method_card_offer(*, file: str, now: datetime) -> Offer:
             return offer
         waiting = Offer.objects.filter(state=OfferState.WAITING).exclude(card=sent.uuid)
         require(waiting.count() < MAX_WAITING_OFFERS, _("等街道决定的工作法太多了，请以后再推荐。"))
-        offer.place_path, offer.received_at = get_top_place().path, now
-        offer.revision, offer.title, offer.file = sent.revision, sent.card.title, file
+        offer.place_path = get_top_place().path
+        offer.received_at = now
+        offer.revision = sent.revision
+        offer.title = sent.card.title
+        offer.file = file
         offer.state = (
             OfferState.TAKEN if _find_local_working_method_card(sent.uuid, sent.revision) else OfferState.WAITING
         )

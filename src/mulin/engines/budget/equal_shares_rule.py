@@ -26,7 +26,8 @@ class _EqualSharesRun:
     """One run of the Method of Equal Shares, with `total` divided equally among the voters."""
 
     def __init__(self, poll: _GroupedVotes, total: int) -> None:
-        self.poll, self.total = poll, total
+        self.poll = poll
+        self.total = total
         self.scale = sum(poll.sizes)
         self.purses = [total] * len(poll.sizes)
         self.chosen: list[str] = []
@@ -39,8 +40,10 @@ class _EqualSharesRun:
 
     def _compute_cost_share_of_backers(self, key: str) -> tuple[int, int] | None:
         """Return an option's cost left once its poorer voters have paid all they have, and how many share it."""
-        due, payers = self.poll.costs[key] * self.scale, self.poll.ticks[key]
-        purses, sizes = self.purses, self.poll.sizes
+        due = self.poll.costs[key] * self.scale
+        payers = self.poll.ticks[key]
+        purses = self.purses
+        sizes = self.poll.sizes
         for group in sorted(self.poll.backers[key], key=purses.__getitem__):
             if purses[group] * payers >= due:
                 return due, payers

@@ -13,7 +13,9 @@ from mulin.engines.identity.outline import Point, build_circle
 from mulin.engines.identity.palette import PAPER, WHITE, Palette, palette
 
 BLACK: Final[Rgb] = (0, 0, 0)
-LONGEST, LONGEST_EN = 20, 60  # characters of a name that still makes a lock-up
+# characters of a name that still makes a lock-up
+LONGEST = 20
+LONGEST_EN = 60
 MIN_HUE_DISTANCE: Final = 60  # degrees between two hues that have names of their own for everybody
 Look = Literal["colour", "reversed", "ink"]
 
@@ -23,7 +25,8 @@ class BadFace(ValueError):  # noqa: N818 - a choice that cannot be
 
     def __init__(self, choice: str, why: str) -> None:
         super().__init__(f"{choice}：{why}")
-        self.choice, self.why = choice, why
+        self.choice = choice
+        self.why = why
 
 
 @dataclass(frozen=True)
@@ -89,13 +92,15 @@ def draw_logo_mark(
 @lru_cache(maxsize=200)
 def _render_logo_mark(face: Face, at: Point, side: float, look: Look, *, ring: bool) -> str:
     drawing = Drawing(side, side, face.name)
-    colours, scale = face.palette, side / 100
+    colours = face.palette
+    scale = side / 100
     tones: dict[str, Rgb]
     if look == "ink":
         tones = {"light": WHITE, "gold": WHITE, "soft": WHITE, "ground": BLACK}
     else:
         tones = {"light": PAPER, "gold": colours.gold, "soft": colours.line, "ground": colours.main}
-    right, down = at[0] + side / 2, at[1] + side / 2
+    right = at[0] + side / 2
+    down = at[1] + side / 2
     if look != "reversed":
         drawing.fill(build_circle(50 * scale, right, down), tones["ground"])
     if ring:

@@ -20,7 +20,8 @@ Anchor = Literal["start", "middle", "end"]
 
 
 def _wrap_in_svg(wide: float, high: float, title: str, inner: str) -> str:
-    w, h = format_coordinate(wide), format_coordinate(high)
+    w = format_coordinate(wide)
+    h = format_coordinate(high)
     return (
         f'<svg xmlns="http://www.w3.org/2000/svg" width="{w}mm" height="{h}mm" viewBox="0 0 {w} {h}" role="img">'
         f"<title>{escape(title)}</title>{inner}</svg>"
@@ -94,7 +95,8 @@ class Drawing:
             text = text.translate(NARROW_QUOTES)
         wide = letters.wide(text, size, spacing)
         if most and wide > most:
-            size, wide = size * most / wide, most
+            size = size * most / wide
+            wide = most
         left = at[0] - {"start": 0.0, "middle": wide / 2, "end": wide}[anchor]
         self.add(f'<path fill="{format_hex_colour(colour)}" d="{letters.path(text, size, spacing, (left, at[1]))}"/>')
         self.missing.update(dict.fromkeys(letters.missing(text)))
@@ -103,7 +105,8 @@ class Drawing:
     def code(self, text: str, at: Point, side: float, colour: Rgb) -> None:
         """Draw a QR code; the caller must leave a quiet zone of four modules around it."""
         matrix = segno.make(text, error="m", micro=False).matrix
-        module, bars = side / len(matrix), []
+        module = side / len(matrix)
+        bars = []
         for row, line in enumerate(matrix):
             column = 0
             for dark, run in groupby(line):
@@ -135,7 +138,10 @@ class Drawing:
 
     def for_print(self) -> str:
         """Return the drawing as an SVG document for a print shop, with 3 mm of bleed and cut marks."""
-        w, h, near, far = self.wide, self.high, BLEED + 1, MARGIN - 1
+        w = self.wide
+        h = self.high
+        near = BLEED + 1
+        far = MARGIN - 1
         upright = "".join(
             f"M{format_coordinate(x)} {-near}V{-far}"
             f"M{format_coordinate(x)} {format_coordinate(h + near)}V{format_coordinate(h + far)}"

@@ -108,7 +108,8 @@ class Letters:
 
     def set(self, text: str, size: float, spacing: float = 0) -> Line:
         """Typeset a line of text as one outline."""
-        parts, right = [], 0.0
+        parts = []
+        right = 0.0
         for char in text:
             drawn = self._drawn(char)
             parts.append(drawn.outline.scaled(size).moved(right, 0))

@@ -46,7 +46,8 @@ def lying(face: Face, type_: Type, look: Look = "colour") -> Drawing:
 
 def draw_vertical_logo(face: Face, type_: Type, look: Look = "colour") -> Drawing:
     """Draw the vertical logo: the mark above and the names centred below."""
-    size, small = 13.0, 4.8
+    size = 13.0
+    small = 4.8
     wide = max(44.0, type_.serif.wide(face.name, size, 0.04), type_.plain.wide(face.name_en, small, 0.03))
     drawing = _create_blank_logo_drawing(face, look, wide, 66 if face.name_en else 59)
     inks = _get_logo_text_colours(face, look)

@@ -19,7 +19,10 @@ from mulin.engines.identity.signposts import STEP_FREE_LABEL, STEPS_LABEL
 
 Metres = tuple[float, float]  # east, north of the sign
 Course = Literal["way", "path", "steps", "water", "wall"]
-PANEL_WIDTH, PANEL_HEIGHT, HEADER_HEIGHT, LIST_HEIGHT = 600.0, 900.0, 84.0, 216.0
+PANEL_WIDTH = 600.0
+PANEL_HEIGHT = 900.0
+HEADER_HEIGHT = 84.0
+LIST_HEIGHT = 216.0
 READER_POSITION: Final = (300.0, 400.0)  # below the middle: one mostly goes on, not back
 TILE: Final = 27.0
 MAX_GOALS: Final = 8  # goals in the list
@@ -81,7 +84,8 @@ def _build_polyline(points: Sequence[tuple[float, float]]) -> Outline:
 
 
 def _overlaps_map_area(points: Sequence[tuple[float, float]]) -> bool:
-    xs, ys = [x for x, _ in points], [y for _, y in points]
+    xs = [x for x, _ in points]
+    ys = [y for _, y in points]
     return (
         max(xs) > -20
         and min(xs) < PANEL_WIDTH + 20
@@ -95,12 +99,16 @@ def _find_free_map_icon_position(
 ) -> tuple[float, float]:
     """Return the nearest position on the map where a destination's icon covers no other icon."""
     half = TILE / 2 + 3
-    low, right, high = HEADER_HEIGHT + half, PANEL_WIDTH - half, PANEL_HEIGHT - LIST_HEIGHT - half
+    low = HEADER_HEIGHT + half
+    right = PANEL_WIDTH - half
+    high = PANEL_HEIGHT - LIST_HEIGHT - half
     for ring in range(12):
         for step in range(max(1, ring * 6)):
             angle = 2 * math.pi * step / max(1, ring * 6)
-            x, y = spot[0] + ring * 11 * math.cos(angle), spot[1] + ring * 11 * math.sin(angle)
-            x, y = min(max(x, half), right), min(max(y, low), high)
+            x = spot[0] + ring * 11 * math.cos(angle)
+            y = spot[1] + ring * 11 * math.sin(angle)
+            x = min(max(x, half), right)
+            y = min(max(y, low), high)
             if all(max(abs(x - a), abs(y - b)) >= TILE + 4 for a, b in taken):
                 return x, y
     return spot
@@ -164,7 +172,8 @@ def _draw_street_names(
         wide = letters.wide(name, STREET_NAME_HEIGHT, 0.1)
         for long, (ax, ay), (bx, by) in sorted(found, reverse=True)[:4]:
             for share in (0.5, 0.3, 0.7) if long > wide else ():
-                x, y = ax + (bx - ax) * share, ay + (by - ay) * share
+                x = ax + (bx - ax) * share
+                y = ay + (by - ay) * share
                 inside = (
                     wide / 2 < x < PANEL_WIDTH - wide / 2
                     and HEADER_HEIGHT + wide / 2 < y < PANEL_HEIGHT - LIST_HEIGHT - wide / 2
@@ -192,7 +201,8 @@ def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, 
 
     A tile that had to move away from its spot is tied to it by a line.
     """
-    colours, taken = face.palette, [READER_POSITION]
+    colours = face.palette
+    taken = [READER_POSITION]
     for goal, spot in zip(around.goals, view.project_points([goal.at for goal in around.goals]), strict=True):
         x, y = _find_free_map_icon_position(spot, taken)
         taken.append((x, y))
@@ -210,7 +220,8 @@ def _draw_destination_icons(drawing: Drawing, face: Face, around: Surroundings, 
 
 def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Surroundings) -> None:
     """List the destinations with their minutes in two columns, in the size that the longest name allows."""
-    colours, shown = face.palette, around.goals[:MAX_GOALS]
+    colours = face.palette
+    shown = around.goals[:MAX_GOALS]
     drawing.fill(build_rectangle(-3, PANEL_HEIGHT - LIST_HEIGHT, PANEL_WIDTH + 6, LIST_HEIGHT + 3), PAPER)
     drawing.stroke(
         parse_svg_path(f"M0 {PANEL_HEIGHT - LIST_HEIGHT}L{PANEL_WIDTH} {PANEL_HEIGHT - LIST_HEIGHT}"), colours.main, 1.6
@@ -218,7 +229,8 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
     row = min(58.0, (LIST_HEIGHT - 36) / max(1, -(-len(shown) // 2)))
     size = min(20.0, *(162 / max(1, type_.bold.wide(goal.name, 1)) for goal in shown)) if shown else 0
     for number, goal in enumerate(shown):
-        left, top = 24 + 286 * (number % 2), PANEL_HEIGHT - LIST_HEIGHT + 12 + row * (number // 2)
+        left = 24 + 286 * (number % 2)
+        top = PANEL_HEIGHT - LIST_HEIGHT + 12 + row * (number // 2)
         drawing.fill(build_rectangle(left, top, 34, 34, 5), colours.main)
         draw_pictogram(drawing, goal.symbol, (left + 17, top + 17), 25, (WHITE, colours.main))
         drawing.words(goal.name, (left + 43, top + 17), size, type_.bold, colours.ink, most=162)
@@ -233,7 +245,9 @@ def _draw_destination_list(drawing: Drawing, face: Face, type_: Type, around: Su
 
 def _draw_scale_bar(drawing: Drawing, face: Face, type_: Type, scale: float) -> None:
     """Draw a scale bar of 100 metres."""
-    colours, right, y = face.palette, PANEL_WIDTH - 24, PANEL_HEIGHT - 14
+    colours = face.palette
+    right = PANEL_WIDTH - 24
+    y = PANEL_HEIGHT - 14
     left = right - 100 * scale
     drawing.stroke(parse_svg_path(f"M{left} {y - 5}L{left} {y}L{right} {y}L{right} {y - 5}"), colours.main, 1.2)
     drawing.words("100 米", ((left + right) / 2, y - 3.4), 10.5, type_.plain, colours.ink, anchor="middle")

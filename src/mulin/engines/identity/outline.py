@@ -45,7 +45,8 @@ class Outline:
 
     def turned(self, degrees: float) -> Outline:
         """Return the outline rotated clockwise round the origin."""
-        cos, sin = math.cos(math.radians(degrees)), math.sin(math.radians(degrees))
+        cos = math.cos(math.radians(degrees))
+        sin = math.sin(math.radians(degrees))
         return self._transform_points(lambda x, y: (x * cos - y * sin, x * sin + y * cos))
 
     def moved(self, right: float, down: float) -> Outline:
@@ -93,14 +94,18 @@ def build_circle(radius: float, x: float = 0, y: float = 0) -> Outline:
 
 def build_petal(long: float, wide: float, belly: float = 0.5) -> Outline:
     """Build a petal or leaf pointing up from the origin; `belly` (0 to 1) is how far up it is widest."""
-    low, high = max(0.0, belly - 0.25) * long, min(1.0, belly + 0.25) * long
+    low = max(0.0, belly - 0.25) * long
+    high = min(1.0, belly + 0.25) * long
     half = wide / 1.5
     return parse_svg_path(f"M0 0C{half} {-low} {half} {-high} 0 {-long}C{-half} {-high} {-half} {-low} 0 0Z")
 
 
 def build_rectangle(x: float, y: float, wide: float, high: float, corner: float = 0) -> Outline:
     """Build the outline of a rectangle whose corners are rounded by the radius `corner`."""
-    right, low, r, k = x + wide, y + high, corner, corner * (1 - BEZIER_CIRCLE_RATIO)
+    right = x + wide
+    low = y + high
+    r = corner
+    k = corner * (1 - BEZIER_CIRCLE_RATIO)
     if not corner:
         return parse_svg_path(f"M{x} {y}L{right} {y}L{right} {low}L{x} {low}Z")
     return parse_svg_path(

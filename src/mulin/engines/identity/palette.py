@@ -85,7 +85,8 @@ def palette(hue: int) -> Palette:
     turn = hue % 360
     if turn != hue:
         return palette(turn)
-    tint, soft = oklch_to_rgb(0.952, 0.018, turn), oklch_to_rgb(0.93, 0.03, turn)
+    tint = oklch_to_rgb(0.952, 0.018, turn)
+    soft = oklch_to_rgb(0.93, 0.03, turn)
     main = _darken_until_legible(0.115, turn, (PAPER, WHITE, tint, soft), MIN_TEXT_CONTRAST, 0.56)
     gold_hue = 78 + 18 * math.cos(math.radians(turn - 130))
     lightness = 0.84

@@ -47,7 +47,8 @@ def draw_pictogram(drawing: Drawing, code: str, at: Point, side: float, inks: tu
     """Draw a pictogram centred in a square; `inks` are the foreground and background colours."""
     scale = side / 44
     for shape in get_pictogram(code):
-        colour, outline = inks[shape.tone == "ground"], shape.outline.scaled(scale).moved(*at)
+        colour = inks[shape.tone == "ground"]
+        outline = shape.outline.scaled(scale).moved(*at)
         if shape.pen:
             drawing.stroke(outline, colour, shape.pen * scale)
         else:

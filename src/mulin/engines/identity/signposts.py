@@ -15,7 +15,10 @@ from mulin.engines.identity.plates import draw_pictogram
 from mulin.engines.identity.symbols import build_arrow
 
 MAX_POINTERS: Final = 7  # lines that somebody takes in while walking
-PANEL_WIDTH, HEADER_HEIGHT, ROW_HEIGHT, FOOTER_HEIGHT = 700.0, 96.0, 118.0, 52.0
+PANEL_WIDTH = 700.0
+HEADER_HEIGHT = 96.0
+ROW_HEIGHT = 118.0
+FOOTER_HEIGHT = 52.0
 STEP_FREE_LABEL: Final = ("step_free", "无台阶", "Step-free")
 STEPS_LABEL: Final = ("steps", "有台阶", "Steps")
 NO_DIRECTION: Final = 3.0  # metres: what is nearer has no direction
@@ -52,15 +55,19 @@ def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | N
     (79, None)
 
     """
-    start, gone, at = metres[0], 0.0, metres[0]
+    start = metres[0]
+    gone = 0.0
+    at = metres[0]
     for point in metres[1:]:
         step = math.dist(at, point)
         if step and gone + step >= along:
             share = (along - gone) / step
             at = (at[0] + (point[0] - at[0]) * share, at[1] + (point[1] - at[1]) * share)
             break
-        gone, at = gone + step, point
-    east, north = at[0] - start[0], at[1] - start[1]
+        gone = gone + step
+        at = point
+    east = at[0] - start[0]
+    north = at[1] - start[1]
     return None if math.hypot(east, north) < NO_DIRECTION else round(math.degrees(math.atan2(east, north))) % 360
 
 

@@ -32,7 +32,8 @@ def _draw_community_names(
     drawing: Drawing, face: Face, type_: Type, at: Point, size: float, *, inks: tuple[Rgb, Rgb], most: float
 ) -> None:
     """Draw the community's Chinese and English names beside a logo mark centred at the height of `at`."""
-    (left, middle), size = at, min(size, most / type_.serif.wide(face.name, 1, 0.04))
+    (left, middle) = at
+    size = min(size, most / type_.serif.wide(face.name, 1, 0.04))
     drawing.words(
         face.name, (left, middle + size * (0.14 if face.name_en else 0.37)), size, type_.serif, inks[0], spacing=0.04
     )

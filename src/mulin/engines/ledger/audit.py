@@ -87,7 +87,8 @@ class _Audit:
         if row.key in self.keys:
             self.add_finding("key", row.number, row.key)
         self.keys.add(row.key)
-        self.number, self.head = row.number, row.hash
+        self.number = row.number
+        self.head = row.hash
 
     def _check_references_and_approval(self, row: Row) -> None:
         for name, table in (("reverses", self.reversed_by), ("settles", self.settled_by)):
@@ -136,7 +137,8 @@ class _Audit:
         if earlier is not None and self.is_row_in_effect(earlier):
             self.add_finding("visit", row.number, f"row={earlier.number}")
         self.visits[row.visit or ""] = row
-        began, ended = row.began or 0, row.ended or 0
+        began = row.began or 0
+        ended = row.ended or 0
         others = self.services.setdefault(row.helper or "", [])
         for other in others:
             if (other.began or 0) < ended and began < (other.ended or 0) and self.is_row_in_effect(other):

@@ -90,7 +90,8 @@ class CommandRowWriter:
         until: int | None = None,
     ) -> Row:
         """Write one transfer row and update both accounts."""
-        draft, command = self.draft, self.command
+        draft = self.draft
+        command = self.command
         src_after, dst_after = compute_balances_after(draft.accounts[src], draft.accounts[dst], phase, minutes)
         if phase in {"posted", "settled"}:
             src_after, dst_after = adjust_owed_minutes(kind, src_after, dst_after, minutes)
@@ -130,7 +131,8 @@ class CommandRowWriter:
 
     def write_account_row(self, kind: str) -> Row:
         """Write the journal row of an account command and update the account."""
-        draft, command = self.draft, self.command
+        draft = self.draft
+        command = self.command
         before = draft.accounts.get(command.src)
         row = draft.append(
             (

@@ -77,7 +77,9 @@ def is_valid_inclusion_proof(text: str, place: int, size: int, proof: Sequence[s
     if not 0 <= place < size:
         return False
     sisters = [bytes.fromhex(node) for node in proof]
-    node, low, high = _hash_leaf(text), 0, size
+    node = _hash_leaf(text)
+    low = 0
+    high = size
     turns: list[bool] = []
     while high - low > 1:
         middle = low + _largest_power_of_two_below(high - low)

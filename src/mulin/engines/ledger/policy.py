@@ -133,7 +133,8 @@ def flaws(policies: Iterable[Policy]) -> list[Flaw]:
         if earlier.valid_until is None or earlier.valid_until >= later.valid_from:
             found.append(Flaw("overlap", later.id, later.valid_from, earlier.valid_until))
         elif earlier.valid_until + timedelta(days=1) < later.valid_from:
-            first, last = earlier.valid_until + timedelta(days=1), later.valid_from - timedelta(days=1)
+            first = earlier.valid_until + timedelta(days=1)
+            last = later.valid_from - timedelta(days=1)
             found.append(Flaw("gap", later.id, first, last))
     return found
 

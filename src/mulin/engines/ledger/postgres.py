@@ -73,7 +73,9 @@ class PostgresStore:
             with self._ahead:
                 yield
         finally:
-            own, self._own, self._copy = self._own, False, None
+            own = self._own
+            self._own = False
+            self._copy = None
             if own and not connection.closed and connection.info.transaction_status != _IDLE:
                 connection.rollback()  # nothing was written, or something went wrong
 
@@ -102,7 +104,8 @@ class PostgresStore:
 
         Without accounts more will follow: the server copies the rows while the next ones are computed.
         """
-        prefix, last = self._prefix, rows[-1]
+        prefix = self._prefix
+        last = rows[-1]
         if not accounts and self._copy is None:
             self._copy = self._ahead.enter_context(self.connection.cursor().copy(_COPY.format(prefix).encode()))
         if self._copy is not None:
@@ -111,7 +114,9 @@ class PostgresStore:
             rows = ()
         if not accounts:
             return
-        before, moved, others = self._loaded.accounts, list[Account](), list[Account]()
+        before = self._loaded.accounts
+        moved = list[Account]()
+        others = list[Account]()
         for account in accounts:  # most have the settings they had: their figures are enough, which costs half as much
             (moved if account[:7] == before.get(account.id, ())[:7] else others).append(account)
         columns = [[account[place] for account in moved] for place in (0, 7, 8, 9, 10, 11)]

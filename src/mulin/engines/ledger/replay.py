@@ -30,7 +30,8 @@ def replay_row(accounts: dict[int, Account], row: Row) -> None:
     left, right = compute_balances_after(accounts[row.src], accounts[row.dst], row.phase, row.minutes)
     if row.phase in {"posted", "settled"}:
         left, right = adjust_owed_minutes(row.kind, left, right, row.minutes)
-    accounts[row.src], accounts[row.dst] = left, right
+    accounts[row.src] = left
+    accounts[row.dst] = right
 
 
 def replay(rows: Iterable[Row], policies: tuple[Policy, ...] = ()) -> State:

@@ -35,7 +35,9 @@ def _validate_reversal(draft: LedgerDraft, command: Command, row: Row) -> Refuse
 def _reverse_journal_row(writer: CommandRowWriter, row: Row) -> Refused | None:
     """Move a journal row's minutes back; the debt account lends any minutes the payer no longer has."""
     draft = writer.draft
-    payer, receiver, minutes = row.dst or 0, row.src, row.minutes
+    payer = row.dst or 0
+    receiver = row.src
+    minutes = row.minutes
     # Rows that the engine added to a command, such as surplus, have keys of the form key#1.
     main = "#" not in row.key
     room = draft.accounts[payer].room

@@ -17,7 +17,8 @@ def _split_by_largest_remainder(total: int, weights: Sequence[int]) -> list[int]
 
 
 def _split_equally(total: int, claims: Sequence[int]) -> list[int]:
-    low, high = 0, max(claims)
+    low = 0
+    high = max(claims)
     while low < high:  # highest level that can be given to all who ask for it
         level = (low + high + 1) // 2
         low, high = (level, high) if sum(min(claim, level) for claim in claims) <= total else (low, level - 1)

@@ -38,7 +38,9 @@ class SqliteStore:
         self.connection = connection
         self.policies = policies
         self._prefix = prefix
-        row, account, head = f"{prefix}_row", f"{prefix}_account", f"{prefix}_head"
+        row = f"{prefix}_row"
+        account = f"{prefix}_account"
+        head = f"{prefix}_head"
         named = "(SELECT value FROM json_each(?))"
         columns = ", ".join(f"t.{name}" for name in FIELDS)
         # Table names are the only thing put into these texts; values are always bound.
@@ -116,7 +118,8 @@ class SqliteStore:
 
     def flush(self, rows: Sequence[Row], accounts: Sequence[Account], texts: Mapping[int, str]) -> None:  # noqa: ARG002
         """Write journal rows, accounts and the head, raising TornError if a row count is wrong."""
-        connection, last = self.connection, rows[-1]
+        connection = self.connection
+        last = rows[-1]
         counts = (
             connection.executemany(self._sql["insert"], rows).rowcount,
             connection.executemany(self._sql["account"], accounts).rowcount,

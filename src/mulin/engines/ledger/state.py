@@ -167,7 +167,8 @@ class LedgerDraft:
 
     def index_row(self, row: Row) -> None:
         """Add a finished row to the draft and its indexes, without checking rules or computing a hash."""
-        self.number, self.head = row.number, row.hash
+        self.number = row.number
+        self.head = row.hash
         self.rows[row.number] = row
         self.keys[row.key] = row.number
         if row.reverses is not None:

@@ -57,7 +57,8 @@ def needs(commands: Iterable[Command | None], policies: tuple[Policy, ...]) -> N
     keys: set[str] = set()
     visits: set[str] = set()
     helpers: set[str] = set()
-    since, roles = 2**62, False
+    since = 2**62
+    roles = False
     for command in commands:
         if command is None:
             continue

@@ -130,7 +130,8 @@ def apply_transfer(draft: LedgerDraft, command: Command) -> Result:
     kind = TRANSFERS[command.kind]
     if command.src == command.dst:
         return Refused("same_account")
-    src, dst = draft.accounts.get(command.src), draft.accounts.get(command.dst)
+    src = draft.accounts.get(command.src)
+    dst = draft.accounts.get(command.dst)
     if src is None or dst is None:
         return Refused("no_account", f"account={command.src if src is None else command.dst}")
     # A visit is judged by the policy in force on the day of the service, not on the day it is posted.

@@ -69,7 +69,8 @@ def compute_dual_bound(problem: Problem, plan: Plan) -> int:
         sum_i [k_i u_i - sum_t max(0, u_i - g_it)] - sum_h sum_s max(0, p_h - f_s) - sum_e max(0, u_i - c_e - p_h)
     """
     problem = problem.without(plan.left)
-    u, p = plan.household_price, plan.helper_price
+    u = plan.household_price
+    p = plan.helper_price
     cost = discount_costs_of_current_pairs(problem, plan.stability)
     base, last = _compute_missing_helper_penalties(problem)
     wants = problem.demand > 0

@@ -71,8 +71,11 @@ def compute_dual_prices(problem: Problem, links: EdgeArrays, most_rounds: int = 
     household = _compute_helper_loss_costs(problem, served)
     unused = np.flatnonzero(~used & (helper[cols] < FAR))
     np.minimum.at(household, rows[unused], cost[unused] + helper[cols[unused]])
-    pair_row, pair_col, pair_cost = rows[edges], cols[edges], cost[edges]
-    by_helper, starts = np.zeros(0, np.int64), np.zeros(0, np.int64)
+    pair_row = rows[edges]
+    pair_col = cols[edges]
+    pair_cost = cost[edges]
+    by_helper = np.zeros(0, np.int64)
+    starts = np.zeros(0, np.int64)
     for _ in range(most_rounds):
         offered = np.where(household[pair_row] < FAR, household[pair_row] - pair_cost, FAR)
         better = offered < helper[pair_col]
@@ -116,7 +119,8 @@ def compute_marginal_savings(problem: Problem, links: EdgeArrays, most_rounds: i
 
     """
     rows, cols, cost, used = links
-    edges, unused = np.flatnonzero(used), np.flatnonzero(~used)
+    edges = np.flatnonzero(used)
+    unused = np.flatnonzero(~used)
     served = np.bincount(rows[edges], minlength=len(problem.households)).astype(np.int64)
     load = np.bincount(cols[edges], minlength=len(problem.helpers)).astype(np.int64)
     steps = np.array((0, *problem.load_cost), np.int64)

@@ -125,7 +125,8 @@ def shadow_prices(problem: Problem, plan: Plan) -> dict[int, int]:
     """
     if problem.nodes is None:
         raise ValueError("the helpers have no nodes")
-    nodes, problem = problem.nodes, problem.without(plan.left)
+    nodes = problem.nodes
+    problem = problem.without(plan.left)
     cost = discount_costs_of_current_pairs(problem, plan.stability)
     used = np.zeros(len(problem.rows), bool)
     used[plan.edges] = True

@@ -46,7 +46,8 @@ class MinCostFlow:
             distance: list[int | None] = [None] * len(self._out)
             came = [-1] * len(self._out)
             distance[source] = 0
-            queue, waiting = deque([source]), {source}
+            queue = deque([source])
+            waiting = {source}
             while queue:
                 node = queue.popleft()
                 waiting.discard(node)
@@ -56,7 +57,8 @@ class MinCostFlow:
                     known = distance[target]
                     if base is None or not self._left[arc] or (known is not None and known <= base + self._cost[arc]):
                         continue
-                    distance[target], came[target] = base + self._cost[arc], arc
+                    distance[target] = base + self._cost[arc]
+                    came[target] = arc
                     if target not in waiting:
                         waiting.add(target)
                         queue.append(target)
@@ -69,5 +71,6 @@ class MinCostFlow:
                 self._left[arc] -= 1
                 self._left[arc ^ 1] += 1
                 node = self._to[arc ^ 1]
-            sent, total = sent + 1, total + reached
+            sent = sent + 1
+            total = total + reached
         return sent, total

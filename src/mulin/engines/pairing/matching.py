@@ -15,7 +15,8 @@ def _match_households_to_slots(problem: Problem, cost: Ints) -> Ints:
     Fewer edges do not help: on 50,000 helpers and 20,000 households the 14 nearest edges of each household took
     as long as all 42, and with fewer the prices asked for more edges and a second matching.
     """
-    households, loads = len(problem.households), np.array(problem.load_cost, np.int64)
+    households = len(problem.households)
+    loads = np.array(problem.load_cost, np.int64)
     slots = np.minimum(problem.capacity, np.bincount(problem.cols, minlength=len(problem.helpers)))
     first_slot = np.concatenate(([0], np.cumsum(slots)))
     copies = slots[problem.cols]

@@ -65,7 +65,9 @@ class Problem:
                 raise ValueError(what)
 
     def _list_validation_checks(self) -> list[tuple[bool, str]]:
-        edges, helpers, households = len(self.rows), len(self.helpers), len(self.households)
+        edges = len(self.rows)
+        helpers = len(self.helpers)
+        households = len(self.households)
         integers = (self.rows, self.cols, self.cost, self.capacity, self.risk)
         if any(array.dtype != np.int64 or array.ndim != 1 for array in integers):
             return [(True, "arrays must be one-dimensional int64")]
@@ -136,7 +138,8 @@ class Problem:
 
     def unmet_cost(self, household: int, unit: int) -> int:
         """Return the penalty for a household's `unit`-th missing helper (from 0); losing the last costs most."""
-        risk, wanted = int(self.risk[household]), int(self.demand[household])
+        risk = int(self.risk[household])
+        wanted = int(self.demand[household])
         several = self.wanted is not None and bool((self.demand > 1).any())
         none_at_all = unit == wanted - 1 and several
         return (risk + (RISK_CLASSES if none_at_all else 0)) * self.unmet

@@ -21,7 +21,8 @@ def _convert_path_to_helper_changes(problem: Problem, cost: Ints, path: list[int
     parted: dict[int, int] = dict(orphans)
     total = 0
     for position, edge in enumerate(path):
-        household, helper = int(problem.rows[edge]), int(problem.cols[edge])
+        household = int(problem.rows[edge])
+        helper = int(problem.cols[edge])
         if position % 2:
             parted[household] = helper
             total -= int(cost[edge])
@@ -115,9 +116,11 @@ def repair(
 def _reset_changed_households(work: ResidualNetwork, again: set[int]) -> list[int]:
     """Reset changed households' dual prices and shortfalls; return one entry per helper still to assign."""
     waiting: list[int] = []
-    problem, cost = work.problem, work.cost
+    problem = work.problem
+    cost = work.cost
     for place in sorted(again):
-        begin, end = int(problem.start[place]), int(problem.start[place + 1])
+        begin = int(problem.start[place])
+        end = int(problem.start[place + 1])
         offers = cost[begin:end] + work.price[HELPER][problem.cols[begin:end]]
         lowest = problem.unmet_cost(place, 0) if problem.demand[place] else 0
         work.price[HOUSEHOLD][place] = min(lowest, int(offers.min())) if len(offers) else lowest

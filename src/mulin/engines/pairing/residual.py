@@ -13,7 +13,9 @@ import numpy as np
 
 from mulin.engines.pairing.problem import Ints, Problem
 
-HELPER, HOUSEHOLD, SINK = 0, 1, 2
+HELPER = 0
+HOUSEHOLD = 1
+SINK = 2
 Node = tuple[int, int]
 Arc = tuple[Node, int, int]  # to (or from) where, reduced cost, edge or -1
 GOAL: Node = (SINK, 0)
@@ -78,14 +80,16 @@ class ResidualNetwork:
 
     def add_pair(self, edge: int) -> None:
         """Pair the helper and the household of an edge."""
-        household, helper = int(self.problem.rows[edge]), int(self.problem.cols[edge])
+        household = int(self.problem.rows[edge])
+        helper = int(self.problem.cols[edge])
         self.get_households_of(helper)[household] = edge
         self.get_helpers_of(household)[helper] = edge
         self._changed[edge] = True
 
     def remove_pair(self, edge: int) -> None:
         """Separate the helper and the household of an edge."""
-        household, helper = int(self.problem.rows[edge]), int(self.problem.cols[edge])
+        household = int(self.problem.rows[edge])
+        helper = int(self.problem.cols[edge])
         del self.get_households_of(helper)[household], self.get_helpers_of(household)[helper]
         self._changed[edge] = False
 
@@ -115,7 +119,8 @@ class ResidualNetwork:
                 back = int(self.price[HOUSEHOLD][household]) - int(self.cost[edge]) - price
                 yield (HOUSEHOLD, household), back + self.toll, edge
             return
-        begin, end = int(self.problem.start[place]), int(self.problem.start[place + 1])
+        begin = int(self.problem.start[place])
+        end = int(self.problem.start[place + 1])
         cols = self.problem.cols[begin:end]
         reduced = (self.cost[begin:end] + self.price[HELPER][cols] - price).tolist()
         mine = self.get_helpers_of(place)
@@ -153,7 +158,8 @@ class ResidualNetwork:
     def _run_dijkstra(
         self, origin: Node, arcs: Callable[[Node], Iterator[Arc]]
     ) -> tuple[dict[Node, int], dict[Node, tuple[Node, int]]]:
-        best, done = {origin: 0}, dict[Node, int]()
+        best = {origin: 0}
+        done = dict[Node, int]()
         came: dict[Node, tuple[Node, int]] = {}
         heap = [(0, origin)]
         while heap:
@@ -178,7 +184,8 @@ class ResidualNetwork:
     def _trace_augmenting_path(origin: Node, came: dict[Node, tuple[Node, int]]) -> tuple[list[int], Node]:
         """Return the edges of the path from the sink back to the origin, and the node next to the sink."""
         node, edge = came[GOAL]
-        beside, path = node, []
+        beside = node
+        path = []
         while node != origin:
             node, edge = came[node]
             path.append(edge)

@@ -127,7 +127,8 @@ def rota(wishes: Sequence[Wish], slots: Sequence[Slot], *, away: Collection[tupl
     ([('a', 'mon'), ('a', 'tue')], (('h', 'b', 1),))
 
     """
-    known, block = {slot.id: slot for slot in slots}, _group_simultaneous_slots(slots)
+    known = {slot.id: slot for slot in slots}
+    block = _group_simultaneous_slots(slots)
     duties: list[Duty] = []
     missing: list[tuple[str, str, int]] = []
     for helper in sorted({wish.helper for wish in wishes}):
@@ -145,7 +146,9 @@ def _schedule_helper_week(
     wishes: Sequence[Wish], known: dict[str, Slot], block: dict[str, int], free: set[str]
 ) -> tuple[list[Duty], list[tuple[str, str, int]]]:
     """Schedule one helper's week as a network flow from wanted visits through days to blocks of time."""
-    source, sink, count = 0, 1, 2
+    source = 0
+    sink = 1
+    count = 2
     days: dict[tuple[int, int], int] = {}
     blocks: dict[int, int] = {}
     for place, wish in enumerate(wishes):

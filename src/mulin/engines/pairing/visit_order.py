@@ -116,5 +116,6 @@ def _trace_route(done: HeldKarpTable, chosen: int, end: int, last: int) -> Route
         _, begin, before = done[chosen, last]
         order.append(last)
         arrivals.append(begin)
-        chosen, last = chosen & ~(1 << last), before
+        chosen = chosen & ~(1 << last)
+        last = before
     return Route(tuple(reversed(order)), tuple(reversed(arrivals)), end)

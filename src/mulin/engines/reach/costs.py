@@ -60,7 +60,8 @@ class Costs:
     @cached_property
     def arc_ms(self) -> Times:
         """Return each edge's milliseconds u -> v, then v -> u, shape (2 E,); at least 1, `UNREACHED` if blocked."""
-        net, start = self.net, self.net.seg_start
+        net = self.net
+        start = self.net.seg_start
         total = np.concatenate([np.diff(self.sum_ahead[start]), np.diff(self.sum_back[start])])
         shut = self.shut[net.u] | self.shut[net.v]
         total[np.concatenate([shut, shut])] = BLOCKED
@@ -94,7 +95,8 @@ class Costs:
         return self._build_sparse_graph(self.from_start)
 
     def _build_sparse_graph(self, weights: Times) -> scipy.sparse.csr_array:
-        topology, size = self.net.topology, self.net.size
+        topology = self.net.topology
+        size = self.net.size
         data = np.where(weights < UNREACHED, weights.astype(np.float64), np.inf)
         return scipy.sparse.csr_array((data, topology.indices, topology.indptr), shape=(size, size))
 
@@ -147,7 +149,8 @@ def compute_flat_ground_walking_times(
 ) -> tuple[NDArray[np.float64], NDArray[np.bool_]]:
     """Return the walking milliseconds on flat ground for ways with these flags, and which are always blocked."""
     flat = length_mm * 1000.0 / walker.speed_mm_s
-    steps, ramp = (flags & Way.STEPS) > 0, (flags & Way.RAMP) > 0
+    steps = (flags & Way.STEPS) > 0
+    ramp = (flags & Way.RAMP) > 0
     on_ramp = steps & ramp & walker.wheels
     flat = np.where(((flags & Way.ROUGH) > 0) | on_ramp, flat * (walker.rough_permille / 1000), flat)
     climbed = steps & ~on_ramp
@@ -174,7 +177,8 @@ def _compute_slope_factors(
     net: Network, walker: Walker, steps: NDArray[np.bool_]
 ) -> list[tuple[NDArray[np.float64], NDArray[np.bool_]]]:
     """Return each segment's slope factor and whether it is too steep, in both directions; stairs are exempt."""
-    low, high = net.raw.height_cm[net.seg_a], net.raw.height_cm[net.seg_b]
+    low = net.raw.height_cm[net.seg_a]
+    high = net.raw.height_cm[net.seg_b]
     known = (low != NO_HEIGHT) & (high != NO_HEIGHT) & ~steps
     # 1 cm over 1 mm is a survey error, not a wall: grades are taken over at least a metre.
     grade = np.where(known, (high - low) * 10.0 / np.maximum(net.length_mm, 1000), 0.0)
@@ -200,7 +204,8 @@ def _find_impassable_junctions(net: Network, walker: Walker, minute: int | None)
 
 def closed(cost: Costs, edges: Iterable[int]) -> Costs:
     """Return a copy of the walking costs with the given edges closed."""
-    ahead, back = cost.ahead.copy(), cost.back.copy()
+    ahead = cost.ahead.copy()
+    back = cost.back.copy()
     for edge in edges:
         run = slice(int(cost.net.seg_start[edge]), int(cost.net.seg_start[edge + 1]))
         ahead[run] = back[run] = BLOCKED

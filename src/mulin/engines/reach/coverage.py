@@ -69,7 +69,8 @@ def circle(seconds: ArrayLike, weights: ArrayLike, limit_s: int = 600) -> Circle
     ([7, 0], 7, [1, 0])
 
     """
-    time, people = np.asarray(seconds), np.asarray(weights, np.int64)
+    time = np.asarray(seconds)
+    people = np.asarray(weights, np.int64)
     if time.ndim != 2 or len(people) != len(time):
         raise BadQuestion(f"有 {len(time)} 个门的步行时间，却有 {len(people)} 个门的人数")
     if (people < 0).any():

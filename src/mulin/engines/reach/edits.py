@@ -122,7 +122,8 @@ def _split_way_at_junctions(raw: RawWays, step: int) -> tuple[RawWays, int]:
     way = int(np.searchsorted(raw.start, step, side="right")) - 1
     inner = np.arange(raw.start[way] + 1, raw.start[way + 1] - 1)
     crossings = inner[_find_junction_points(raw)[raw.refs[inner]]]
-    before, after = crossings[crossings <= step][-1:], crossings[crossings > step][:1]
+    before = crossings[crossings <= step][-1:]
+    after = crossings[crossings > step][:1]
     for at in (*after, *before):  # the later cut first, so that the earlier position still holds
         raw = replace(
             raw,
@@ -151,11 +152,10 @@ def _find_nearest_segment(raw: RawWays, at: Point, only: int = 0) -> tuple[float
     if not len(steps):
         return None
     east, north = metres_per_degree(np.array(at[1] / 1e7))
-    ax, ay = (raw.lon7[raw.refs[steps]] - at[0]) * east / 1e7, (raw.lat7[raw.refs[steps]] - at[1]) * north / 1e7
-    bx, by = (
-        (raw.lon7[raw.refs[steps + 1]] - at[0]) * east / 1e7,
-        (raw.lat7[raw.refs[steps + 1]] - at[1]) * north / 1e7,
-    )
+    ax = (raw.lon7[raw.refs[steps]] - at[0]) * east / 1e7
+    ay = (raw.lat7[raw.refs[steps]] - at[1]) * north / 1e7
+    bx = (raw.lon7[raw.refs[steps + 1]] - at[0]) * east / 1e7
+    by = (raw.lat7[raw.refs[steps + 1]] - at[1]) * north / 1e7
     square = (bx - ax) ** 2 + (by - ay) ** 2
     share = np.clip(-(ax * (bx - ax) + ay * (by - ay)) / np.where(square > 0, square, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * (bx - ax), ay + share * (by - ay))
@@ -168,7 +168,8 @@ def _insert_point_on_segment(
 ) -> tuple[RawWays, int]:
     """Return a network point at a projected position: a nearby end of the segment, or a newly inserted point."""
     _, step, share = found
-    a, b = int(raw.refs[step]), int(raw.refs[step + 1])
+    a = int(raw.refs[step])
+    b = int(raw.refs[step + 1])
     lon7 = raw.lon7[a] + round(share * int(raw.lon7[b] - raw.lon7[a]))
     lat7 = raw.lat7[a] + round(share * int(raw.lat7[b] - raw.lat7[a]))
     east, north = metres_per_degree(np.array(at[1] / 1e7))
@@ -212,7 +213,9 @@ def _append_point(raw: RawWays, at: Point, height: int = NO_HEIGHT) -> tuple[Raw
 def _add_drawn_path(raw: RawWays, edit: Path, reach_m: float) -> tuple[bool, RawWays, str]:
     if len(edit.points) < 2:
         return False, raw, "手画的路至少要有两个点"
-    before, ends, joined = raw, {}, []
+    before = raw
+    ends = {}
+    joined = []
     wall = edit.flags & BARRIERS
     for place in () if wall else (0, len(edit.points) - 1):
         found = _find_nearest_segment(raw, edit.points[place])

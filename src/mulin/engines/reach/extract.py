@@ -16,7 +16,8 @@ import osmium.osm
 
 from mulin.engines.reach.errors import BadExtract
 
-HEADER_BYTES, CHUNK = 4096, 2**20
+HEADER_BYTES = 4096
+CHUNK = 2**20
 MOST_BYTES = 2 * 2**30  # once unpacked
 _FILE_SIGNATURES = (  # the first that fits; those after `opl` are files that people pick by mistake
     ("pbf", rb"(?s).{4}\n\tOSMHeader"),
@@ -89,7 +90,8 @@ def unpack_osm_extract(file: IO[bytes], folder: Path) -> Path:
     kind = detect_map_file_format(file)
     if kind not in READABLE_FORMATS:
         raise BadExtract("不是 OSM 数据")
-    path, source = folder / f"map.{kind}", _open_decompressed_file(file)
+    path = folder / f"map.{kind}"
+    source = _open_decompressed_file(file)
     with path.open("wb") as out:
         while chunk := _read_chunk(source):
             # Check while unpacking: a small compressed file can expand to any size.

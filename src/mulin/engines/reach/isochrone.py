@@ -84,8 +84,10 @@ def _build_reachable_area(cost: Costs, origin: Snap, time: NDArray[np.int32], li
     segment, low, high = _find_reachable_segment_parts(cost, origin, time, limit_s * 1000)
     net = cost.net
     length = np.maximum(net.length_mm[segment], 1)[:, None]
-    a, b = net.xy[net.seg_a[segment]], net.xy[net.seg_b[segment]]
-    begin, end = a + (b - a) * (low[:, None] / length), a + (b - a) * (high[:, None] / length)
+    a = net.xy[net.seg_a[segment]]
+    b = net.xy[net.seg_b[segment]]
+    begin = a + (b - a) * (low[:, None] / length)
+    end = a + (b - a) * (high[:, None] / length)
     lines = shapely.linestrings(np.stack([begin, end], axis=1))
     here = net.project(origin.lon7, origin.lat7)
     shape = shapely.union_all(
@@ -104,9 +106,11 @@ def _find_reachable_segment_parts(
 ) -> tuple[Ints, Ints, Ints]:
     """Return the reached parts of segments as (segment, from mm, to mm), without overlap."""
     net = cost.net
-    edge, size = net.seg_edge, len(net.seg_a)
+    edge = net.seg_edge
+    size = len(net.seg_a)
     wide = np.where(time < UNREACHED, time.astype(np.int64), BLOCKED)
-    first, last = net.seg_start[edge], net.seg_start[edge + 1]
+    first = net.seg_start[edge]
+    last = net.seg_start[edge + 1]
     numbers = np.arange(size)
     from_a = wide[net.u[edge]] + cost.sum_ahead[numbers] - cost.sum_ahead[first]
     from_b = wide[net.v[edge]] + cost.sum_back[last] - cost.sum_back[numbers + 1]
@@ -136,11 +140,14 @@ def _add_reachable_parts_of_start_edge(
     cost: Costs, origin: Snap, limit: int, pieces: list[tuple[Ints, Ints, Ints]]
 ) -> list[tuple[Ints, Ints, Ints]]:
     """Add the stretches walked outwards from the origin along its own edge, merging those that overlap."""
-    net, edge, at = cost.net, int(origin.edge[0]), int(origin.segment[0])
+    net = cost.net
+    edge = int(origin.edge[0])
+    at = int(origin.segment[0])
     run = range(int(net.seg_start[edge]), int(net.seg_start[edge + 1]))
     offset = int(compute_times_to_edge_ends(cost, origin).offset_ms[0])
     own: list[tuple[int, int, int]] = []
-    spent, place = offset, int(origin.along_mm[0])
+    spent = offset
+    place = int(origin.along_mm[0])
     for seg in range(at, run.stop):
         part = int(cost.part(np.array([seg]), np.array([place]))[0][0])
         rest = int(cost.ahead[seg]) - part
@@ -148,7 +155,8 @@ def _add_reachable_parts_of_start_edge(
             _compute_distance_walked(np.array([limit - spent]), np.array([rest]), net.length_mm[[seg]] - place)[0]
         )
         own.append((seg, place, place + stretch))
-        spent, place = spent + rest, 0
+        spent = spent + rest
+        place = 0
     spent = offset
     for seg in range(at, run.start - 1, -1):
         end = int(origin.along_mm[0]) if seg == at else int(net.length_mm[seg])

@@ -72,7 +72,8 @@ def link(cost: Costs, a: Snap, b: Snap, *, length_mm: int | None = None, flags: 
     for end in (a, b):
         station = MidEdgeJunction(net.size + len(nodes), int(end.edge[0]), int(end.segment[0]), int(end.along_mm[0]))
         point = len(net.raw.lon7) + len(nodes)
-        p, q = net.seg_a[station.segment], net.seg_b[station.segment]
+        p = net.seg_a[station.segment]
+        q = net.seg_b[station.segment]
         share = station.along_mm / max(int(net.length_mm[station.segment]), 1)
         lon7.append(int(net.raw.lon7[p]) + round(share * int(net.raw.lon7[q] - net.raw.lon7[p])))
         lat7.append(int(net.raw.lat7[p]) + round(share * int(net.raw.lat7[q] - net.raw.lat7[p])))
@@ -99,8 +100,10 @@ def _connect_new_junction(
     def get_junction_point(node: int) -> int:
         return int(net.node_point[node]) if node < net.size else nodes[node - net.size]
 
-    first, last = int(net.seg_start[station.edge]), int(net.seg_start[station.edge + 1])
-    u, v = int(net.u[station.edge]), int(net.v[station.edge])
+    first = int(net.seg_start[station.edge])
+    last = int(net.seg_start[station.edge + 1])
+    u = int(net.u[station.edge])
+    v = int(net.v[station.edge])
     here = (station.segment, station.along_mm)
     growth.add_edge(
         u,
@@ -135,13 +138,15 @@ def _copy_segments_between(
     run = np.arange(begin[0], end[0] + 1)
     low = np.where(run == begin[0], begin[1], 0)
     high = np.where(run == end[0], end[1], net.length_mm[run])
-    a, b = net.seg_a[run].copy(), net.seg_b[run].copy()
+    a = net.seg_a[run].copy()
+    b = net.seg_b[run].copy()
     a[0], b[-1] = points
     ahead_low, back_low = cost.part(run, low)
     ahead_high, back_high = cost.part(run, high)
     # Running totals keep the rounding of the whole edge: the parts add up to it.
     whole = high >= net.length_mm[run]
-    ahead_high, back_high = np.where(whole, cost.ahead[run], ahead_high), np.where(whole, cost.back[run], back_high)
+    ahead_high = np.where(whole, cost.ahead[run], ahead_high)
+    back_high = np.where(whole, cost.back[run], back_high)
     return [a, b, net.seg_way[run], high - low, ahead_high - ahead_low, back_high - back_low]
 
 
@@ -152,7 +157,8 @@ def _build_costs_with_added_edges(
     feet: tuple[list[int], list[int], list[int]],
     flags: int,
 ) -> Costs:
-    net, raw = cost.net, cost.net.raw
+    net = cost.net
+    raw = cost.net.raw
     nodes, lon7, lat7 = feet
     two = np.zeros(2, np.int64)
     raw = replace(
@@ -169,7 +175,8 @@ def _build_costs_with_added_edges(
         way_id=np.append(raw.way_id, 0),
         name=np.append(raw.name, 0),
     )
-    u, v = np.concatenate([net.u, growth.u]), np.concatenate([net.v, growth.v])
+    u = np.concatenate([net.u, growth.u])
+    v = np.concatenate([net.v, growth.v])
     old = (net.seg_a, net.seg_b, net.seg_way, net.length_mm, cost.ahead, cost.back)
     a, b, way, length, ahead, back = (
         np.concatenate([kept, *new]) for kept, new in zip(old, growth.columns, strict=True)

@@ -64,7 +64,9 @@ def find_network_entry_junctions(
     on = np.flatnonzero(points.edge >= 0)
     edge = points.edge[on]
     ends = (foot.from_u, foot.from_v) if towards else (foot.to_u, foot.to_v)
-    who, node, ms = [on, on], [net.u[edge], net.v[edge]], [ends[0][on], ends[1][on]]
+    who = [on, on]
+    node = [net.u[edge], net.v[edge]]
+    ms = [ends[0][on], ends[1][on]]
     if net.stations:
         stations = snap_mid_edge_junctions(net)
         base = compute_times_to_edge_ends(cost, stations)
@@ -76,7 +78,9 @@ def find_network_entry_junctions(
             ms.append(compute_same_edge_times(points, foot, stations, base, (point, at)))
         who.append(point)
         node.append(np.array([station.node for station in net.stations], np.int64)[at])
-    who_all, node_all, ms_all = np.concatenate(who), np.concatenate(node), np.concatenate(ms)
+    who_all = np.concatenate(who)
+    node_all = np.concatenate(node)
+    ms_all = np.concatenate(ms)
     good = (ms_all < UNREACHED) & ~cost.shut[node_all]
     return who_all[good], node_all[good], ms_all[good]
 
@@ -169,7 +173,8 @@ def compute_home_to_facility_times(
     (D,) int32, (D,) int32, (D,) int64
 
     """
-    net, labels_ms = reach.cost.net, reach.time_ms[number]
+    net = reach.cost.net
+    labels_ms = reach.time_ms[number]
     who, node, ms = find_network_entry_junctions(reach.cost, doors, foot, towards=False)
     total = ms + np.where(labels_ms[node] < UNREACHED, labels_ms[node].astype(np.int64), BLOCKED)
     points = reach.places[number]
@@ -182,13 +187,17 @@ def compute_home_to_facility_times(
     else:
         item = np.zeros(len(node) + len(pairs[1]), np.int64)
     first = np.concatenate([node, np.full(len(pairs[0]), -1)])
-    door, total = np.concatenate([who, pairs[0]]), np.concatenate([total, direct])
+    door = np.concatenate([who, pairs[0]])
+    total = np.concatenate([total, direct])
     order = np.lexsort((first, item, total, door))
     best = order[np.flatnonzero(np.diff(door[order], prepend=-1))]
     best = best[total[best] <= reach.limit_ms]
     time = np.full(len(doors), UNREACHED, np.int32)
-    which, ahead = np.full(len(doors), -1, np.int32), np.full(len(doors), -1, np.int64)
-    time[door[best]], which[door[best]], ahead[door[best]] = total[best], item[best], first[best]
+    which = np.full(len(doors), -1, np.int32)
+    ahead = np.full(len(doors), -1, np.int64)
+    time[door[best]] = total[best]
+    which[door[best]] = item[best]
+    ahead[door[best]] = first[best]
     assert net.size == len(labels_ms)  # noqa: S101  an answer of another network would be read without an error
     return time, which, ahead
 
@@ -206,7 +215,8 @@ def _build_shortest_path_tree(cost: Costs, points: Snap, time: Times) -> tuple[I
     first = order[np.flatnonzero(np.diff(node[order], prepend=-1))]
     first = first[ms[first] == wide[node[first]]]
     facility = np.full(cost.net.size, -1, np.int64)
-    parent[node[first]], facility[node[first]] = -1, who[first]
+    parent[node[first]] = -1
+    facility[node[first]] = who[first]
     root = np.where(parent < 0, np.arange(cost.net.size), parent)
     # Pointer jumping: each round doubles how far every junction has looked towards its root.
     while (root[root] != root).any():
@@ -304,7 +314,8 @@ class Several:
         time = np.full((len(doors), self.k), UNREACHED, np.int32)
         which = np.full((len(doors), self.k), -1, np.int32)
         rank = np.arange(len(chosen)) - np.searchsorted(door[chosen], door[chosen])
-        time[door[chosen], rank], which[door[chosen], rank] = total[chosen], item[chosen]
+        time[door[chosen], rank] = total[chosen]
+        which[door[chosen], rank] = item[chosen]
         return time, which
 
 

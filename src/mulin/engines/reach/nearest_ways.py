@@ -45,13 +45,19 @@ def project_onto_segments(net: Network, lon7: Ints, lat7: Ints, radius_m: float 
     piece = np.fromiter((index for found in near for index in found), np.int64, count=int(count.sum()))
     size = len(net.seg_a)
     key = np.unique(np.repeat(np.arange(len(xy)), count) * size + owner[piece])
-    point, segment = key // size, key % size
-    raw, a, b = net.raw, net.seg_a[segment], net.seg_b[segment]
-    x7, y7 = lon7[point], lat7[point]
+    point = key // size
+    segment = key % size
+    raw = net.raw
+    a = net.seg_a[segment]
+    b = net.seg_b[segment]
+    x7 = lon7[point]
+    y7 = lat7[point]
     # In the plane at each point's own latitude.
     east, north = metres_per_degree(y7 / 1e7)
-    ax, ay = (raw.lon7[a] - x7) * east / 1e7, (raw.lat7[a] - y7) * north / 1e7
-    dx, dy = (raw.lon7[b] - raw.lon7[a]) * east / 1e7, (raw.lat7[b] - raw.lat7[a]) * north / 1e7
+    ax = (raw.lon7[a] - x7) * east / 1e7
+    ay = (raw.lat7[a] - y7) * north / 1e7
+    dx = (raw.lon7[b] - raw.lon7[a]) * east / 1e7
+    dy = (raw.lat7[b] - raw.lat7[a]) * north / 1e7
     square = dx**2 + dy**2
     share = np.clip(-(ax * dx + ay * dy) / np.where(square > 0, square, 1.0), 0.0, 1.0)
     metres = np.hypot(ax + share * dx, ay + share * dy)
@@ -65,7 +71,8 @@ def find_crossed_barriers(net: Network, lon7: Ints, lat7: Ints, foot: Projection
     crossed = np.zeros(len(foot.point), np.int64)
     if len(flags):
         begin = net.project(lon7[foot.point], lat7[foot.point])
-        a, b = net.xy[net.seg_a[foot.segment]], net.xy[net.seg_b[foot.segment]]
+        a = net.xy[net.seg_a[foot.segment]]
+        b = net.xy[net.seg_b[foot.segment]]
         bits = shapely.linestrings(np.stack([begin, a + (b - a) * foot.share[:, None]], axis=1))
         # "crosses": a door in a wall, or a path along a bank, touches it and is not stopped.
         bit, barrier = tree.query(bits, predicate="crosses")

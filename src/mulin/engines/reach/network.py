@@ -47,7 +47,8 @@ class Topology:
 
     def get_arc_slot(self, row: int, column: int) -> int:
         """Return the sparse-matrix position of the arc between two neighbouring junctions."""
-        low, high = int(self.indptr[row]), int(self.indptr[row + 1])
+        low = int(self.indptr[row])
+        high = int(self.indptr[row + 1])
         return low + int(np.searchsorted(self.indices[low:high], column))
 
 
@@ -144,7 +145,8 @@ class Network:
     @cached_property
     def topology(self) -> Topology:
         """Return the network's arcs in compressed sparse rows."""
-        rows, columns = np.concatenate([self.v, self.u]), np.concatenate([self.u, self.v])
+        rows = np.concatenate([self.v, self.u])
+        columns = np.concatenate([self.u, self.v])
         key = rows * self.size + columns
         arcs = np.argsort(key, kind="stable")
         arcs = arcs[rows[arcs] != columns[arcs]]
@@ -157,7 +159,8 @@ class Network:
     @cached_property
     def pieces(self) -> tuple[Ints, scipy.spatial.cKDTree]:
         """Cut surveyed segments into pieces of at most `PIECE_M`; return their segments and a midpoint k-d tree."""
-        a, b = self.xy[self.seg_a[: self.surveyed]], self.xy[self.seg_b[: self.surveyed]]
+        a = self.xy[self.seg_a[: self.surveyed]]
+        b = self.xy[self.seg_b[: self.surveyed]]
         count = np.maximum(np.ceil(np.hypot(*(b - a).T) / PIECE_M), 1).astype(np.int64)
         owner = np.repeat(np.arange(len(a)), count)
         place = np.arange(len(owner)) - np.repeat(np.cumsum(count) - count, count)
@@ -166,7 +169,8 @@ class Network:
     @cached_property
     def barriers(self) -> tuple[Ints, shapely.STRtree]:
         """Return the flags and a spatial index of the wall and water segments that separate homes from ways."""
-        raw, at = self.raw, self.raw.steps(int(BARRIERS))
+        raw = self.raw
+        at = self.raw.steps(int(BARRIERS))
         ends = np.stack([self.xy[raw.refs[at]], self.xy[raw.refs[at + 1]]], axis=1)
         way = np.searchsorted(raw.start, at, side="right") - 1
         return raw.flags[way] & int(BARRIERS), shapely.STRtree(shapely.linestrings(ends))
@@ -204,7 +208,8 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
     """
     raw, outcomes = apply_map_edits(raw, edits)
     at = raw.steps()
-    a, b = raw.refs[at], raw.refs[at + 1]
+    a = raw.refs[at]
+    b = raw.refs[at + 1]
     way = np.repeat(np.arange(len(raw.flags)), np.diff(raw.start))[at]
     length = raw.length_mm[at]
     given = length > 0
@@ -212,11 +217,16 @@ def build(raw: RawWays, edits: Sequence[Edit] = ()) -> Network:
     real = a != b
     if not real.any():
         raise NoWays("路网里没有一段能走的路")
-    a, b, way, length = a[real], b[real], way[real], length[real]
+    a = a[real]
+    b = b[real]
+    way = way[real]
+    length = length[real]
     chains = contract_segments(a, b, _find_required_junctions(raw, a, b, way))
     junctions, ends = np.unique(np.concatenate([chains.tail, chains.head]), return_inverse=True)
-    u, v = ends[: len(chains.tail)], ends[len(chains.tail) :]
-    order, forward = chains.order, chains.forward
+    u = ends[: len(chains.tail)]
+    v = ends[len(chains.tail) :]
+    order = chains.order
+    forward = chains.forward
     return Network(
         raw,
         junctions,
@@ -236,7 +246,8 @@ def _find_required_junctions(raw: RawWays, a: Ints, b: Ints, way: Ints) -> NDArr
     """Return the points that must stay junctions: gates, kerbs, and the ends of stairs."""
     keep: NDArray[np.bool_] = (raw.spot & int(OBSTACLE_SPOTS)) > 0
     kind = raw.flags[way] & int(EDGE_SPLITTING_FLAGS)
-    low, high = np.full(len(keep), 2**31), np.full(len(keep), -1)
+    low = np.full(len(keep), 2**31)
+    high = np.full(len(keep), -1)
     for ends in (a, b):
         np.minimum.at(low, ends, kind)
         np.maximum.at(high, ends, kind)

@@ -109,7 +109,8 @@ class ParsedWays:
         if len(nodes) and len(point_id):
             here = np.flatnonzero(point_id[at] == nodes)
             told = np.array(list(self.spots.values()), np.int64)
-            spot[at[here]], height_cm[at[here]] = told[here, 0], told[here, 1]
+            spot[at[here]] = told[here, 0]
+            height_cm[at[here]] = told[here, 1]
         return RawWays(
             lon7=self.xs[first],
             lat7=self.ys[first],
@@ -127,7 +128,8 @@ class ParsedWays:
 
 
 def _parse_point_tags(tags: Tags) -> tuple[int, int] | None:
-    flag, height = parse_point_flags(tags), _parse_height_cm(tags.get("ele", ""))
+    flag = parse_point_flags(tags)
+    height = _parse_height_cm(tags.get("ele", ""))
     return (flag, height) if flag or height != NO_HEIGHT else None
 
 
@@ -137,9 +139,15 @@ def _has_point_in_box(points: list[tuple[int, int, int]], box: Box | None) -> bo
 
 def _parse_osm_file(path: Path, progress: Progress | None, box: Box | None = None) -> ParsedWays:
     """Read the ways that touch the box, and all tagged points, from any file format that pyosmium knows."""
-    ids, xs, ys = list[int](), list[int](), list[int]()
-    count, flags, way_ids, name = list[int](), list[int](), list[int](), list[int]()
-    names, spots = {"": 0}, dict[int, tuple[int, int]]()
+    ids = list[int]()
+    xs = list[int]()
+    ys = list[int]()
+    count = list[int]()
+    flags = list[int]()
+    way_ids = list[int]()
+    name = list[int]()
+    names = {"": 0}
+    spots = dict[int, tuple[int, int]]()
     kinds = osmium.osm.NODE | osmium.osm.WAY
     keys = osmium.filter.KeyFilter(*{*_NODES, *_WAYS})
     try:

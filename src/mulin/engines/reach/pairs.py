@@ -66,7 +66,9 @@ def many_to_many(
     few, many = (a, b) if along else (b, a)
     who, node, ms = find_network_entry_junctions(cost, many, compute_times_to_edge_ends(cost, many), towards=along)
     row = np.full(cost.net.size, BLOCKED, np.int64)
-    left, right, total = [], [], []
+    left = []
+    right = []
+    total = []
     for number, reached, time in search_from_each_start(
         cost, list_search_start_junctions(cost, few, towards=not along), limit_ms, towards=not along
     ):
@@ -78,7 +80,8 @@ def many_to_many(
         total.append(sums[near])
         # Reset only what this search touched, so that one array serves all searches.
         row[reached] = BLOCKED
-    doors, goals = compute_times_to_edge_ends(cost, a), compute_times_to_edge_ends(cost, b)
+    doors = compute_times_to_edge_ends(cost, a)
+    goals = compute_times_to_edge_ends(cost, b)
     pairs = find_pairs_on_same_edge(a, b)
     direct = compute_same_edge_times(a, doors, b, goals, pairs)
     sides = (left, right) if along else (right, left)

@@ -116,7 +116,8 @@ def _describe_route(
     crossings = climb = 0
     for index, (seg, begin, end) in enumerate(pieces):
         a, b = (net.seg_a[seg], net.seg_b[seg]) if end >= begin else (net.seg_b[seg], net.seg_a[seg])
-        low, high = int(net.raw.height_cm[a]), int(net.raw.height_cm[b])
+        low = int(net.raw.height_cm[a])
+        high = int(net.raw.height_cm[b])
         if NO_HEIGHT not in {low, high}:
             climb += max(high - low, 0) * abs(end - begin) // max(int(net.length_mm[seg]), 1)
         # A crossing is passed where one piece ends in it and the next goes on, on foot on both sides.
@@ -144,14 +145,17 @@ def _describe_route(
 
 def trace_route_segments(reach: Reach, number: int, door: Snap, goal: Snap, first: int) -> list[SegmentSpan]:
     """Return the segment spans walked from a home's snapped position to the facility's."""
-    cost, net = reach.cost, reach.cost.net
+    cost = reach.cost
+    net = reach.cost.net
     here = int(door.segment[0]), int(door.along_mm[0])
     there = int(goal.segment[0]), int(goal.along_mm[0])
     if first < 0:
         return _list_segment_spans_between(cost, here, there)
     parent, _ = reach.tree(number)
     pieces = _trace_route_to_junction(cost, int(door.edge[0]), here, first)
-    node, topology, edges = first, net.topology, len(net.u)
+    node = first
+    topology = net.topology
+    edges = len(net.u)
     while parent[node] >= 0:
         ahead = int(parent[node])
         slot = topology.get_arc_slot(ahead, node)
@@ -172,7 +176,8 @@ def _trace_route_to_junction(
 ) -> list[SegmentSpan]:
     """Return the cheapest spans from a position on an edge to a junction at its end or added on it."""
     net = cost.net
-    first, last = int(net.seg_start[edge]), int(net.seg_start[edge + 1])
+    first = int(net.seg_start[edge])
+    last = int(net.seg_start[edge + 1])
     ends = [
         (first, 0) if net.u[edge] == node else None,
         (last - 1, int(net.length_mm[last - 1])) if net.v[edge] == node else None,
@@ -202,7 +207,9 @@ def _list_segment_spans_between(cost: Costs, here: tuple[int, int], there: tuple
 
 def _interpolate_position(cost: Costs, segment: int, along_mm: int) -> tuple[int, int]:
     net = cost.net
-    a, b, length = net.seg_a[segment], net.seg_b[segment], max(int(net.length_mm[segment]), 1)
+    a = net.seg_a[segment]
+    b = net.seg_b[segment]
+    length = max(int(net.length_mm[segment]), 1)
     return tuple(int(axis[a]) + int(axis[b] - axis[a]) * along_mm // length for axis in (net.raw.lon7, net.raw.lat7))  # type: ignore[return-value]
 
 
@@ -217,12 +224,14 @@ def _build_route_polyline(
 
 
 def _group_spans_into_legs(cost: Costs, pieces: list[SegmentSpan]) -> tuple[Leg, ...]:
-    net, raw = cost.net, cost.net.raw
+    net = cost.net
+    raw = cost.net.raw
     found: list[tuple[str, str, int, float, float]] = []
     for seg, begin, end in pieces:
         if begin == end:
             continue
-        flags, name = int(raw.flags[net.seg_way[seg]]), raw.names[int(raw.name[net.seg_way[seg]])]
+        flags = int(raw.flags[net.seg_way[seg]])
+        name = raw.names[int(raw.name[net.seg_way[seg]])]
         on_ramp = flags & Way.STEPS and flags & Way.RAMP and cost.walker.wheels
         kind = "ramp" if on_ramp else "steps" if flags & Way.STEPS else "path" if flags & Way.FOOTPATH else "way"
         dx, dy = net.xy[net.seg_b[seg]] - net.xy[net.seg_a[seg]]
@@ -291,27 +300,35 @@ def _find_blocking_obstacle(reach: Reach, number: int, door: Snap) -> Obstacle |
 
 
 def _find_first_obstacle(cost: Costs, pieces: list[SegmentSpan]) -> Obstacle | None:
-    net, raw = cost.net, cost.net.raw
+    net = cost.net
+    raw = cost.net.raw
     shut = set(net.node_point[np.flatnonzero(cost.shut)].tolist())
     for index, (seg, begin, end) in enumerate(pieces):
         if (cost.ahead if end >= begin else cost.back)[seg] >= BLOCKED:
             flags = int(raw.flags[net.seg_way[seg]])
             if flags & Way.STEPS and cost.walker.stairs_ms_per_m is None:
-                kind, sentence = "steps", "有台阶，没有坡道"
+                kind = "steps"
+                sentence = "有台阶，没有坡道"
             elif flags & Way.NO_WHEELS and cost.walker.kerb_ms is None:
-                kind, sentence = "unfit", "有一段路轮子走不了"
+                kind = "unfit"
+                sentence = "有一段路轮子走不了"
             elif flags & Way.CLOSED or cost.ahead[seg] == cost.back[seg]:
-                kind, sentence = "works", "有一段路封闭了"
+                kind = "works"
+                sentence = "有一段路封闭了"
             else:
-                kind, sentence = "steep", "有一段坡太陡"
+                kind = "steep"
+                sentence = "有一段坡太陡"
             return Obstacle(kind, sentence, *_interpolate_position(cost, seg, (begin + end) // 2))
         far = int(net.seg_b[seg] if end >= begin else net.seg_a[seg])
         if index + 1 < len(pieces) and far in shut:
             spot = int(raw.spot[far])
-            kind, sentence = "barrier", "有过不去的栏杆"
+            kind = "barrier"
+            sentence = "有过不去的栏杆"
             if spot & Spot.GATE:
-                kind, sentence = "gate", "有一道门这时候关着"
+                kind = "gate"
+                sentence = "有一道门这时候关着"
             elif spot & Spot.KERB:
-                kind, sentence = "kerb", "有没放低的路缘石"
+                kind = "kerb"
+                sentence = "有没放低的路缘石"
             return Obstacle(kind, sentence, int(raw.lon7[far]), int(raw.lat7[far]))
     return None

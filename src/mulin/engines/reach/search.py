@@ -54,7 +54,9 @@ def add_virtual_sources(graph: scipy.sparse.csr_array, starts: Sequence[SearchSt
     An arc to a start costs one millisecond more than its entry, for a stored zero is easily lost in a sparse matrix.
     """
     size = graph.shape[0]
-    data, indices, indptr = [graph.data], [graph.indices], [graph.indptr]
+    data = [graph.data]
+    indices = [graph.indices]
+    indptr = [graph.indptr]
     end = int(graph.indptr[-1])
     for node, initial in starts:
         order = np.lexsort((initial, node))
@@ -97,7 +99,8 @@ def search_from_each_start(
     sorted_x = xy[by_x, 0]
     for _, members in sorted(tiles.items()):
         places = xy[np.concatenate([node for _, node, _ in members])]
-        low, high = places.min(axis=0) - frame, places.max(axis=0) + frame
+        low = places.min(axis=0) - frame
+        high = places.max(axis=0) + frame
         strip = by_x[np.searchsorted(sorted_x, low[0]) : np.searchsorted(sorted_x, high[0], side="right")]
         inside = np.sort(strip[(xy[strip, 1] >= low[1]) & (xy[strip, 1] <= high[1])])
         local = graph[inside][:, inside]

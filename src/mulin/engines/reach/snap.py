@@ -109,20 +109,26 @@ def snap(net: Network, lon7: ArrayLike, lat7: ArrayLike, max_m: float = 100.0) -
     if len(x7) and (np.abs(x7).max() > 180 * 10**7 or np.abs(y7).max() > 85 * 10**7):
         raise BadPlace("有的点的经纬度不在地球上，单位应为千万分之一度")
     foot = project_onto_segments(net, x7, y7).nearest()
-    segment, metres, share = foot.segment, foot.metres, foot.share
+    segment = foot.segment
+    metres = foot.metres
+    share = foot.share
     attached = metres <= max_m
     across = np.zeros(len(x7), bool)
     behind = np.flatnonzero(attached & (find_crossed_barriers(net, x7, y7, foot) > 0))
     if len(behind):
         other = project_onto_segments(net, x7[behind], y7[behind], max_m)
         stands = find_crossed_barriers(net, x7[behind], y7[behind], other)
-        attached[behind], across[behind] = False, True
+        attached[behind] = False
+        across[behind] = True
         # The second pass overwrites the first: a way with nothing in between beats a nearer one behind a wall.
         for allowed in (int(Way.WALL), 0):
             best = other.select_rows((stands & ~allowed) == 0).nearest()
             at = behind[best.point]
-            segment[at], metres[at], share[at] = best.segment, best.metres, best.share
-            attached[at], across[at] = True, allowed > 0
+            segment[at] = best.segment
+            metres[at] = best.metres
+            share[at] = best.share
+            attached[at] = True
+            across[at] = allowed > 0
     edge = np.where(attached, net.seg_edge[segment], -1)
     return Snap(
         edge,
@@ -198,11 +204,15 @@ def compute_times_to_edge_ends(cost: Costs, points: Snap) -> AccessCosts:
     """Compute the times between snapped points and the ends of their edges; unattached points are blocked."""
     net = cost.net
     on = points.edge >= 0
-    edge, segment = np.where(on, points.edge, 0), np.where(on, points.segment, 0)
+    edge = np.where(on, points.edge, 0)
+    segment = np.where(on, points.segment, 0)
     part_ahead, part_back = cost.part(segment, points.along_mm)
-    rest_ahead, rest_back = cost.ahead[segment] - part_ahead, cost.back[segment] - part_back
-    first, last = net.seg_start[edge], net.seg_start[edge + 1]
-    ahead, back = cost.sum_ahead, cost.sum_back
+    rest_ahead = cost.ahead[segment] - part_ahead
+    rest_back = cost.back[segment] - part_back
+    first = net.seg_start[edge]
+    last = net.seg_start[edge + 1]
+    ahead = cost.sum_ahead
+    back = cost.sum_back
     offset = np.where(on, points.offset_mm * 1000 // cost.walker.speed_mm_s, BLOCKED)
     return AccessCosts(
         back[segment] - back[first] + part_back + offset,

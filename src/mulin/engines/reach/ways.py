@@ -262,8 +262,13 @@ def from_tables(points: Iterable[Mapping[str, int]], ways: Iterable[Mapping[str,
             raise BadTable(f"路网点 {row['id']} 的经纬度不在地球上：{row['lon7']}, {row['lat7']}")
         index[int(row["id"])] = number
     lon7, lat7 = (np.array([int(row[key]) for row in rows], np.int64) for key in ("lon7", "lat7"))
-    start, refs, lengths = [0], list[int](), list[int]()
-    flags, ids, name, names = list[int](), list[int](), list[int](), {"": 0}
+    start = [0]
+    refs = list[int]()
+    lengths = list[int]()
+    flags = list[int]()
+    ids = list[int]()
+    name = list[int]()
+    names = {"": 0}
     for number, way in enumerate(ways):
         listed = list(way["points"])  # type: ignore[call-overload]
         unknown = [ref for ref in listed if ref not in index]

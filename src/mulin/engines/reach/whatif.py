@@ -96,13 +96,17 @@ def what_if(
     for key in {*(add or {}), *(remove or {})}:
         reach.index(key)
     slower, faster = _find_slower_and_faster_arcs(reach.cost, after) if after is not reach.cost else ([], [])
-    places, all_nodes, all_times = [], [], []
+    places = []
+    all_nodes = []
+    all_times = []
     for number, need in enumerate(reach.needs):
-        fresh, gone = (add or {}).get(need), (remove or {}).get(need, ())
+        fresh = (add or {}).get(need)
+        gone = (remove or {}).get(need, ())
         points = _add_and_remove_facilities(reach.places[number], fresh, gone)
         places.append(points)
         if points is reach.places[number] and after is reach.cost:
-            nodes, time = np.empty(0, np.int64), np.empty(0, np.int32)
+            nodes = np.empty(0, np.int64)
+            time = np.empty(0, np.int32)
         elif after is reach.cost:
             # With the same costs everything hangs on the facility it walks to.
             lost = np.flatnonzero(np.isin(reach.tree(number)[1], gone)) if len(gone) else np.empty(0, np.int64)
@@ -138,12 +142,15 @@ def _find_facility_entry_junctions(cost: Costs, points: Snap) -> SearchStarts:
 
 def _find_slower_and_faster_arcs(before: Costs, after: Costs) -> tuple[list[tuple[int, int]], list[tuple[int, int]]]:
     """Return the walking graph's arcs (row, column) that got slower and faster; new links count as faster."""
-    topology, size = after.net.topology, before.net.size
+    topology = after.net.topology
+    size = before.net.size
     old = after.to_goal * 0 + UNREACHED
     # A link only appends junctions: the old slots keep their order among themselves.
     old[(topology.rows < size) & (topology.indices < size)] = before.to_goal
-    slower, faster = np.flatnonzero(after.to_goal > old), np.flatnonzero(after.to_goal < old)
-    rows, columns = topology.rows, topology.indices
+    slower = np.flatnonzero(after.to_goal > old)
+    faster = np.flatnonzero(after.to_goal < old)
+    rows = topology.rows
+    columns = topology.indices
     return (
         list(zip(rows[slower].tolist(), columns[slower].tolist(), strict=True)),
         list(zip(rows[faster].tolist(), columns[faster].tolist(), strict=True)),
@@ -155,7 +162,8 @@ def _find_junctions_needing_new_route(
 ) -> Ints:
     """Return, in ascending order, the junctions whose shortest route no longer holds."""
     parent, _ = reach.tree(number)
-    time, topology = reach.time_ms[number], reach.cost.net.topology
+    time = reach.time_ms[number]
+    topology = reach.cost.net.topology
     least = np.full(len(time), UNREACHED, np.int64)
     old = opened[0] < len(time)
     np.minimum.at(least, opened[0][old], opened[1][old])
@@ -207,7 +215,8 @@ def _recompute_changed_walking_times(
     time[lost] = UNREACHED
     node, ms = _concatenate_dijkstra_starts(seeds, _find_dijkstra_starts_at_stale_border(time, after, lost))
     near = ms <= limit
-    node, ms = node[near], ms[near]
+    node = node[near]
+    ms = ms[near]
     _run_dijkstra_in_place(after, time, list(zip(ms.tolist(), node.tolist(), strict=True)), limit)
     nodes = np.flatnonzero(time != old)
     return nodes, time[nodes]
@@ -217,7 +226,10 @@ def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]
     """Run Dijkstra's search in plain Python: a change touches few junctions, and SciPy would fill whole rows."""
     topology = after.net.topology
     # A junction has about three ways, too few for NumPy's calls; an array's `data` gives plain integers.
-    begins, ends, weight, best = topology.indptr.data, topology.indices.data, after.to_goal.data, time.data
+    begins = topology.indptr.data
+    ends = topology.indices.data
+    weight = after.to_goal.data
+    best = time.data
     heapq.heapify(heap)
     while heap:
         ms, node = heapq.heappop(heap)
@@ -225,6 +237,7 @@ def _run_dijkstra_in_place(after: Costs, time: Times, heap: list[tuple[int, int]
             continue
         best[node] = ms
         for slot in range(begins[node], begins[node + 1]):
-            far, reached = ends[slot], ms + weight[slot]
+            far = ends[slot]
+            reached = ms + weight[slot]
             if reached < best[far] and reached <= limit:
                 heapq.heappush(heap, (reached, far))

@@ -65,7 +65,8 @@ def share(weights: Sequence[int], chosen: Sequence[bool], unseen: Sequence[int] 
     spread = Z * Z / effective
     middle = (part + spread / 2) / (1 + spread)
     half = Z / (1 + spread) * math.sqrt(part * (1 - part) / effective + spread / (4 * effective))
-    low, high = max(0.0, middle - half), min(1.0, middle + half)
+    low = max(0.0, middle - half)
+    high = min(1.0, middle + half)
     points = math.ceil(round(max(part - low, high - part) * 100, 6))
     # the ends never lie inside the share by rounding
     return Share(

@@ -67,7 +67,9 @@ def _iter_cells_revealed_by_totals(
 
 def _is_in_cycle_of_hidden_cells(hidden: set[Cell], cell: Cell) -> bool:
     """Return whether a chain of other hidden table cells connects a cell's row to its column."""
-    rows, columns, grown = {cell[0]}, set[int](), True
+    rows = {cell[0]}
+    columns = set[int]()
+    grown = True
     others = hidden - {cell}
     while grown:
         before = len(rows) + len(columns)

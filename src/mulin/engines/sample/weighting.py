@@ -10,7 +10,9 @@ import numpy as np
 MILLION = 1_000_000
 ROUNDS = 200
 TOLERANCE = 1e-9
-MIN_RELATIVE_WEIGHT, MAX_RELATIVE_WEIGHT = 0.25, 4.0  # of the mean weight
+# of the mean weight
+MIN_RELATIVE_WEIGHT = 0.25
+MAX_RELATIVE_WEIGHT = 4.0
 
 
 @dataclass(frozen=True)
@@ -111,7 +113,8 @@ def compute_effective_sample_size(weights: Sequence[int]) -> tuple[int, int]:
     >>> compute_effective_sample_size([1, 1, 1, 1]), compute_effective_sample_size([3, 1])
     ((40, 1000), (16, 1250))
     """
-    total, squares = sum(weights), sum(weight * weight for weight in weights)
+    total = sum(weights)
+    squares = sum(weight * weight for weight in weights)
     if not squares:
         return 0, 1000
     effective = (20 * total * total + squares) // (2 * squares)

@@ -47,7 +47,8 @@ class _CheaperChoiceFound(Exception):  # noqa: N818  not an error: a cheaper cho
 
     def __init__(self, upper: int, chosen: Ints) -> None:
         super().__init__(upper)
-        self.upper, self.chosen = upper, chosen
+        self.upper = upper
+        self.chosen = chosen
 
 
 def run_branch_and_bound(
@@ -76,7 +77,9 @@ def run_branch_and_bound(
         False leaves the compiled loop aside.
 
     """
-    upper, chosen, spent = root.upper, None, 0
+    upper = root.upper
+    chosen = None
+    spent = 0
     while True:
         try:
             certificate, lower, nodes = _search_branch_and_bound_tree(
@@ -85,7 +88,8 @@ def run_branch_and_bound(
         except _CheaperChoiceFound as better:
             # Where one better choice was, there may be others: look round before starting again.
             chosen = run_local_search(problem, 400, seed=spent + 1, start=better.chosen, kernel=kernel)
-            upper, spent = problem.compute_total_cost(chosen), spent + 1
+            upper = problem.compute_total_cost(chosen)
+            spent = spent + 1
             continue
         return BranchAndBoundResult(upper, chosen, lower, certificate, nodes)
 
@@ -102,17 +106,20 @@ def _search_branch_and_bound_tree(
     max_nodes, deadline = limits
     status = np.where(problem.fixed, IN, FREE).astype(np.int8)
     bound, status = compute_branch_node_bound(problem.cost, root.price, status, scale=scale, p=problem.p, upper=upper)
-    branches, prices = [-1], [root.price]
+    branches = [-1]
+    prices = [root.price]
     if bound >= upper:
         return Certificate(scale, np.array(branches), np.array(prices)), upper, 1
     keep = np.flatnonzero(status != OUT)
-    small, status = problem.restrict_to_sites(keep), status[keep]
+    small = problem.restrict_to_sites(keep)
+    status = status[keep]
     small = MedianProblem(small.cost, small.sites, small.fixed, small.p)
     lower = upper
     split = _choose_branching_site(status, root.often[keep])
     branches[0] = int(small.sites[split])
     # Where little is missing, prices that are a little better may close both halves at once.
-    start, leaning = root.price, None
+    start = root.price
+    leaning = None
     if (upper - bound) * SMALL_GAP_DIVISOR <= upper:
         start, leaning = refine_dual_prices_by_lp(small, status, root.price, scale)
     if leaning is not None and small.compute_total_cost(leaning) < upper:

@@ -150,10 +150,8 @@ class _CapacitatedProblem:
     ) -> None:
         self.cost = validate_cost_table(cost)
         n, m = self.cost.shape
-        self.demand, self.capacity = (
-            validate_cost_table(np.atleast_2d(demand), "人数")[0],
-            validate_cost_table(np.atleast_2d(capacity), "容量")[0],
-        )
+        self.demand = validate_cost_table(np.atleast_2d(demand), "人数")[0]
+        self.capacity = validate_cost_table(np.atleast_2d(capacity), "容量")[0]
         self.opening = (
             np.zeros(m, np.int64) if opening is None else validate_cost_table(np.atleast_2d(opening), "开办成本")[0]
         )
@@ -190,7 +188,8 @@ class _CapacitatedProblem:
 
     def assign_people(self, chosen: Ints) -> Ints:
         """Return the cheapest assignment of people to opened sites, shape (n, m); a transport LP, so integral."""
-        n, k = len(self.demand), len(chosen)
+        n = len(self.demand)
+        k = len(chosen)
         answer = scipy.optimize.linprog(
             self.cost[:, chosen].ravel().astype(float),
             A_eq=scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr"),
@@ -273,14 +272,17 @@ class _CapacitatedProblem:
         return np.concatenate([np.repeat(self.demand, len(self.capacity)), open_]).astype(float)
 
     def _build_constraints(self) -> scipy.optimize.LinearConstraint:
-        (n, m), sparse = self.cost.shape, scipy.sparse
+        (n, m) = self.cost.shape
+        sparse = scipy.sparse
         served = sparse.hstack([sparse.kron(np.eye(n), np.ones((1, m))), sparse.csr_array((n, m))])
         full = sparse.hstack(
             [sparse.kron(np.ones((1, n)), np.eye(m)), sparse.csr_array(-np.diag(self.capacity.astype(float)))]
         )
         # Nobody goes to a site that is not open: implied by the capacities, but tighter person by person.
         tight = sparse.hstack([sparse.eye_array(n * m), sparse.kron(-self.demand[:, None].astype(float), np.eye(m))])
-        blocks, low, high = [served, full, tight], [self.demand.astype(float)], [self.demand.astype(float)]
+        blocks = [served, full, tight]
+        low = [self.demand.astype(float)]
+        high = [self.demand.astype(float)]
         low += [np.full(m, -np.inf), np.full(n * m, -np.inf)]
         high += [np.zeros(m), np.zeros(n * m)]
         if self.p is not None:

@@ -88,7 +88,8 @@ def compute_certified_lower_bound(problem: MedianProblem, certificate: Certifica
         branch = int(certificate.branch[case])
         if case == 0:
             columns = np.flatnonzero(status != OUT)
-            cost, status = cost[:, columns], status[columns]
+            cost = cost[:, columns]
+            status = status[columns]
             place = {int(problem.sites[column]): number for number, column in enumerate(columns)}
         if branch < 0:
             proven = min(proven, bound)
@@ -124,7 +125,8 @@ def compute_branch_node_bound(
 
 
 def _is_site_selection_forced(status: SiteStatus, p: int) -> bool:
-    chosen, free = int((status == IN).sum()), int((status == FREE).sum())
+    chosen = int((status == IN).sum())
+    free = int((status == FREE).sum())
     return chosen >= p or chosen + free <= p
 
 

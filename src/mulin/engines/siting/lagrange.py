@@ -18,7 +18,9 @@ from mulin.engines.siting.problem import MedianProblem
 
 Ints = NDArray[np.int64]
 SiteStatus = NDArray[np.int8]
-FREE, IN, OUT = 0, 1, -1
+FREE = 0
+IN = 1
+OUT = -1
 
 
 @dataclass(frozen=True)
@@ -90,7 +92,8 @@ def fix_sites_by_reduced_cost(bound: int, earn: Ints, status: SiteStatus, p: int
         fixed[free] = OUT
         return fixed
     order = free[np.lexsort((free, earn[free]))]
-    pick, rest = order[:need], order[need:]
+    pick = order[:need]
+    rest = order[need:]
     if not len(rest):
         fixed[pick] = IN
         return fixed
@@ -131,9 +134,13 @@ def run_subgradient_ascent(
     if compiled is None:
         return _run_subgradient_ascent_numpy(problem, status, price, steps, upper=upper, scale=scale)
     n, m = problem.cost.shape
-    order, cost = np.ascontiguousarray(problem.order), np.ascontiguousarray(problem.sorted_cost)
-    best, earn, often = price.astype(np.int64).copy(), np.zeros(m, np.int64), np.zeros(m)
-    chosen, known = np.full(problem.p, -1, np.int32), np.array([upper], np.int64)
+    order = np.ascontiguousarray(problem.order)
+    cost = np.ascontiguousarray(problem.sorted_cost)
+    best = price.astype(np.int64).copy()
+    earn = np.zeros(m, np.int64)
+    often = np.zeros(m)
+    chosen = np.full(problem.p, -1, np.int32)
+    known = np.array([upper], np.int64)
     bound = compiled.siting_ascend(
         n,
         m,
@@ -161,14 +168,18 @@ def run_subgradient_ascent(
 def _run_subgradient_ascent_numpy(
     problem: MedianProblem, status: SiteStatus, price: Ints, steps: SubgradientSettings, *, upper: int, scale: int
 ) -> AscentResult:
-    cost, scaled = problem.cost, problem.cost * scale
-    inside, free = np.flatnonzero(status == IN), np.flatnonzero(status == FREE)
+    cost = problem.cost
+    scaled = problem.cost * scale
+    inside = np.flatnonzero(status == IN)
+    free = np.flatnonzero(status == FREE)
     need = problem.p - len(inside)
-    now, way = price.astype(np.int64).copy(), np.zeros(len(cost))
+    now = price.astype(np.int64).copy()
+    way = np.zeros(len(cost))
     best = AscentResult(
         np.iinfo(np.int64).min, now, np.zeros(cost.shape[1], np.int64), np.zeros(cost.shape[1]), upper, None
     )
-    theta, stall = steps.theta, 0
+    theta = steps.theta
+    stall = 0
     for _ in range(steps.rounds):
         earn = np.minimum(scaled - now[:, None], 0).sum(axis=0)
         order = free[np.lexsort((free, earn[free]))]
@@ -179,19 +190,24 @@ def _run_subgradient_ascent_numpy(
         mine = cost[:, picked]
         value = int(mine.min(axis=1).sum())
         if value < best.upper:
-            best.upper, best.chosen = value, picked
+            best.upper = value
+            best.chosen = picked
         gap = 1 - (mine * scale < now[:, None]).sum(axis=1)
         stall = 0 if bound > best.bound + 1e-5 * abs(best.bound) else stall + 1
         if bound > best.bound:
-            best.bound, best.price, best.earn = bound, now.copy(), earn
+            best.bound = bound
+            best.price = now.copy()
+            best.earn = earn
         # Costs are integers, so any bound above `upper - 1` already proves `upper` optimal.
         if best.bound >= (best.upper - 1) * scale + 1 or not gap.any():
             break
         if stall >= steps.patience:
-            stall, theta = 0, theta * 0.6
+            stall = 0
+            theta = theta * 0.6
             if theta < steps.theta_end:
                 break
-            now, way = best.price.copy(), np.zeros(len(cost))
+            now = best.price.copy()
+            way = np.zeros(len(cost))
             continue
         way = gap + 0.4 * way
         if float(way @ gap) <= 0:

@@ -43,7 +43,8 @@ def run_local_search(
     if compiled is None:
         return _run_local_search_numpy(problem, rounds, seed, chosen)
     best = chosen.astype(np.int32)
-    order, cost = np.ascontiguousarray(problem.order), np.ascontiguousarray(problem.sorted_cost)
+    order = np.ascontiguousarray(problem.order)
+    cost = np.ascontiguousarray(problem.sorted_cost)
     fixed = problem.fixed.astype(np.int8)
     value = compiled.siting_search(
         *problem.cost.shape,
@@ -81,7 +82,8 @@ def _generate_xorshift_numbers(seed: int) -> Iterator[int]:
 
 
 def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chosen: Ints) -> Ints:
-    numbers, sites = _generate_xorshift_numbers(seed), problem.cost.shape[1]
+    numbers = _generate_xorshift_numbers(seed)
+    sites = problem.cost.shape[1]
     best, value = _descend_to_local_optimum(problem, chosen)
     movable = int((~problem.fixed[best]).sum())
     for _ in range(rounds if movable and problem.p < sites else 0):
@@ -92,7 +94,8 @@ def _run_local_search_numpy(problem: MedianProblem, rounds: int, seed: int, chos
         trial, found = _descend_to_local_optimum(problem, trial)
         # Accept an equal cost too, so that the search can move along a plateau.
         if found <= value:
-            best, value = trial, found
+            best = trial
+            value = found
     return np.sort(best)
 
 

@@ -160,11 +160,13 @@ def solve_p_median(
         chosen = run_local_search(question, 30, seed=2, start=root.chosen, kernel=kernel)
     root.upper = question.compute_total_cost(chosen)
     # A proof takes longest where the plan is not yet the best: look again before proving.
-    vain, seed = 0, 3
+    vain = 0
+    seed = 3
     while not is_optimality_gap_closed(root, scale) and vain < (3 if kernel else 1):
         chosen = run_local_search(question, 400 if kernel else 20, seed=seed, start=chosen, kernel=kernel)
         vain = 0 if question.compute_total_cost(chosen) < root.upper else vain + 1
-        root.upper, seed = question.compute_total_cost(chosen), seed + 1
+        root.upper = question.compute_total_cost(chosen)
+        seed = seed + 1
     proof = run_branch_and_bound(
         question,
         root,

@@ -131,7 +131,8 @@ def get_allowed_and_fixed_sites(m: int, p: int, fixed: Iterable[int], forbidden:
         No choice meets the conditions.
 
     """
-    must, never = validate_site_numbers(fixed, m, "必须保留的地点"), validate_site_numbers(forbidden, m, "排除的地点")
+    must = validate_site_numbers(fixed, m, "必须保留的地点")
+    never = validate_site_numbers(forbidden, m, "排除的地点")
     both = np.intersect1d(must, never)
     if len(both):
         raise Impossible(f"第 {both[0]} 号地点既要保留又被排除")

@@ -48,10 +48,12 @@ def _solve_lp_relaxation(
 
     A demand that has no site among the candidate pairs pays its highest cost.
     """
-    (n, m), unit = problem.cost.shape, float(max(problem.cost.max(), 1))
+    (n, m) = problem.cost.shape
+    unit = float(max(problem.cost.max(), 1))
     door, site = np.nonzero(pairs)
     count = len(door)
-    one, numbers = np.ones(count), np.arange(count)
+    one = np.ones(count)
+    numbers = np.arange(count)
     served = scipy.sparse.coo_array((one, (door, numbers)), shape=(n, count))
     opened = scipy.sparse.coo_array((-one, (numbers, site)), shape=(count, m))
     answer = scipy.optimize.linprog(

@@ -5,7 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
-FOR, AGAINST, BLANK, UNCLEAR = "o", "x", "-", "?"
+FOR = "o"
+AGAINST = "x"
+BLANK = "-"
+UNCLEAR = "?"
 MARKS = FOR + AGAINST + BLANK + UNCLEAR
 
 

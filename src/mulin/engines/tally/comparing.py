@@ -100,7 +100,8 @@ def reconcile(
     >>> list(table.disputed), table.waiting, table.settled
     ([1], (2,), False)
     """
-    agreed, disputed = {}, {}
+    agreed = {}
+    disputed = {}
     for number in sorted(first.keys() & second.keys()):
         if decided and number in decided:
             agreed[number] = decided[number]

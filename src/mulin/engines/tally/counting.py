@@ -56,7 +56,9 @@ class _PaperEvaluator:
     """The evaluator of ballot papers with the same write-in names, each listed after its post's candidates."""
 
     def __init__(self, ballot: Ballot, rules: Rules, written: Iterable[tuple[str, str]]) -> None:
-        self.ballot, self.rules, self.written = ballot, rules, set(written)
+        self.ballot = ballot
+        self.rules = rules
+        self.written = set(written)
         self.lines: list[tuple[str, str]] = []
         self.spans: list[tuple[Post, int, int]] = []
         for post in (post for post in ballot.posts if post.seats):
@@ -71,7 +73,8 @@ class _PaperEvaluator:
 
     def _void_struck_and_add_write_ins(self, typed: str) -> str:
         """Return a ballot paper's vote on each line, with struck-off candidates voided and write-ins added."""
-        printed, marks = iter(typed), ""
+        printed = iter(typed)
+        marks = ""
         for post, begin, end in self.spans:
             for name, mark in zip(post.names, printed, strict=False):
                 if name in self.ballot.struck:
@@ -109,7 +112,8 @@ class _PaperEvaluator:
         spoiled: set[str] = set()
         if self._collect_posts_with_void_votes(marks, spoiled):
             return None
-        twice, before = self.rules.twice, frozenset(spoiled)
+        twice = self.rules.twice
+        before = frozenset(spoiled)
         for places in self.twins:
             voted = [index for index in places if marks[index] == FOR and self.lines[index][0] not in before]
             if len(voted) > 1 and twice == Twice.BALLOT:
@@ -154,7 +158,8 @@ def _build_vote_totals(
     written = {(post, name) for post, name, _mark in seen} - set(ballot.lines)
     lines = []
     for post, name in (*ballot.lines, *sorted(written, key=lambda line: (order[line[0]], line[1]))):
-        yes, no = seen[post, name, FOR], seen[post, name, AGAINST]
+        yes = seen[post, name, FOR]
+        no = seen[post, name, AGAINST]
         lost = papers if name in ballot.struck else posts[post] + seen[post, name, UNCLEAR]
         lines.append(Line(post, name, yes, no, papers - yes - no - lost, lost, (post, name) in written))
     return Sums(papers, void, posts, tuple(lines))

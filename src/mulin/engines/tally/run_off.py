@@ -41,7 +41,8 @@ def second_vote(ballot: Ballot, rules: Rules, result: Result, *, women: Collecti
     lowest = [post.key for post in ballot.posts if post.seats][-1]
     posts = []
     for post in ballot.posts:
-        seats, tied_seats = result.open_seats[post.key], result.tied_seats[post.key]
+        seats = result.open_seats[post.key]
+        tied_seats = result.tied_seats[post.key]
         outcomes = [one for one in result.outcomes if one.post == post.key]
         names = {one.name for one in outcomes if one.tied}
         rest = [one for one in outcomes if one.reason in RUN_OFF_REASONS and (one.votes or one.name in post.names)]

@@ -247,14 +247,18 @@ def decide(
     outcomes: list[Outcome] = []
     vacated: list[Outcome] = []
     higher: Counter[str] = Counter()
-    seated, open_seats, tied_seats, kept_open = {}, {}, {}, 0
+    seated = {}
+    open_seats = {}
+    tied_seats = {}
+    kept_open = 0
     for rank, post in enumerate(ballot.posts):
         for name in post.held:
             if gone := body.find_disqualification(Outcome(post.key, name, 0, Reason.ELECTED)):
                 vacated.append(gone)
             else:
                 body.posts[name] = post.key
-        standing, tied = _rank_candidates(post, sums, higher), 0
+        standing = _rank_candidates(post, sums, higher)
+        tied = 0
         if not wrong:
             out = {
                 one.name: why

@@ -30,7 +30,8 @@ class Share:
         """
         if total <= 0:
             return False
-        have, want = n * self.out_of, self.of * total
+        have = n * self.out_of
+        want = self.of * total
         return have > want if self.strictly else have >= want
 
     def least(self, total: int) -> int:

@@ -57,12 +57,11 @@ def categorise(model: Model, text: str, *, title: str = "", most: int = 3, reaso
         An empty text gets the most frequent categories and is never sure.
 
     """
-    title, detail = (
-        normalize_without_spaces(title[:MAX_MESSAGE_LENGTH]),
-        normalize_without_spaces(text[:MAX_MESSAGE_LENGTH]),
-    )
+    title = normalize_without_spaces(title[:MAX_MESSAGE_LENGTH])
+    detail = normalize_without_spaces(text[:MAX_MESSAGE_LENGTH])
     if not title and len(detail) <= _MAX_TITLE_LENGTH:
-        title, detail = detail, ""
+        title = detail
+        detail = ""
     views = [(view, part) for view, part in ((model.title, title), (model.detail, detail)) if part]
     readings = [(part, view.extract_features(part)) for view, part in views]
     nothing = model.title.weights[-1] + model.detail.weights[-1]

@@ -42,12 +42,14 @@ def find_match_spans(text: str, words: Sequence[str]) -> list[tuple[int, int]]:
     [(3, 6), (7, 8)]
 
     """
-    folded, origin = [], []
+    folded = []
+    origin = []
     for place, character in enumerate(text):
         for sign in _normalize_character(character):
             folded.append(sign)
             origin.append(place)
-    plain, hits = "".join(folded), []
+    plain = "".join(folded)
+    hits = []
     for word in filter(None, words):
         at = plain.find(word)
         while at >= 0:
@@ -77,7 +79,8 @@ def build_search_excerpt(text: str, words: Sequence[str], around: int = EXCERPT_
 
     """
     hits = find_match_spans(text, words)
-    start, stop = 0, len(text)
+    start = 0
+    stop = len(text)
     if stop > around:
         first = hits[0][0] if hits else 0
         start = max(0, min(first - min(CHARS_BEFORE_MATCH, around // 4), stop - around))

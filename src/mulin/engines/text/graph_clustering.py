@@ -64,23 +64,29 @@ def cluster_graph_nodes(graph: scipy.sparse.csr_matrix, gamma: float, cap: int) 
 
 def _move_nodes_to_best_clusters(graph: scipy.sparse.csr_matrix, sizes: list[int], gamma: float, cap: int) -> list[int]:
     """Move nodes between groups one at a time while that improves the partition; return each node's group."""
-    starts, ends, weights = graph.indptr.tolist(), graph.indices.tolist(), graph.data.tolist()
-    group, group_size = list(range(len(sizes))), list(sizes)
+    starts = graph.indptr.tolist()
+    ends = graph.indices.tolist()
+    weights = graph.data.tolist()
+    group = list(range(len(sizes)))
+    group_size = list(sizes)
     waiting = list(range(len(sizes)))
     for _ in range(_ROUNDS):
         touched: dict[int, None] = {}
         for node in waiting:
-            home, size = group[node], sizes[node]
+            home = group[node]
+            size = sizes[node]
             pull: dict[int, float] = {}
             for at in range(starts[node], starts[node + 1]):
                 other = group[ends[at]]
                 pull[other] = pull.get(other, 0.0) + weights[at]
             group_size[home] -= size
-            best, gain = home, pull.get(home, 0.0) - gamma * size * group_size[home] + _GAIN
+            best = home
+            gain = pull.get(home, 0.0) - gamma * size * group_size[home] + _GAIN
             for other, weight in pull.items():
                 worth = weight - gamma * size * group_size[other]
                 if worth > gain and group_size[other] + size <= cap:
-                    best, gain = other, worth
+                    best = other
+                    gain = worth
             group_size[best] += size
             if best != home:
                 group[node] = best

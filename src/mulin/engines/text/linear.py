@@ -172,7 +172,8 @@ class NgramClassifier:
         """Load a serialised classifier, refusing any pickled objects in it."""
         with np.load(io.BytesIO(data), allow_pickle=False) as held:
             vocabulary = Vocabulary(tuple(held["sizes"].tolist()), held["grams"].astype(np.int64))
-            scale, weights = held["scale"].astype(np.float32), held["weights"].astype(np.float32)
+            scale = held["scale"].astype(np.float32)
+            weights = held["weights"].astype(np.float32)
             reach = float(held["reach"])
         if scale.shape != (vocabulary.width,) or weights.ndim != 2 or len(weights) != vocabulary.width + 1:
             raise ValueError("the parts of the model do not fit together")

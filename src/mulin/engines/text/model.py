@@ -172,7 +172,8 @@ def train(
         raise ValueError("no category to learn")
     place = {label: at for at, label in enumerate(labels)}
     classes = np.array([place[label] for label, *_ in known], np.int64)
-    titles, details = [title for _, title, _ in known], [detail for *_, detail in known]
+    titles = [title for _, title, _ in known]
+    details = [detail for *_, detail in known]
     lesson = TrainingSet(titles, details, classes, [(place[label], word) for label, word in taught], len(labels))
     everything = np.ones(len(known), bool)
     title_view, detail_view = lesson.train_classifiers(everything)

@@ -62,13 +62,19 @@ def _drop_unused_matrix_columns(vectors: scipy.sparse.csr_matrix) -> scipy.spars
 def _find_nearest_rows_by_cosine(narrow: scipy.sparse.csr_matrix, most: int, least: float) -> NeighbourArrays:
     """Return each row's nearest neighbours as arrays of row, column and cosine."""
     across = narrow.T.tocsr()
-    rows, columns, values = [np.zeros(0, np.int64)], [np.zeros(0, np.int64)], [np.zeros(0, np.float32)]
+    rows = [np.zeros(0, np.int64)]
+    columns = [np.zeros(0, np.int64)]
+    values = [np.zeros(0, np.float32)]
     for start in range(0, narrow.shape[0], _CHUNK):
         products = (narrow[start : start + _CHUNK] @ across).tocoo()
         near = (products.data >= least) & (products.row + start != products.col)
-        row, column, value = products.row[near], products.col[near], products.data[near]
+        row = products.row[near]
+        column = products.col[near]
+        value = products.data[near]
         order = np.lexsort((column, -value, row))
-        row, column, value = row[order].astype(np.int64), column[order].astype(np.int64), value[order]
+        row = row[order].astype(np.int64)
+        column = column[order].astype(np.int64)
+        value = value[order]
         first = np.searchsorted(row, np.arange(_CHUNK))
         nearest = np.arange(len(row)) - first[row] < most
         rows.append(row[nearest] + start)

@@ -52,7 +52,8 @@ def extract_ngrams(texts: Sequence[str], sizes: Sequence[int]) -> tuple[Grams, n
     """
     codes = np.frombuffer("".join(texts).encode("utf-32-le"), dtype="<u4").astype(np.int64)
     owner = np.repeat(np.arange(len(texts)), [len(text) for text in texts])
-    grams, rows = [], []
+    grams = []
+    rows = []
     for n in sizes:
         count = max(len(codes) - n + 1, 0)
         gram = np.zeros(count, dtype=np.int64)
@@ -81,7 +82,8 @@ def _count_ngrams(
     """Return the distinct (text, n-gram) pairs in the order of the texts, with the count of each."""
     grams, rows = extract_ngrams(texts, sizes)
     order = np.lexsort((grams, rows))
-    grams, rows = grams[order], rows[order]
+    grams = grams[order]
+    rows = rows[order]
     first = np.ones(len(grams), dtype=bool)
     first[1:] = (grams[1:] != grams[:-1]) | (rows[1:] != rows[:-1])
     starts = np.flatnonzero(first)

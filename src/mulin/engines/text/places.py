@@ -88,7 +88,8 @@ def places(text: str, gazetteer: Gazetteer) -> list[Span]:
         folded.append(letters)
         origin.extend([at] * len(letters))
     plain = "".join(folded)
-    spans, at = [], 0
+    spans = []
+    at = 0
     while at < len(plain):
         match = gazetteer.longest(plain, at)
         if match is None:
@@ -108,7 +109,8 @@ def _is_inside_ascii_token(text: str, at: int) -> bool:
     """Return whether position `at` lies inside a number or a Latin word."""
     if not 0 < at < len(text):
         return False
-    left, right = text[at - 1], text[at]
+    left = text[at - 1]
+    right = text[at]
     if not (left.isascii() and right.isascii()):
         return False
     return (left.isdigit() and right.isdigit()) or (left.isalpha() and right.isalpha())

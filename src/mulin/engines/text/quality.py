@@ -72,7 +72,8 @@ def measure_categoriser_quality(values: Floats, classes: npt.NDArray[np.int64]) 
 
 def _wilson_lower_bound(right: npt.NDArray[np.int64], of: npt.NDArray[np.int64]) -> npt.NDArray[np.float64]:
     """Return the one-sided 95 % lower Wilson bound of a proportion."""
-    share, z2 = right / of, _Z * _Z
+    share = right / of
+    z2 = _Z * _Z
     middle = share + z2 / (2 * of)
     spread = _Z * np.sqrt(share * (1 - share) / of + z2 / (4 * of * of))
     bound: npt.NDArray[np.float64] = (middle - spread) / (1 + z2 / of)

@@ -156,7 +156,8 @@ class Index:
         ['路灯']
 
         """
-        letters, origin = [], []
+        letters = []
+        origin = []
         for at, character in enumerate(other):
             for letter in normalize_without_spaces(character):
                 letters.append(letter)
@@ -170,7 +171,8 @@ class Index:
         for at in np.flatnonzero(strong).tolist():
             if not plain[at : at + 2].isalnum():
                 continue
-            start, end = origin[at], origin[at + 1] + 1
+            start = origin[at]
+            end = origin[at + 1] + 1
             if spans and start < spans[-1][1]:
                 start = spans.pop()[0]
             spans.append((start, end))

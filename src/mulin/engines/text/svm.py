@@ -59,7 +59,8 @@ def fit_linear_svm(
     signs[np.arange(n), classes] = 1
     cost = costs[:, None].astype(np.float32)
     across = rows.T.tocsr()
-    weights, values = np.zeros((d, count), np.float32), np.zeros((n, count), np.float32)
+    weights = np.zeros((d, count), np.float32)
+    values = np.zeros((n, count), np.float32)
     start: npt.NDArray[np.float64] | None = None
     for _ in range(50):
         slack = 1 - signs * values
@@ -71,7 +72,8 @@ def fit_linear_svm(
             break
         step = _solve_newton_step(rows, across, gradient, np.where(inside, 2 * cost, np.float32(0)))
         moved = rows @ step
-        slope, now = _compute_columnwise_dot_products(gradient, step), _squared_hinge_loss(weights, values, signs, cost)
+        slope = _compute_columnwise_dot_products(gradient, step)
+        now = _squared_hinge_loss(weights, values, signs, cost)
         share = np.ones(count, np.float32)
         for _ in range(_HALVINGS):
             too_far = (

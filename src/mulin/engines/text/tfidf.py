@@ -82,10 +82,13 @@ def keep_top_weighted_ngrams(rows: Columns, columns: Columns, weights: Floats, c
     rows = (keys >> np.uint64(52)).astype(np.int64)
     starts = np.searchsorted(rows, np.arange(count + 1))
     keep = np.arange(len(rows)) - starts[rows] < NGRAMS_PER_MESSAGE
-    keys, rows = keys[keep], rows[keep]
+    keys = keys[keep]
+    rows = rows[keep]
     weights = ((_BITS30 - (keys >> np.uint64(22) & _BITS30)) << np.uint64(1)).astype(np.uint32).view(np.float32)
     columns = (keys & np.uint64(COLUMNS - 1)).astype(np.int64)
-    rows, columns, weights = rows[weights > 0], columns[weights > 0], weights[weights > 0]
+    rows = rows[weights > 0]
+    columns = columns[weights > 0]
+    weights = weights[weights > 0]
     length = np.sqrt(np.bincount(rows, weights.astype(np.float64) ** 2, count))
     length[length == 0] = 1
     starts = np.searchsorted(rows, np.arange(count + 1))

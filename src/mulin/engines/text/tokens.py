@@ -231,7 +231,9 @@ def build_query_from_spellings(words: Iterable[Sequence[str]]) -> Query:
 
     """
     spellings = tuple(dict.fromkeys(tuple(ways) for ways in words))
-    fts5, phrases, sets = [], [], []
+    fts5 = []
+    phrases = []
+    sets = []
     for ways in spellings:
         forms = [_format_full_text_phrases(way) for way in ways]
         fts5.append(_join_search_terms_with_or([form[0] for form in forms], " OR "))

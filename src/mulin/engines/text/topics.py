@@ -121,7 +121,8 @@ def topics(
     # Identical messages are clustered as one, and only afterwards mapped back to their senders.
     double = np.array([seen.setdefault((m.title, m.text), len(seen)) for m in messages], np.int64)
     distinct = build_message_vectors([title for title, _ in seen], [text for _, text in seen])
-    group, vectors = _cluster_messages(distinct)[double], distinct[double]
+    group = _cluster_messages(distinct)[double]
+    vectors = distinct[double]
     now = now or max(m.time for m in messages)
     order = np.argsort(group, kind="stable")
     hot: list[tuple[float, list[int], int]] = []
@@ -170,7 +171,8 @@ def _merge_similar_clusters(vectors: scipy.sparse.csr_matrix, group: npt.NDArray
     ).tocoo()
     leader = np.arange(len(sizes))
     for at in np.lexsort((alike.col, alike.row, -alike.data)).tolist():
-        a, b = leader[large[alike.row[at]]], leader[large[alike.col[at]]]
+        a = leader[large[alike.row[at]]]
+        b = leader[large[alike.col[at]]]
         if a != b and sizes[a] + sizes[b] <= MAX_TOPIC_SIZE:
             leader[leader == max(a, b)] = min(a, b)
             sizes[min(a, b)] += sizes[max(a, b)]

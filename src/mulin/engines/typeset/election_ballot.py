@@ -73,7 +73,8 @@ class ElectionBallot:
 
     def content(self) -> TemplateData:
         """Return the election ballot's data for the typst template."""
-        contests, before = [], 0
+        contests = []
+        before = 0
         for one in self.contests:
             names = [
                 [before + n, join_lines_with_spaces(name), join_lines_with_spaces(note)]

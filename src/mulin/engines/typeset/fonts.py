@@ -75,7 +75,8 @@ class FontBook:
         for face in self.handle.fonts():
             if face.style == "normal" and face.path is not None:
                 self._faces.setdefault(face.family, []).append((face.weight, face.path, face.index))
-        serif, sans = self._find_installed_font_family(SERIF), self._find_installed_font_family(SANS)
+        serif = self._find_installed_font_family(SERIF)
+        sans = self._find_installed_font_family(SANS)
         if not (serif or sans):
             raise NoFont("这台机器上没有中文字体，印不了纸。请让管理员安装 Debian 软件包 fonts-noto-cjk，再试一次。")
         plain = [name for name in (serif, sans) if name]
@@ -86,7 +87,8 @@ class FontBook:
             "sans": plain[::-1] + others,
             "mono": mono + plain[::-1] + others,
         }
-        self._plain, self._others = plain, others
+        self._plain = plain
+        self._others = others
         self._known: dict[str, npt.NDArray[np.bool_]] = {}
         self._lock = threading.Lock()
 

@@ -58,7 +58,8 @@ class TextSanitizer:
     """
 
     def __init__(self, book: FontBook, room: int) -> None:
-        self._book, self._room = book, room
+        self._book = book
+        self._room = room
         self._missing: dict[str, None] = {}
 
     @property
@@ -95,7 +96,8 @@ def _estimate_text_width(run: str) -> float:
 
 def _insert_line_break_points(text: str, room: int) -> str:
     """Insert zero-width spaces into unbroken runs wider than `room`, so that a line can end anywhere in them."""
-    position, parts = 0, []
+    position = 0
+    parts = []
     for gap in [*CAN_BREAK_ANYWHERE.finditer(text), None]:
         end = gap.start() if gap else len(text)
         run = text[position:end]

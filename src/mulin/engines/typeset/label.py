@@ -24,7 +24,9 @@ def draw_barcode(code: str) -> SvgImage:
     """
     symbol = zxingcpp.create_barcode(code, zxingcpp.BarcodeFormat.Code128)
     image = memoryview(zxingcpp.write_barcode_to_image(symbol, scale=1, add_quiet_zones=False))  # type: ignore[arg-type]
-    wide, x, path = (image.shape or (0, 0))[1], 0, []
+    wide = (image.shape or (0, 0))[1]
+    x = 0
+    path = []
     for light, run in groupby(image.tobytes()[:wide]):
         width = len(list(run))
         if not light:

@@ -16,7 +16,8 @@ from mulin.engines.typeset.document import BadSheet, NarrowText, TemplateData, j
 MAX_NOTES = 20_000  # entries
 MARGIN_ROOM = 10  # characters of the margin's 9 points
 LONGEST = 20_000
-TEXT_ROOM, TOGETHER = 28, 20  # characters of a line; so many lines go to the next page rather than apart
+TEXT_ROOM = 28  # characters of a line
+TOGETHER = 20  # so many lines go to the next page rather than apart
 
 
 @dataclass(frozen=True, kw_only=True)

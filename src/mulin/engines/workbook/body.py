@@ -65,7 +65,10 @@ class _RowClassifier:
         columns: Sequence[int],
         serials: set[int],
     ) -> None:
-        self.grid, self.heads, self.columns, self.serials = grid, heads, columns, serials
+        self.grid = grid
+        self.heads = heads
+        self.columns = columns
+        self.serials = serials
         self.body = TableBody()
         self.ruled = any(grid.is_ruled(heads.bottom + down, columns) for down in (1, 2, 3))
         self.signature = self.read_row_signature(heads.rows[0])
@@ -125,7 +128,8 @@ class _RowClassifier:
 
     def classify_rows_from(self, row: int) -> int:
         """Classify the rows from the given one downwards, and return the first that is not part of the table."""
-        grid, body = self.grid, self.body
+        grid = self.grid
+        body = self.body
         while row <= grid.last:
             content = self.read_content(row)
             height = min(grid.find_area(row, column).bottom for column in self.columns) - row + 1
@@ -182,7 +186,9 @@ class _RowClassifier:
 
     def mark_example_rows(self, notes: str) -> None:
         """Mark the leading example rows; an unmarked row among real entries is never taken for an example."""
-        entries, suspects, announced = self.body.entries, [], bool(re.search("[示样范]例", notes))
+        entries = self.body.entries
+        suspects = []
+        announced = bool(re.search("[示样范]例", notes))
         for row in entries[:MOST_EXAMPLES]:
             content = self.read_content(row)
             texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
@@ -214,7 +220,8 @@ class _RowClassifier:
             naming and len(body.entries) == 1 and all(_PLACE.search(heads.get(column, "")) for column, _ in content)
         )
         if (repeated or placing) and same[-1] == body.entries[-1] and naming.isdisjoint(dict(content)):
-            body.free, body.printed = sorted([*body.free, *same]), dict(content)
+            body.free = sorted([*body.free, *same])
+            body.printed = dict(content)
             body.entries = sorted({*body.entries} - {*same})
         for column, value in self.grid.read_row(body.free[0]).items() if body.free else ():
             if isinstance(value, str) and is_placeholder_text(value):
@@ -237,7 +244,8 @@ def classify_table_body_rows(
 ) -> TableBody:
     """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
     scanner = _RowClassifier(grid, heads, columns, serials)
-    body, end = scanner.body, scanner.classify_rows_from(heads.bottom + 1)
+    body = scanner.body
+    end = scanner.classify_rows_from(heads.bottom + 1)
     below = [row for row in sorted(grid.sheet.cells) if row >= end and grid.read_row(row)]
     while page := next((row for row in below if scanner.is_repeated_header(row)), 0):  # the next printed page
         names = [row for row in below if row < page and _is_title_of_second_table(grid, row, heads)]

@@ -67,7 +67,8 @@ class Workbook:
             raise BadWorkbookError("not-xlsx")
 
     def _read_worksheets(self) -> Iterator[Sheet]:
-        package, related = self.package, partial(self.package.list_related, self._part)
+        package = self.package
+        related = partial(self.package.list_related, self._part)
         strings = [
             read_xlsx_string_text(one)
             for part in related("sharedStrings").values()

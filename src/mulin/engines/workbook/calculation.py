@@ -32,7 +32,9 @@ class _Calculation:
     """The evaluator of one sheet's formulas, which computes each formula once, on demand."""
 
     def __init__(self, sheet: Sheet, others: dict[str, _Calculation], budget: list[int]) -> None:
-        self.sheet, self.others, self.budget = sheet, others, budget
+        self.sheet = sheet
+        self.others = others
+        self.budget = budget
         self.listed = {(row, column): formula for row, column, formula in sheet.list_formulas()}
         self.formulas: dict[tuple[int, int], tuple[Element, int]] = {}  # with the row that the element stands in
         if copies := sheet.copies:

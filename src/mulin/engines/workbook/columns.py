@@ -104,8 +104,12 @@ class _ColumnDescriber:
     def __init__(
         self, book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, notes: Sequence[str]
     ) -> None:
-        self.book, self.grid, self.heads, self.body = book, grid, heads, body
-        self.comments, self.code_lists = _read_cell_comments(book, grid), _read_allowed_value_lists(book, grid)
+        self.book = book
+        self.grid = grid
+        self.heads = heads
+        self.body = body
+        self.comments = _read_cell_comments(book, grid)
+        self.code_lists = _read_allowed_value_lists(book, grid)
         self.sentences = hints.split_sentences(notes)
         self.rows = [*body.entries[:SAMPLED_ROWS], *body.free[:1]] or [max([heads.bottom, *body.examples]) + 1]
         if not body.entries and not body.free and not body.open_ended and body.examples:
@@ -129,12 +133,15 @@ class _ColumnDescriber:
         return pattern or ("YYYY年MM月" if column.heading.endswith("年月") else "")
 
     def describe_column(self, column: Column, others: Sequence[Column]) -> Column:
-        grid, number, row = self.grid, column.number, self.rows[-1]
+        grid = self.grid
+        number = column.number
+        row = self.rows[-1]
         rules = [rule for one in {self.rows[0], row} for rule, _ in self.book.list_rules(grid.sheet, one, number)]
         comments = [self.comments.get(format_cell_reference(head, number), "") for head in self.heads.rows]
         texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
         hint = " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
-        plain, said = ";".join(hints.split_sentences([hint])), _find_notes_about_column(column, others, self.sentences)
+        plain = ";".join(hints.split_sentences([hint]))
+        said = _find_notes_about_column(column, others, self.sentences)
         example = next((grid.read_row(one).get(number) for one in self.body.examples), None)
         printed = self.body.printed.get(number)
         boxes = [word for slot in find_fillable_text_spans(str(printed or "")) for word, _ in slot.boxes]
@@ -143,14 +150,16 @@ class _ColumnDescriber:
             or self.book.list_choices(grid.sheet, row, number)
             or self.book.list_choices(grid.sheet, self.rows[0], number)
         )
-        choices, codes = (tuple(listed or self.code_lists.get(column.heading, ())), {})
+        choices = tuple(listed or self.code_lists.get(column.heading, ()))
+        codes = {}
         spoken = [
             hints.parse_choices_from_column_hint(one)
             for one in (plain, *(one for one in said if re.match('[”"]?栏?(?::|请?填|请?选)', one)))
         ]
         for words, coded in spoken:
             if words and (not choices or {*coded.values()} == {*choices}):
-                choices, codes = words, coded
+                choices = words
+                codes = coded
         limits = [hints.parse_length_limit(one) for one in (hint, *said)]
         for rule in rules:
             most = rule.findtext("{*}formula2") or rule.findtext("{*}formula1") or ""

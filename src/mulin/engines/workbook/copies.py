@@ -37,9 +37,12 @@ class CopiedRows:
     """Copies of a template row in a worksheet, placed directly below it, with its formats and formulas."""
 
     def __init__(self, model: Element, count: int, styles: dict[int, int], formulas: dict[int, Element]) -> None:
-        self.model, self.after = model, int(model.get("r"))
-        self.first, self.last = self.after + 1, self.after + count
-        self.styles, self.formulas = styles, formulas
+        self.model = model
+        self.after = int(model.get("r"))
+        self.first = self.after + 1
+        self.last = self.after + count
+        self.styles = styles
+        self.formulas = formulas
         self.values: dict[int, dict[int, RawValue]] = {row: {} for row in range(self.first, self.last + 1)}
         self.restyled: dict[int, dict[int, int]] = {}
         self.heights: dict[int, str] = {}
@@ -65,9 +68,11 @@ class CopiedRows:
         plain = [
             (column, format_column_letters(column), f'" s="{style}"') for column, style in sorted(self.styles.items())
         ]
-        opening, is_special = self._format_row_attributes(0), _SPECIAL.search
+        opening = self._format_row_attributes(0)
+        is_special = _SPECIAL.search
         for row, values in self.values.items():
-            number, columns = str(row), plain
+            number = str(row)
+            columns = plain
             if row in self.restyled:
                 styles = sorted((self.styles | self.restyled[row]).items())
                 columns = [(column, format_column_letters(column), f'" s="{style}"') for column, style in styles]

@@ -47,7 +47,8 @@ def _find_form_title(fields: Sequence[FormCell]) -> str:
 
 
 def _build_single_person_form(fields: Sequence[FormCell], sheet: str = "") -> Document:
-    blanks, title = tuple(place.blank for place in find_fillable_form_fields(fields)), _find_form_title(fields)
+    blanks = tuple(place.blank for place in find_fillable_form_fields(fields))
+    title = _find_form_title(fields)
     notes = tuple(one.text.strip() for one in fields if "。" in one.text)
     return Document(title, blanks, notes, hints.find_form_as_of_date(notes), sheet)
 
@@ -84,7 +85,8 @@ def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
 
 
 def _read_table_row_values(grid: SheetView, number: int, columns: Sequence[Column]) -> Row:
-    values, empty = {}, []
+    values = {}
+    empty = []
     for column in columns:
         area = grid.find_area(number, column.number)
         value = grid.read_row(area.top).get(area.left) if area.left == column.number else None
@@ -219,7 +221,8 @@ def _read_table_layout(
     elif not labels or (kind or ("rows" if identifying else "counts")) != "counts":
         kind = "rows"
     else:
-        kind, (rows, totals, named) = "counts", _read_statistics_table(grid, body, named, labels, unit)
+        kind = "counts"
+        (rows, totals, named) = _read_statistics_table(grid, body, named, labels, unit)
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not heads.sure,
         "example": body.unsure_example,

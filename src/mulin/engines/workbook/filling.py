@@ -40,15 +40,19 @@ class _TableWriter(FormWriter):
 
     def __init__(self, data: bytes, layout: Layout) -> None:
         super().__init__(data, layout.sheet)
-        self.layout, self.columns = layout, {column.number: column for column in layout.columns}
+        self.layout = layout
+        self.columns = {column.number: column for column in layout.columns}
         self.serials = [column.number for column in layout.columns if column.serial and column.writable]
-        self.kept, self.free = [row.number for row in layout.rows], list(layout.free_rows)
-        self.after, self.added = LAST_ROW, 0
+        self.kept = [row.number for row in layout.rows]
+        self.free = list(layout.free_rows)
+        self.after = LAST_ROW
+        self.added = 0
         self.renumbered = False
 
     def clear_existing_rows(self, *, forced: bool = False) -> None:
         """Clear the rows that the form came with; in a statistics table, clear only the figures."""
-        counts, edge = self.layout.kind == "counts", max(self.layout.label_columns, default=0)
+        counts = self.layout.kind == "counts"
+        edge = max(self.layout.label_columns, default=0)
         codes = {one.number for one in self.layout.columns if one.serial or one.heading.endswith(("代码", "编码"))}
         for row in (*self.layout.rows, *self.layout.total_rows):
             whole = not counts and row.number in self.kept
@@ -80,7 +84,8 @@ class _TableWriter(FormWriter):
 
     def remove_examples(self) -> None:
         """Make a form's example rows available for data, or clear and hide them if the row numbering forbids it."""
-        layout, sheet = self.layout, self.sheet
+        layout = self.layout
+        sheet = self.sheet
         fixed = any(column.serial and not column.writable for column in layout.columns)
         model = layout.free_rows[0] if layout.free_rows else self.grid.last + 1 if layout.open_ended else 0
         for row in layout.example_rows:
@@ -98,7 +103,8 @@ class _TableWriter(FormWriter):
             for column in list(sheet.cells[row]):
                 sheet.restyle(row, column, "black")
             self.write_prefilled_values(row)
-            self.free, self.renumbered = sorted([*self.free, row]), True
+            self.free = sorted([*self.free, row])
+            self.renumbered = True
 
     def write_prefilled_values(self, row: int) -> None:
         """Copy the text preprinted in the form's prepared rows into a new row."""
@@ -115,7 +121,8 @@ class _TableWriter(FormWriter):
 
     def ensure_free_rows(self, count: int) -> None:
         """Add rows until `count` entries fit, if the sheet allows it."""
-        layout, sheet = self.layout, self.sheet
+        layout = self.layout
+        sheet = self.sheet
         writable = [column.number for column in layout.columns if column.writable]
         self.free = [row for row in self.free if not all(self.grid.is_locked(row, one) for one in writable)]
         for row in self.free[:count]:  # a row of dots stands for further rows like the prepared ones
@@ -135,7 +142,8 @@ class _TableWriter(FormWriter):
     def insert_rows(self, after: int, count: int) -> None:
         self.book.insert_rows(self.sheet, after=after, count=count)
         self.shift_expected_rows(after, count)
-        self.after, self.added = after, count
+        self.after = after
+        self.added = count
         self.add_free_rows(after + 1, count)
 
     def add_free_rows(self, first: int, count: int) -> None:
@@ -146,7 +154,8 @@ class _TableWriter(FormWriter):
 
     def extend_open_ended_list(self, last: int, count: int, writable: list[int]) -> None:
         """Add rows below a list without ruled rows, growing any drop-downs and tables that end too soon."""
-        sheet, package = self.sheet, self.book.package
+        sheet = self.sheet
+        package = self.book.package
         if all(self.grid.is_locked(last + 1, column) for column in writable):
             return
         first = self.layout.head_rows[1] + 1
@@ -162,30 +171,37 @@ class _TableWriter(FormWriter):
             return
         if last not in {*self.kept, *self.free}:  # the heads are no model for a row
             self.add_free_rows(last + 1, 1)
-            last, count = last + 1, count - 1
+            last = last + 1
+            count = count - 1
         if count:
             sheet.add_copies(last, count)
             self.add_free_rows(last + 1, count)
 
     def write_parts(self, rows: Sequence[Values], parts: Sequence[int]) -> None:
         """Write each row into its section or panel of the table, numbering each of those from 1."""
-        whole, free, added = self.layout, self.free, 0
+        whole = self.layout
+        free = self.free
+        added = 0
         for number, part in enumerate(whole.parts):
             own = [values for values, one in zip(rows, parts, strict=True) if one == number]
             beside = any(one.panel for one in whole.parts)
             self.layout = dataclasses.replace(whole, panels=(part.panel,), example_rows=())
             self.free = self.free if beside else [row + added for row in free if part.top <= row <= part.bottom]
-            self.kept, self.added, self.renumbered = [], 0, True
+            self.kept = []
+            self.added = 0
+            self.renumbered = True
             if self.free or beside:
                 self.ensure_free_rows(len(own))
             added += self.added
             if self.write_rows(own, 0) < len(own):  # a further copy of the form would repeat the other parts
                 raise CellRefusedError("locked", format_cell_reference(part.top, whole.columns[0].number + part.panel))
-        self.layout, self.added = whole, added
+        self.layout = whole
+        self.added = added
 
     def write_rows(self, rows: Sequence[Values], start: int) -> int:
         """Write as many rows from index `start` as there is room for, and return how many were written."""
-        panels, columns = self.layout.panels, self.columns
+        panels = self.layout.panels
+        columns = self.columns
         places = [(row, panel) for panel in panels for row in self.free]
         numbers = [self.shown[row].get(column) for row in self.kept for column in self.serials[:1]]
         number = max((int(str(one)) for one in numbers if str(one).isdecimal()), default=len(self.kept))
@@ -273,7 +289,9 @@ def fill_sheet(
             break
         saved = copy.save()
         files.append(saved.data)
-        problems, uncomputed, added = problems + copy.problems, uncomputed or saved.uncomputed, added + copy.added
+        problems = problems + copy.problems
+        uncomputed = uncomputed or saved.uncomputed
+        added = added + copy.added
         done += count
     problems += [
         Problem("locked", "", column, index, value)
@@ -294,7 +312,8 @@ def empty_form(data: bytes, layout: Layout) -> bytes | None:
         return None
     if _has_other_filled_tables(copy.book, layout):
         return None
-    package, entries = copy.book.package, set(copy.kept)
+    package = copy.book.package
+    entries = set(copy.kept)
     comments = [package.parse(part) for part in package.list_related(copy.sheet.part, "comments").values()]
     for comment in (one for root in comments for one in root.iter(f"{MAIN}comment")):
         for text in comment.iter(f"{MAIN}t") if parse_cell_range(comment.get("ref")).top in entries else ():

@@ -142,7 +142,8 @@ def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> 
 
 
 def _evaluate_excel_mid_function(text: RawValue, start: RawValue, length: RawValue) -> str:
-    first, count = int(_coerce_cell_value_to_number(start)) - 1, int(_coerce_cell_value_to_number(length))
+    first = int(_coerce_cell_value_to_number(start)) - 1
+    count = int(_coerce_cell_value_to_number(length))
     if min(first, count) < 0:
         raise NoResultError
     return _coerce_cell_value_to_text(text)[first : first + count]
@@ -187,11 +188,14 @@ class _FormulaCompiler:
     """A compiler from parsed formulas to closures, so that thousands of copies need only one parse."""
 
     def __init__(self, row: int, reader: CellReader) -> None:
-        self.row, self.reader = row, reader
+        self.row = row
+        self.reader = reader
 
     def compile(self, node: Any) -> CompiledExpression:
         if isinstance(node, CellReference):
-            read, (top, left, bottom, right), moves = self.reader.read_one, node.area, node.moving[0]
+            read = self.reader.read_one
+            (top, left, bottom, right) = node.area
+            moves = node.moving[0]
             if (top, left, moves) != (bottom, right, node.moving[1]):
                 return _raise_formula_not_computable
             return lambda down: read(node.sheet, top + down * moves, left)

@@ -81,7 +81,8 @@ class SheetView:
         fields = []
         for row in rows:
             for column in sorted(self.sheet.cells.get(row, ())):
-                area, style = self.find_area(row, column), self.sheet.read_style(row, column)
+                area = self.find_area(row, column)
+                style = self.sheet.read_style(row, column)
                 framed = style.ruled or (self.sheet.protected and not style.locked)
                 text = self.read_text(row, column)
                 if area[:2] == (row, column) and column <= MAX_COLUMNS_READ and (text or framed):

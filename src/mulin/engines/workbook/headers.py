@@ -89,7 +89,8 @@ def _is_column_hint_row(grid: SheetView, row: int) -> bool:
 
 
 def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
-    labels, texts = list_heading_candidates(grid, row), grid.list_texts(row)
+    labels = list_heading_candidates(grid, row)
+    texts = grid.list_texts(row)
     around = sum(
         bool(_SURROUNDING_LABEL.fullmatch(split_column_heading_and_notes(text)[0])) for text in labels.values()
     )
@@ -102,7 +103,8 @@ def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | No
 
 def _header_continues_below(grid: SheetView, row: int) -> bool:
     """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell."""
-    upper, lower = grid.list_texts(row), grid.list_texts(row + 1)
+    upper = grid.list_texts(row)
+    lower = grid.list_texts(row + 1)
     own = {area: text for area, text in lower.items() if area.top > row}
     labels = list_heading_candidates(grid, row)
     if any(area.bottom > row for area in labels) and (own or len(labels) > 1):
@@ -118,7 +120,8 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
         looks_like_data_not_heading(text) and not re.fullmatch(r"\d{1,3}\s*-\s*\d{1,3}", text) for text in own.values()
     ):
         return False
-    left, right = min(area.left for area in lower), max(area.right for area in lower)
+    left = min(area.left for area in lower)
+    right = max(area.right for area in lower)
     if len(upper) == 1 and (
         any(2 * (one.right - one.left) >= right - left for one in upper) or min(upper).left <= left
     ):
@@ -145,7 +148,8 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
         row for row in range(max(1, top - 1), bottom + 1) if row not in rows and _is_column_hint_row(grid, row)
     )
     areas = [area for row in rows for area in grid.list_texts(row)]
-    left, right = min((area.left for area in areas), default=1), max((area.right for area in areas), default=0)
+    left = min((area.left for area in areas), default=1)
+    right = max((area.right for area in areas), default=0)
     while left > 1 and grid.sheet.read_style(top, left - 1).ruled and grid.read_text(bottom + 1, left - 1):
         left -= 1  # the empty corner of a count table
     return TableHeader(rows, hint_rows, min([top, *hint_rows]), bottom, left, min(right, MAX_COLUMNS_READ), sure)

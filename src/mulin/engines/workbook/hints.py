@@ -167,7 +167,8 @@ def find_form_as_of_date(texts: Iterable[str]) -> date | None:
             if _HAND_IN.search(text[: found.start()]):
                 continue
             with suppress(ValueError):
-                year, month = int(found[1] or found[4]), int(found[2] or 12)
+                year = int(found[1] or found[4])
+                month = int(found[2] or 12)
                 following = date(year + month // 12, month % 12 + 1, 1)
                 return date(year, month, int(found[3])) if found[3] else date.fromordinal(following.toordinal() - 1)
     return None

@@ -64,7 +64,8 @@ def _build_fillable_field_location(
     parts = [split_column_heading_and_notes(label) for label in labels if label.strip()]
     heads = [heading for heading, _, _ in parts] or ["日期" if slot.kind == "date" else ""]
     heads = [head for head in heads[:-1] if not _OWN.fullmatch(head)] + heads[-1:]
-    text, hint = fields[0].text, " ".join(hint for _, hint, _ in parts if hint)
+    text = fields[0].text
+    hint = " ".join(hint for _, hint, _ in parts if hint)
     before = text[: slot.start] if slot.kind == "date" else ""
     signed = RESERVED.search(before) or (not slot.label and _SEAL.search(before))
     sealed = _SEAL.fullmatch(heads[-1].removeprefix("单位")) or (slot.kind == "date" and _SEAL.search("".join(labels)))
@@ -91,7 +92,8 @@ class _BlankFinder:
             for row in range(field.area.top, field.area.bottom + 1):
                 self.rows.setdefault(row, []).append(field)
         self.labels = {field.key for field in fields if _is_form_field_label(field)}
-        self.section, self.person = "", ""
+        self.section = ""
+        self.person = ""
         self.heads: dict[tuple[int, int], str] = {}
         self.line = 0
 
@@ -106,7 +108,8 @@ class _BlankFinder:
         if self.heads and self.is_empty_table_row(row):
             yield from self.find_blanks_in_subtable_row(row, own)
             return
-        self.heads, self.line = {}, 0
+        self.heads = {}
+        self.line = 0
         if (
             len(fields) == 1
             and fields[0].key in self.labels
@@ -142,7 +145,8 @@ class _BlankFinder:
                 yield _build_fillable_field_location((field,), slot, [group, head], self.line if several else 0)
 
     def find_blanks_in_cell(self, fields: list[FormCell], position: int) -> Iterator[BlankLocation]:
-        field, following = fields[position], fields[position + 1 :]
+        field = fields[position]
+        following = fields[position + 1 :]
         beside = field.framed and position > 0 and fields[position - 1].key in self.labels
         label = fields[position - 1].text if beside else ""
         grouped = position > 1 and all(one.key in self.labels for one in fields[:2])
@@ -151,7 +155,8 @@ class _BlankFinder:
         groups = [self.section if field.framed or _OTHER_PERSON.search(self.section) else "", fields[0].text * grouped]
         if field.key in self.labels and following and following[0].framed and following[0].key not in self.labels:
             return
-        slots, cells = find_fillable_text_spans(field.text), (field,)
+        slots = find_fillable_text_spans(field.text)
+        cells = (field,)
         if (
             label
             and not slots
@@ -191,7 +196,8 @@ def plan_edits_to_fill_form(
 
     """
     edits: dict[str, list[TextEdit]] = {}
-    problems, by_key = [], {place.blank.key: place for place in places}
+    problems = []
+    by_key = {place.blank.key: place for place in places}
     for key, value in values.items():
         blank, fields, slot = by_key[key]
         if value is None or not (text := format_answer_text(value)):

@@ -72,7 +72,8 @@ def check_saved_worksheet_values(data: bytes, sheet: Sheet, meant: ExpectedCells
 
 
 def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime, meant: ExpectedCells) -> None:
-    last, unseen = 0, {row for row, values in meant.items() if any(one is not None for one in values.values())}
+    last = 0
+    unseen = {row for row, values in meant.items() if any(one is not None for one in values.values())}
     rows = etree.iterparse(io.BytesIO(part), tag=ROW, resolve_entities=False)
     for _event, row in rows:
         name = row.get("r")
@@ -86,7 +87,9 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
             stored = None if cell is None else _read_saved_cell_value(cell, strings)
             if stored != value and not _matches_expected_value(stored, value, epoch):
                 raise ReadBackError(format_column_letters(column) + name)
-        cells, cell = {}, None  # lxml frees at once only what nothing points to
+        # lxml frees at once only what nothing points to
+        cells = {}
+        cell = None
         row.clear()  # the tree of a long list would take hundreds of megabytes
     if unseen:
         raise ReadBackError(f"A{min(unseen)}")

@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from functools import cache
 from typing import NamedTuple
 
-LAST_ROW, LAST_COLUMN = 1_048_576, 16_384
+LAST_ROW = 1_048_576
+LAST_COLUMN = 16_384
 _CELL = r"\$?[A-Z]{1,3}\$?\d{1,7}"
 _RANGE = rf"{_CELL}(?::{_CELL})?|\$?\d{{1,7}}:\$?\d{{1,7}}|\$?[A-Z]{{1,3}}:\$?[A-Z]{{1,3}}"
 REFERENCE = rf"(?:(?P<sheet>'(?:[^']|'')+'|[\w.\[\]]+)!)?(?P<range>{_RANGE})(?![\w(.!])"
@@ -30,7 +31,8 @@ class Area(NamedTuple):
         return self.top <= row <= self.bottom and self.left <= column <= self.right
 
     def __str__(self) -> str:
-        first, last = format_cell_reference(self.top, self.left), format_cell_reference(self.bottom, self.right)
+        first = format_cell_reference(self.top, self.left)
+        last = format_cell_reference(self.bottom, self.right)
         return first if first == last else f"{first}:{last}"
 
 
@@ -68,7 +70,8 @@ def _split_cell_range_corners(text: str) -> list[re.Match[str]]:
 def parse_cell_range(text: str) -> Area:
     """Parse a cell range such as $A$1:K10, 3:3 or C:C; raise ValueError if the text is no range."""
     corners = _split_cell_range_corners(text)
-    first, last = corners[0], corners[-1]
+    first = corners[0]
+    last = corners[-1]
     top, bottom = sorted((int(first["row"] or 1), int(last["row"] or LAST_ROW)))
     left, right = sorted(
         (parse_column_letters(first["column"]) or 1, parse_column_letters(last["column"]) or LAST_COLUMN)

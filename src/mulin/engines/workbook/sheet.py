@@ -39,7 +39,8 @@ class CellRefusedError(ValueError):
 
     def __init__(self, reason: Literal["formula", "locked", "merged", "too-long"], cell: str) -> None:
         super().__init__(f"{cell}: {reason}")
-        self.reason, self.cell = reason, cell
+        self.reason = reason
+        self.cell = cell
 
 
 class Cell(NamedTuple):
@@ -80,7 +81,11 @@ class Sheet:
     """A worksheet with its rows and cells indexed by number."""
 
     def __init__(self, name: str, part: str, root: Element, shared: SharedParts, *, hidden: bool) -> None:
-        self.name, self.part, self.root, self.hidden, self.shared = name, part, root, hidden, shared
+        self.name = name
+        self.part = part
+        self.root = root
+        self.hidden = hidden
+        self.shared = shared
         self.protected = read_bool_attribute(root.find(f"{MAIN}sheetProtection"), "sheet")
         self.data = root.find(f"{MAIN}sheetData")
         self.rows: dict[int, Element] = {}
@@ -97,12 +102,16 @@ class Sheet:
 
     def index_cells(self) -> None:
         """Rebuild the index of rows, cells and merges, adding any references that the file omitted."""
-        self.rows, self.cells, number = {}, {}, 0
+        self.rows = {}
+        self.cells = {}
+        number = 0
         for row in self.data.iterchildren(ROW):
-            number, column = int(row.get("r") or number + 1), 0
+            number = int(row.get("r") or number + 1)
+            column = 0
             row.set("r", str(number))
             row.attrib.pop("spans", None)  # only a hint, and wrong once a cell is added
-            self.rows[number], self.cells[number] = row, {}
+            self.rows[number] = row
+            self.cells[number] = {}
             for cell in row.iterchildren(CELL):
                 if name := cell.get("r"):
                     column = parse_column_letters(name.rstrip("0123456789"))
@@ -114,7 +123,8 @@ class Sheet:
 
     def index_merges(self) -> None:
         """Rebuild the index of merged areas by row."""
-        self._merges, last = {}, max(max(self.rows, default=0), self.copies.last if self.copies else 0)
+        self._merges = {}
+        last = max(max(self.rows, default=0), self.copies.last if self.copies else 0)
         for area in self.merges:
             for covered in range(area.top, min(area.bottom, max(last, area.top)) + 1):
                 self._merges.setdefault(covered, []).append(area)
@@ -137,7 +147,8 @@ class Sheet:
             rows = etree.fromstring(f'<rows {declaration}="{MAIN[1:-1]}">{copies.serialize()}</rows>')
             for row in reversed(rows):
                 copies.model.addnext(row)
-            self.copies, self._copied = None, {}
+            self.copies = None
+            self._copied = {}
             self.index_cells()
 
     def _expand_shared_formulas(self) -> None:
@@ -225,7 +236,8 @@ class Sheet:
         cell = self.cells.get(row, {}).get(column)
         if cell is None or not len(cell):
             return None
-        kind, text = cell.get("t", "n"), cell.findtext(VALUE)
+        kind = cell.get("t", "n")
+        text = cell.findtext(VALUE)
         if kind == "inlineStr":
             return read_xlsx_string_text(cell)
         if not text:
@@ -236,7 +248,8 @@ class Sheet:
 
     def read_cell(self, row: int, column: int) -> Cell:
         """Return a cell's value, formula and format; in a merged area only the first cell has the value."""
-        style, value = self.shared.styles[self._get_style_index(row, column)], self.read_raw(row, column)
+        style = self.shared.styles[self._get_style_index(row, column)]
+        value = self.read_raw(row, column)
         element = self.cells.get(row, {}).get(column)
         formula = "" if element is None or not len(element) else element.findtext(FORMULA, "")
         if self.copies and row in self._copied:
@@ -253,7 +266,8 @@ class Sheet:
 
     def _get_or_create_row(self, row: int) -> Element:
         if row not in self.rows:
-            self.rows[row], self.cells[row] = etree.Element(ROW, r=str(row)), {}
+            self.rows[row] = etree.Element(ROW, r=str(row))
+            self.cells[row] = {}
             _insert_xml_element_in_order(self.data, self.rows, row)
         return self.rows[row]
 

@@ -11,7 +11,8 @@ from typing import Literal, NamedTuple
 from mulin.engines.workbook.hints import format_date_by_pattern, measure_text_width, remove_spaces_nfkc
 from mulin.engines.workbook.sheet import Value
 
-BOXES, TICKED = "□☐▢", "☑"
+BOXES = "□☐▢"
+TICKED = "☑"
 _GAP = r"(?:[^\S\n]|[_＿])"
 _WORD = rf"[^\s：:_＿，。；,;{BOXES}☑☒]"
 _LABEL = re.compile(
@@ -66,7 +67,8 @@ def _find_fillable_spans_after_label(text: str, label: str, start: int, end: int
         vacant = _WIDE_GAP.match(text, start, line_end)
     if label and vacant and not _PROSE.search(re.sub("与.*", "", label)):
         yield TextSlot(start, vacant.end(1), label, "text")
-        start, label = vacant.end(1), label * bool(re.search("签|章", label))
+        start = vacant.end(1)
+        label = label * bool(re.search("签|章", label))
     named = -1
     for line in _LINE.finditer(text, start, end):
         if not any(day.start() <= line.start() < day.end() for day in dates):
@@ -122,7 +124,8 @@ def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: 
     """Return the text edits that fill a form field with a value, or None if it names a missing tick box."""
     if slot.kind == "boxes":
         several = isinstance(value, Sequence) and not isinstance(value, str)
-        words, boxes = [*value] if several else [format_answer_text(value)], dict(slot.boxes)  # type: ignore[misc]
+        words = [*value] if several else [format_answer_text(value)]  # type: ignore[misc]
+        boxes = dict(slot.boxes)  # type: ignore[misc]
         if not several and words[0] not in boxes:
             words = words[0].split("、")
         return [TextEdit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None

@@ -10,7 +10,9 @@ from lxml import etree
 
 from mulin.engines.workbook.package import MAIN, Element
 
-TEXT_FORMAT, SHORT_DATE = 49, 14  # built-in; the short date is shown as the reader's system writes days
+# built-in; the short date is shown as the reader's system writes days
+TEXT_FORMAT = 49
+SHORT_DATE = 14
 BUILT_IN_DATES = frozenset([14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58])
 RED_INDEXES = frozenset(["2", "10"])
 StyleVariant = Literal["date", "wrap", "shrink", "black"]
@@ -63,7 +65,8 @@ class StyleTable:
     def _read_cell_style(self, element: Element) -> CellStyle:
         number_format = element.get("numFmtId", "0")
         code = self._codes.get(number_format)
-        border, alignment = int(element.get("borderId", 0)), element.find(f"{MAIN}alignment")
+        border = int(element.get("borderId", 0))
+        alignment = element.find(f"{MAIN}alignment")
         fonts = self._fonts[int(element.get("fontId", 0)) :][:1]
         return CellStyle(
             locked=read_bool_attribute(element.find(f"{MAIN}protection"), "locked", default=True),

@@ -58,10 +58,13 @@ class WordPassage:
     """One Word paragraph, or a cell's paragraphs; underlined spaces are `_` in `text` and spaces in `plain`."""
 
     def __init__(self, paragraphs: list[Element]) -> None:
-        self.paragraphs, self.text, self.plain = paragraphs, "", ""
+        self.paragraphs = paragraphs
+        self.text = ""
+        self.plain = ""
         self._nodes: list[tuple[int, int, Element]] = []
         for number, paragraph in enumerate(paragraphs):
-            self.text, self.plain = self.text + "\n" * bool(number), self.plain + "\n" * bool(number)
+            self.text = self.text + "\n" * bool(number)
+            self.plain = self.plain + "\n" * bool(number)
             for run in _iter_children_through_wrapper_tags(paragraph, "r"):
                 underlined = _read_docx_val_attribute(run, "rPr/u", "single") not in {None, "none"}
                 for node in _iter_children_through_wrapper_tags(run, "t", "sym", "tab", "br"):
@@ -92,7 +95,8 @@ class WordPassage:
         before = [(first, node) for first, last, node in self._nodes if first < position <= last]
         if before and before[0][1].tag == f"{W}t":
             return before[0]
-        paragraph, run = self.paragraphs[0], etree.Element(f"{W}r")
+        paragraph = self.paragraphs[0]
+        run = etree.Element(f"{W}r")
         if (mark := paragraph.find(f"{W}pPr/{W}rPr")) is not None:
             run.append(deepcopy(mark))
             etree.strip_elements(run, f"{W}ins", f"{W}del")
@@ -166,12 +170,11 @@ class WordFile:
         above: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
         for row in _iter_children_through_wrapper_tags(table, "tr"):
             self._row += 1
-            left, nesting = 1 + int(_read_docx_val_attribute(row, "trPr/gridBefore", "0") or 0), []
+            left = 1 + int(_read_docx_val_attribute(row, "trPr/gridBefore", "0") or 0)
+            nesting = []
             for cell in _iter_children_through_wrapper_tags(row, "tc"):
-                span, paragraphs = (
-                    int(_read_docx_val_attribute(cell, "tcPr/gridSpan", "1") or 1),
-                    [*_iter_children_through_wrapper_tags(cell, "p")],
-                )
+                span = int(_read_docx_val_attribute(cell, "tcPr/gridSpan", "1") or 1)
+                paragraphs = [*_iter_children_through_wrapper_tags(cell, "p")]
                 if _read_docx_val_attribute(cell, "tcPr/vMerge", "continue") == "continue" and left in above:
                     field = self.fields[above[left]]
                     self.fields[above[left]] = field._replace(area=field.area._replace(bottom=self._row))

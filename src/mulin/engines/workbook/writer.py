@@ -56,7 +56,8 @@ class FormWriter:
         self.book = Workbook(data)
         if (found := self.book.find_sheet(sheet)) is None:
             raise BadWorkbookError("no-table")
-        self.sheet, self.grid = found, SheetView(found)
+        self.sheet = found
+        self.grid = SheetView(found)
         self.problems: list[Problem] = []
         # What the form came with is checked too: it must still be there, wherever it has moved.
         self.shown = {row: dict(self.grid.read_row(row)) for row in found.cells}
@@ -130,10 +131,12 @@ class FormWriter:
 
     def fit_text(self, row: int, column: int, text: str) -> None:
         """Make a long text readable on paper: a ruled cell wraps it, and a row of fixed height grows."""
-        width, length = self._widths.get(column, DEFAULT_WIDTH), measure_text_width(text)
+        width = self._widths.get(column, DEFAULT_WIDTH)
+        length = measure_text_width(text)
         if length < width - 1 and "\n" not in text:
             return
-        style, merge = self.sheet.read_style(row, column), self.sheet.find_merge(row, column)
+        style = self.sheet.read_style(row, column)
+        merge = self.sheet.find_merge(row, column)
         if merge:
             width = sum(self._widths.get(one, DEFAULT_WIDTH) for one in range(column, merge.right + 1))
         room = max(2.0, width * 11 / style.size - 0.5)
@@ -144,7 +147,8 @@ class FormWriter:
             self.sheet.restyle(row, column, "shrink")  # a number is not read well in two lines
             return
         self.sheet.restyle(row, column, "wrap")
-        height, needed = self.sheet.read_height(row), min(TALLEST_ROW, math.ceil(lines * style.size * 1.35 + 4))
+        height = self.sheet.read_height(row)
+        needed = min(TALLEST_ROW, math.ceil(lines * style.size * 1.35 + 4))
         if (height or merge) and needed > (height or 0):
             self.sheet.set_height(row, needed)
 
@@ -157,7 +161,8 @@ class FormWriter:
                 if field.key not in edits:
                     continue
                 row, column = field.area[:2]
-                text, value = apply_text_edits(field.text, edits.pop(field.key)), values.get(place.blank.key)
+                text = apply_text_edits(field.text, edits.pop(field.key))
+                value = values.get(place.blank.key)
                 alone = len(place.fields) == 1 and not field.text.strip()
                 real = isinstance(value, date) and self.sheet.read_style(row, column).date
                 short = isinstance(value, int | Decimal) and -LONGEST_NUMBER < value < LONGEST_NUMBER

@@ -17,7 +17,9 @@ from mulin.operations.backup import object_store_restore, restore_marker
 from mulin.operations.backup.refusals import Unusable, describe_system_error
 from mulin.operations.django_setup import NotReady, prepare
 
-DONE, WRONG, REFUSED = 0, 1, 2
+DONE = 0
+WRONG = 1
+REFUSED = 2
 
 
 def add_backup_parsers(commands: Any) -> None:
@@ -136,7 +138,8 @@ def _has_existing_installation(home: Path) -> bool:
 def run_restore_command(args: argparse.Namespace) -> int:
     """Run `mulin restore`: restore a backup set into a new home or an empty database."""
     home = (args.to_home or Path(os.environ.get("MULIN_HOME", ".mulin"))).resolve()
-    work, role = home / restore_marker.WORK_FOLDER, migrating.switch_to_owner_role()
+    work = home / restore_marker.WORK_FOLDER
+    role = migrating.switch_to_owner_role()
     store = object_store_restore.pop_object_store_settings()
     if (work / restore_marker.SETTLING).exists():
         return _resume_restore(work, home, store)

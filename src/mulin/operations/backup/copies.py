@@ -27,7 +27,8 @@ def copy_backup_to_mirrors(made: BackupResult, plan: BackupSettings, *, now: dat
     Unusable
         A place is missing, full or another street's. The other place has been served all the same.
     """
-    copies, failures = [], []
+    copies = []
+    failures = []
     for root, copy in ((plan.keys_copy, _copy_keys_file_of_backup), (plan.sets_copy, _copy_backup_set)):
         if root is None:
             continue
@@ -75,7 +76,8 @@ def _copy_keys_file_of_backup(made: BackupResult, shelf: BackupFolder) -> Path:
 
 
 def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
-    partial, target = shelf.keys / f".making-{keys.name}", shelf.keys / keys.name
+    partial = shelf.keys / f".making-{keys.name}"
+    target = shelf.keys / keys.name
     manifest.require_intact_backup_file(partial, *write_backup_part(partial, read_file_chunks(keys), None))
     partial.replace(target)
     flush_folder_to_disk(shelf.keys)
@@ -83,7 +85,8 @@ def _copy_keys_file(keys: Path, shelf: BackupFolder) -> Path:
 
 
 def _copy_backup_set(made: BackupResult, shelf: BackupFolder) -> Path:
-    partial, target = shelf.sets / f".making-{made.folder.name}", shelf.sets / made.folder.name
+    partial = shelf.sets / f".making-{made.folder.name}"
+    target = shelf.sets / made.folder.name
     earlier = shelf.find_last_made_set()
     partial.mkdir(mode=0o700)
     write_backup_part(partial / MANIFEST, read_file_chunks(made.folder / MANIFEST), None)

@@ -137,16 +137,16 @@ def _write_backup_set(
     name: str,
     sealed_to: pyrage.x25519.Recipient | None,
 ) -> tuple[Manifest, Path]:
-    began, ending = time.monotonic(), ".age" if sealed_to else ""
+    began = time.monotonic()
+    ending = ".age" if sealed_to else ""
     tables = snapshot.tables()
     if not {*EXCLUDED_TABLES, "records_chain", "django_migrations"} <= set(tables):
         raise Unusable("数据库里还没有表，先运行 mulin migrate。 The database is empty: run mulin migrate first.")
-    nonce, known = secrets.token_bytes(16), keys_file.read_personal_text_keys(snapshot)
-    counted, standing, origin = (
-        count_table_rows(snapshot, tables),
-        read_hash_chain_heads(snapshot),
-        read_first_register_entry_hash(snapshot),
-    )
+    nonce = secrets.token_bytes(16)
+    known = keys_file.read_personal_text_keys(snapshot)
+    counted = count_table_rows(snapshot, tables)
+    standing = read_hash_chain_heads(snapshot)
+    origin = read_first_register_entry_hash(snapshot)
     migrations = [list(row) for row in snapshot.rows("SELECT app, name FROM django_migrations ORDER BY id")]
     keys = shelf.keys / f"{name}.keys{ending}"
     half = shelf.keys / f".making-{name}.keys{ending}"
@@ -196,7 +196,8 @@ def _back_up_files(
     making: Path, shelf: BackupFolder, sealed_to: pyrage.x25519.Recipient | None
 ) -> Iterator[tuple[str, int, str]]:
     """Copy or hard-link each stored file into the set; yield its path, size and SHA-256 as stored there."""
-    ending, earlier = ".age" if sealed_to else "", _index_previous_backup_files(shelf, str(sealed_to or ""))
+    ending = ".age" if sealed_to else ""
+    earlier = _index_previous_backup_files(shelf, str(sealed_to or ""))
     for file in storage.list_files():
         if file.name.startswith(("imports/", server_reports.FOLDER)) or file.name.endswith(".part"):
             continue  # uploads that wait a day for a decision are nobody's record

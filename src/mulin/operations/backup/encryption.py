@@ -71,10 +71,13 @@ def export_encrypted_personal_texts(
 ) -> Iterator[bytes]:
     """Yield each erasable personal text's row as an encrypted JSON line; a text without a key is left empty."""
     yield json.dumps(list(columns)).encode() + b"\n"
-    at, text_at = columns.index("uuid"), columns.index("text")
+    at = columns.index("uuid")
+    text_at = columns.index("text")
     for row in snapshot.rows(f"SELECT {', '.join(columns)} FROM {SEALED} ORDER BY id"):  # noqa: S608 - own names
-        values, name = list(row), UUID(str(row[at]))
-        text, key = str(values[text_at]).encode(), keys.get(name)
+        values = list(row)
+        name = UUID(str(row[at]))
+        text = str(values[text_at]).encode()
+        key = keys.get(name)
         locked = encrypt_sealed_text(text, key=key, salt=nonce, name=name) if key else b""
         values[text_at] = base64.b64encode(locked).decode()
         yield json.dumps([_to_json_value(value) for value in values]).encode() + b"\n"
@@ -84,10 +87,12 @@ def decrypt_backed_up_personal_texts(
     rows: Iterable[bytes], keys: dict[UUID, bytes], manifest: Manifest
 ) -> Iterator[tuple[list[str], UUID, bytes | None, list[Any]]]:
     """Yield (columns, uuid, key, values) per backed-up personal text; without a key the text is empty."""
-    lines, salt = iter(rows), bytes.fromhex(manifest.nonce)
+    lines = iter(rows)
+    salt = bytes.fromhex(manifest.nonce)
     decrypt = _decrypt_legacy_backup_format if manifest.format == 1 else decrypt_sealed_text
     columns: list[str] = json.loads(next(lines))
-    at, text_at = columns.index("uuid"), columns.index("text")
+    at = columns.index("uuid")
+    text_at = columns.index("text")
     for line in lines:
         values = json.loads(line)
         name = UUID(values[at])

@@ -116,7 +116,8 @@ def _delete_rows_erased_since_backup(keys: KeysFile, wrong: list[str]) -> int:
         gone = _find_erased_uuids(model, keys)
         if gone:
             left[model] = gone
-    count, moving = sum(len(names) for names in left.values()), True
+    count = sum(len(names) for names in left.values())
+    moving = True
     while left and moving:
         moving = False
         for model in list(left):

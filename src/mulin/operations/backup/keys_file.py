@@ -84,7 +84,8 @@ def _build_keys_file_records(
         yield {"key": [str(name), base64.b64encode(secret).decode()]}
     there = set(snapshot.tables())
     for model in rolled():
-        meta, label = model._meta, get_stored_label(model)  # noqa: SLF001
+        meta = model._meta  # noqa: SLF001
+        label = get_stored_label(model)
         columns = snapshot.columns(meta.db_table) if meta.db_table in there else []
         if "uuid" not in columns:  # a backup before `mulin migrate` meets the tables of the version before
             continue
@@ -142,7 +143,9 @@ def read_keys_file(path: Path, identity: pyrage.x25519.Identity | None, out: IO[
 
 
 def _parse_keys_file_lines(path: Path, lines: Iterable[bytes], broken: Unusable) -> KeysFile:
-    total, found, whole = hashlib.sha256(), None, False
+    total = hashlib.sha256()
+    found = None
+    whole = False
     try:
         for line in lines:
             said = json.loads(line)

@@ -66,7 +66,8 @@ def check_backup_set_integrity(folder: Path, closed: Manifest) -> tuple[list[tup
     """
     for part in closed.parts:
         manifest.require_intact_backup_file(folder / part.name, part.size, part.sha256)
-    files, damaged = [], []
+    files = []
+    damaged = []
     for name, size, sha in list_backup_set_attachments(folder):
         try:
             manifest.require_intact_backup_file(folder / FILES / name, size, sha)

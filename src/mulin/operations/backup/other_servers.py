@@ -16,7 +16,8 @@ from mulin.operations.backup.copies import copy_keys_file_to_mirror
 def refresh_local_backup_keys(now: datetime) -> None:
     """Write a new keys file and prune the local backup folder, once after each backup by another server."""
     plan = status.read_backup_settings()
-    shelf, newest = BackupFolder(plan.root), status.find_latest_backup()
+    shelf = BackupFolder(plan.root)
+    newest = status.find_latest_backup()
     if not plan.on or newest is None or not newest.server or not shelf.list_complete_sets():
         return
     written = [parse_backup_set_name(path.name.split(".")[0]) for path in shelf.list_keys_files()]

@@ -23,7 +23,11 @@ from mulin.operations.backup.manifest import read_manifest
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.status import DrillResult, save_restore_drill_result
 
-PARTS, RESTORE, COUNTS, VERIFY, SIGN_IN = "sha256", "restore", "counts and heads", "verify", "sign-in"
+PARTS = "sha256"
+RESTORE = "restore"
+COUNTS = "counts and heads"
+VERIFY = "verify"
+SIGN_IN = "sign-in"
 
 
 def run_restore_drill(

@@ -68,7 +68,9 @@ def newest_keys(found: OpenedBackup, paths: list[Path], plain: Path) -> KeysFile
     Unusable
         One that may be newer cannot be read: older keys would bring back what was erased since.
     """
-    one, readable, broken = found.manifest, dict[Path, KeysFile](), dict[Path, Unusable]()
+    one = found.manifest
+    readable = dict[Path, KeysFile]()
+    broken = dict[Path, Unusable]()
     for path in paths:
         try:
             with plain.open("w+b") as out:
@@ -219,7 +221,8 @@ def _restore_sqlite(found: OpenedBackup, keys: KeysFile) -> None:
 
 def _restore_postgres(found: OpenedBackup, keys: KeysFile) -> None:
     """Run pg_restore in three sections, because personal texts must be inserted before the constraints."""
-    entry, source = connection.settings_dict, schemas.validate_schema_name(found.manifest.schema)
+    entry = connection.settings_dict
+    source = schemas.validate_schema_name(found.manifest.schema)
     target = schemas.get_configured_schema(entry)
     with connection.cursor() as cursor:
         if source != target and not schemas.is_schema_empty(cursor, source):

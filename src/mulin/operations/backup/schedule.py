@@ -18,7 +18,8 @@ from mulin.operations.backup.backup_folder import BackupFolder
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.serving import peer_checks
 
-BACKUP, DRILL = "backup", "drill"
+BACKUP = "backup"
+DRILL = "drill"
 OTHER_SERVER_WAIT = timedelta(hours=1)  # for the server that holds the newest set
 HOURS = [(time(2, 0), BACKUP), (time(3, 30), DRILL)]
 
@@ -47,7 +48,8 @@ def run_backup_job(work: JobRun) -> None:
 def run_restore_drill_job(work: JobRun) -> None:
     """Run the nightly restore drill; the error texts are saved with the drill's result, not with the job."""
     try:
-        plan, newest = status.read_backup_settings(), status.find_latest_backup()
+        plan = status.read_backup_settings()
+        newest = status.find_latest_backup()
         elsewhere = newest.server_id if newest else ""
         if (
             elsewhere

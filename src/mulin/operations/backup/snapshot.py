@@ -23,7 +23,9 @@ from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.streams import CHUNK, gzip_chunks, read_file_chunks
 from mulin.operations.moving import schemas
 
-SEALED, KEYS, SESSIONS = "records_sealed", "records_sealkey", "django_session"
+SEALED = "records_sealed"
+KEYS = "records_sealkey"
+SESSIONS = "django_session"
 EXCLUDED_TABLES = (SEALED, KEYS, SESSIONS)
 VERSIONS = Path("/usr/lib/postgresql")  # Debian keeps a folder for each version there
 
@@ -55,7 +57,9 @@ class Snapshot(Protocol):
 class SqliteSnapshot:
     """A snapshot as a copy of the SQLite file; its dump keeps no trace of excluded rows, even in free pages."""
 
-    engine, schema, suffix = "sqlite", "", "data.sqlite3.gz"
+    engine = "sqlite"
+    schema = ""
+    suffix = "data.sqlite3.gz"
 
     def __init__(self, copy: Path) -> None:
         self.copy = copy
@@ -91,10 +95,12 @@ class SqliteSnapshot:
 class PostgresSnapshot:
     """A repeatable-read PostgreSQL transaction whose exported snapshot pg_dump shares."""
 
-    engine, suffix = "postgresql", "data.pgdump"
+    engine = "postgresql"
+    suffix = "data.pgdump"
 
     def __init__(self, own: BaseDatabaseWrapper) -> None:
-        self.own, self.schema = own, schemas.get_configured_schema(own.settings_dict)
+        self.own = own
+        self.schema = schemas.get_configured_schema(own.settings_dict)
         self.cursor = own.cursor()
         self.cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY")
         self.cursor.execute("SELECT pg_export_snapshot()")

@@ -121,7 +121,8 @@ def find_latest_backup(root: Path | None = None) -> BackupSummary | None:
         return max(filter(None, found), key=lambda one: one.at, default=None)
     shelf = BackupFolder(root)
     try:
-        sets, folder = shelf.list_complete_sets(), shelf.find_last_made_set()
+        sets = shelf.list_complete_sets()
+        folder = shelf.find_last_made_set()
         if folder is None:
             return None
         one = manifest.read_manifest(folder)
@@ -197,7 +198,9 @@ def publish_backup_status(now: datetime) -> None:
     if not servers.supports_multiple_servers():
         return
     to = read_backup_settings()
-    backup, drill, said = find_latest_backup(to.root), find_latest_restore_drill(to.root), None
+    backup = find_latest_backup(to.root)
+    drill = find_latest_restore_drill(to.root)
+    said = None
     if backup:
         moments = {"at": backup.at.isoformat(), "keys_at": backup.keys_at and backup.keys_at.isoformat()}
         said = asdict(backup) | moments | {"copied_there": is_backup_set_in_all_mirrors(to, backup.name)}

@@ -33,7 +33,8 @@ class ChunkReader:
     """A file-like reader over an iterator of byte chunks."""
 
     def __init__(self, chunks: Iterable[bytes]) -> None:
-        self.chunks, self.rest = iter(chunks), memoryview(b"")
+        self.chunks = iter(chunks)
+        self.rest = memoryview(b"")
 
     def read(self, size: int = -1) -> bytes:
         """Read at most `size` bytes; return b"" at the end of the stream."""
@@ -50,7 +51,9 @@ class HashingWriter:
     """A file wrapper that counts and hashes the bytes written."""
 
     def __init__(self, file: IO[bytes]) -> None:
-        self.file, self.size, self.sha = file, 0, hashlib.sha256()
+        self.file = file
+        self.size = 0
+        self.sha = hashlib.sha256()
 
     def write(self, data: bytes, /) -> int:
         self.sha.update(data)
@@ -65,7 +68,8 @@ class GunzipWriter:
     """A writer that decompresses gzip data into another stream."""
 
     def __init__(self, out: Sink) -> None:
-        self.out, self.engine = out, zlib.decompressobj(GZIP)
+        self.out = out
+        self.engine = zlib.decompressobj(GZIP)
 
     def write(self, data: bytes, /) -> int:
         self.out.write(self.engine.decompress(data))

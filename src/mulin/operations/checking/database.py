@@ -34,7 +34,8 @@ def check_database(now: datetime) -> Iterator[Finding]:
         if not MigrationRecorder(connection).has_table():
             yield _build_missing_database_finding()
             return
-        steps, refusal = count_pending_migrations(), check_unknown_migrations()
+        steps = count_pending_migrations()
+        refusal = check_unknown_migrations()
     except DatabaseError as error:
         yield Finding.from_message(UNSAFE, "database", command_errors.explain_database_error(error))
         return

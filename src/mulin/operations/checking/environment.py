@@ -76,7 +76,8 @@ KNOWN_VARIABLES = frozenset(
         ),
     ]
 )
-MIN_KEY_LENGTH, MIN_DISTINCT_CHARACTERS = 50, 12
+MIN_KEY_LENGTH = 50
+MIN_DISTINCT_CHARACTERS = 12
 OLDEST_PYTHON = (3, 11)
 # said by our own findings, or no matter here: the site is one host and not on a browser's preload list
 IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))

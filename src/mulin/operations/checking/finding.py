@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-WARNING, UNSAFE = 1, 2
+WARNING = 1
+UNSAFE = 2
 
 
 @dataclass(frozen=True)

@@ -20,8 +20,10 @@ from mulin.operations.backup.snapshot import find_postgres_program
 from mulin.operations.checking import capacity
 from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
 
-LOW_DISK_BYTES, VERY_LOW_DISK_BYTES = 2 * 2**30, 200 * 2**20
-OLD_BACKUP, OLD_DRILL = timedelta(days=2), timedelta(days=8)
+LOW_DISK_BYTES = 2 * 2**30
+VERY_LOW_DISK_BYTES = 200 * 2**20
+OLD_BACKUP = timedelta(days=2)
+OLD_DRILL = timedelta(days=8)
 
 
 def check_server_machine(now: datetime) -> Iterator[Finding]:

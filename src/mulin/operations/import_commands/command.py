@@ -149,10 +149,8 @@ def _resolve_columns_and_answers(
 
     last = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
     last = (remembered_choices.RememberedChoices(last.headings) if args.afresh else last).with_returned_columns(sheet)
-    columns, answers = (
-        _resolve_column_mapping(args, kind.fields, sheet.head, last),
-        console.parse_answer_options(args.answer),
-    )
+    columns = _resolve_column_mapping(args, kind.fields, sheet.head, last)
+    answers = console.parse_answer_options(args.answer)
     if absent := list_unmapped_required_fields(kind.fields, columns):
         _print_lines(sheet.told)
         raise BadTable(f"看不出哪一列是：{'、'.join(absent)}。请用 --map 指明。")
@@ -192,15 +190,16 @@ def _import_list_file(args: argparse.Namespace) -> int:
     original = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
     )
-    kind, now = IMPORT_TYPES[args.kind], timezone.now()
+    kind = IMPORT_TYPES[args.kind]
+    now = timezone.now()
     draft, chosen = _resolve_columns_and_answers(args, kind, original, community)
-    sheet, mapped, coordinates = draft.sheet, draft.mapped, _resolve_coordinate_system(args, kind, draft)
+    sheet = draft.sheet
+    mapped = draft.mapped
+    coordinates = _resolve_coordinate_system(args, kind, draft)
     kind = with_coordinate_system(kind, coordinates)
     if args.dry_run:
-        plan, source = (
-            kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _print_progress_bar),
-            None,
-        )
+        plan = kind.make(by=SYSTEM, now=now, community=community).check(sheet, mapped, _print_progress_bar)
+        source = None
     else:
         with transaction.atomic():
             source = history.create_import_record(

@@ -41,7 +41,8 @@ def run_import_holidays_command(args: argparse.Namespace) -> int:
     except (OSError, Refusal) as fault:
         sys.stderr.write(f"读不了：{fault}\n")
         return 2
-    worked, done = sum(one.works for one in days), "试读，没有存" if args.dry_run else "已记下"
+    worked = sum(one.works for one in days)
+    done = "试读，没有存" if args.dry_run else "已记下"
     sys.stdout.write(
         f"{year} 年：放假 {len(days) - worked} 天，调休上班 {worked} 天，其中新的 {len(new)} 天。{done}。\n"
     )

@@ -26,7 +26,8 @@ from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
 from mulin.core.spreadsheet.fields import find_ambiguous_fields
 from mulin.operations.import_commands import console
 
-BATCH, MAX_ROWS = 200, 1_000_000
+BATCH = 200
+MAX_ROWS = 1_000_000
 
 
 @dataclass
@@ -53,7 +54,8 @@ def resolve_message_columns(
     BadTable
         A chosen column is not there, or no column holds words, or several may.
     """
-    known, there = {one.code for one in VOICES}, "、".join(filter(None, head))
+    known = {one.code for one in VOICES}
+    there = "、".join(filter(None, head))
     names = [name.strip().lower() for name in head]
     found = (last or remembered_choices.RememberedChoices()).choose_columns(VOICES, head)
     for what, name in chosen.items():
@@ -104,16 +106,14 @@ def import_messages_file(
     data = path.read_bytes()
     found = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
     found = found.slice_rows(0, limit) if limit else found
-    found, kind = (
+    found = (
         rejected_rows.strip_error_column_and_example_rows(found)
         if rejected_rows.CHOICES_PREFIX in found.title
-        else found,
-        IMPORT_TYPES["voices"],
+        else found
     )
-    last, given = (
-        remembered_choices.load_remembered_choices(kind.code, found.head, by),
-        console.parse_answer_options(answers),
-    )
+    kind = IMPORT_TYPES["voices"]
+    last = remembered_choices.load_remembered_choices(kind.code, found.head, by)
+    given = console.parse_answer_options(answers)
     last = (remembered_choices.RememberedChoices(last.headings) if afresh else last).with_returned_columns(found)
     mapped = resolve_message_columns(found.head, chosen, last)
     sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(last, found.head))
@@ -123,7 +123,8 @@ def import_messages_file(
     console.require_all_answered(draft)
     choices = last.with_latest_choices(found.head, mapped, draft)
     carried = rejected_rows.collect_choices_for_rejects_file(found.head, draft) if draft.answers else {}
-    found, mapped = draft.sheet, draft.mapped
+    found = draft.sheet
+    mapped = draft.mapped
     outcome = MessageImportResult(
         unread=draft.unread_columns, told=[*found.told, *kind.remarks(found, mapped)], choices=carried
     )

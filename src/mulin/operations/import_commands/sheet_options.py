@@ -61,7 +61,8 @@ def _import_chosen_sheets(run: CommandHandler, args: argparse.Namespace) -> int:
 def _build_sheet_args(args: argparse.Namespace, name: str, community: str) -> argparse.Namespace:
     """Copy the command's options for one sheet; with several sheets, each gets its own error file."""
     one = copy(args)
-    one.sheet, one.community = name, community
+    one.sheet = name
+    one.community = community
     for option in ("errors", "rejects") if args.all_sheets else ():
         if path := getattr(args, option, None):
             part = re.sub(r'[\\/:*?"<>|\x00-\x1f]', "_", name)

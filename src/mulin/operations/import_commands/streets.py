@@ -118,7 +118,8 @@ def _import_buildings(found: list[Any], now: datetime) -> int:
 
     if Place.objects.filter(kind=Kind.BUILDING).exists():
         return 0
-    homes, count = list(list_communities()), defaultdict[str, int](int)
+    homes = list(list_communities())
+    count = defaultdict[str, int](int)
     rows = []
     for one in found:
         if not osm_tags.is_residential_building(one.tags):
@@ -147,7 +148,8 @@ def _import_facilities(found: list[Any], source: str, now: datetime) -> int:
     from mulin.core.places.models import Facility, Need  # noqa: PLC0415
     from mulin.core.places.queries import list_communities  # noqa: PLC0415
 
-    homes, called = list(list_communities()), dict(Need.objects.order_by("starts_on").values_list("code", "name"))
+    homes = list(list_communities())
+    called = dict(Need.objects.order_by("starts_on").values_list("code", "name"))
     rows = defaultdict[str, list[Facility]](list)
     for one in found:
         need = osm_tags.get_service_type_from_osm_tags(one.tags)

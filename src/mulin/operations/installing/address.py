@@ -35,7 +35,8 @@ def parse_site_address(typed: str) -> SiteAddress:
     text = unicodedata.normalize("NFKC", typed).replace("。", ".").strip()
     try:
         parts = urlsplit(text if "://" in text else f"//{text}")
-        port, [host] = parts.port, address_parsing.parse_allowed_hosts(text)
+        port = parts.port
+        [host] = address_parsing.parse_allowed_hosts(text)
     except (ValueError, ImproperlyConfigured) as bad:
         raise _build_address_error(typed) from bad
     try:

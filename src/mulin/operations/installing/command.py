@@ -109,7 +109,8 @@ def _merge_settings(args: argparse.Namespace, path: Path, stored: dict[str, str]
             address.origin,
             *address_parsing.split_setting_list(values.get("MULIN_HOSTS", "")),
         ]  # printed addresses stay valid
-        values["MULIN_HOSTS"], values["MULIN_HTTPS"] = ",".join(dict.fromkeys(hosts)), str(int(address.https))
+        values["MULIN_HOSTS"] = ",".join(dict.fromkeys(hosts))
+        values["MULIN_HTTPS"] = str(int(address.https))
         values["MULIN_BIND"] = os.environ.get("MULIN_BIND") or address.bind
     return values | ({"MULIN_BIND": args.bind} if args.bind else {})
 

@@ -39,7 +39,8 @@ def create_first_admin(request: Request) -> HttpResponse:
         request.session[SESSION_KEY] = tokens.compute_macs_for_all_keys(PURPOSE, request.GET["t"])
         # The redirect takes the token out of the address bar; the session keeps only its MACs.
         return redirect("first-steward")
-    macs, now = request.session.get(SESSION_KEY, []), timezone.now()
+    macs = request.session.get(SESSION_KEY, [])
+    now = timezone.now()
     form = FirstAdminForm(request.POST or None) if macs and is_first_admin_link_valid(macs, now=now) else None
     if form is not None and form.is_valid():
         data = form.cleaned_data

@@ -92,7 +92,8 @@ def hash_table_rows(rows: Iterable[tuple[Any, ...]]) -> tuple[int, str]:
     >>> hash_table_rows([(1, b"a")]) == hash_table_rows([(1, memoryview(b"a"))])
     True
     """
-    total, count = hashlib.sha256(), 0
+    total = hashlib.sha256()
+    count = 0
     for row in rows:
         line = json.dumps(
             [_normalize_for_hash(value) for value in row], ensure_ascii=False, sort_keys=True, default=str
@@ -106,12 +107,14 @@ def insert_table_rows(
     model: type[models.Model], rows: Iterator[tuple[Any, ...]], using: str, told: Callable[[int], None]
 ) -> CopiedTable:
     """Insert rows unchanged, primary keys included, and hash what is written."""
-    connection, meta = connections[using], model._meta  # noqa: SLF001 - Django's documented options
+    connection = connections[using]
+    meta = model._meta  # noqa: SLF001 - Django's documented options
     fields = meta.concrete_fields
     quote = connection.ops.quote_name
     columns = ", ".join(quote(one.column) for one in fields)
     statement = f"INSERT INTO {quote(meta.db_table)} ({columns}) VALUES ({', '.join(['%s'] * len(fields))})"  # noqa: S608
-    total, count = hashlib.sha256(), 0
+    total = hashlib.sha256()
+    count = 0
     with connection.cursor() as cursor:
         while some := list(islice(rows, BATCH)):
             cursor.executemany(
@@ -147,7 +150,8 @@ def copy_all_tables(source: str, target: str, progress: CopyProgress) -> list[Co
     """Copy every table within the caller's transactions; return each table's row count and hash."""
     every = list_models_to_copy()
     size = sum(model._base_manager.using(source).count() for model in every)  # noqa: SLF001
-    done, found = 0, []
+    done = 0
+    found = []
     for model in every:
         name = model._meta.db_table  # noqa: SLF001
 

@@ -152,7 +152,8 @@ class SqliteDestination:
             )
         self.path = path
         self.work = path.parent / ".moving"
-        self.url, self.working_url = f"sqlite:///{path}", f"sqlite:///{self.work / path.name}"
+        self.url = f"sqlite:///{path}"
+        self.working_url = f"sqlite:///{self.work / path.name}"
 
     def prepare(self) -> None:
         """Create an empty working folder, refusing if the database file already exists."""

@@ -26,7 +26,8 @@ def move_stored_files(*, into_store: bool, progress: MoveProgress) -> tuple[int,
     """
     if storage.is_storage_local():
         raise NotMoved("还没有设对象存储，请先设好 MULIN_S3_*。 No object store is set: give the MULIN_S3_* settings.")
-    store, home = storage.get_storage_backend(), DurableFileSystemStorage()
+    store = storage.get_storage_backend()
+    home = DurableFileSystemStorage()
     source, target = (home, store) if into_store else (store, home)
     if peer_checks.is_object_store_claimed_elsewhere():
         raise NotMoved(peer_checks.OTHER_STREET.format(where=store.describe()))

@@ -72,7 +72,8 @@ def run_serve_command(args: argparse.Namespace) -> int:
     """Wait for the database and disk, then keep a web server and a worker running until told to stop."""
     args.bind = args.bind or os.environ.get("MULIN_BIND") or DEFAULT_BIND
     _require_valid_port(args.bind)
-    workers, threads = args.workers or sizes.get_web_process_count(), sizes.get_thread_count()
+    workers = args.workers or sizes.get_web_process_count()
+    threads = sizes.get_thread_count()
     if workers < 1:
         raise NotReady("--workers 至少是 1。 --workers is at least 1.")
     if args.web_of:
@@ -89,7 +90,8 @@ def run_serve_command(args: argparse.Namespace) -> int:
         _print_startup_warnings(args.bind)
     if sys.stdout.isatty():
         sys.stdout.write(f"睦邻开在 {args.bind} ，Ctrl-C 停下。 Mulin runs there; Ctrl-C stops it.\n")
-    me, this = [sys.executable, "-m", "mulin"], str(os.getpid())
+    me = [sys.executable, "-m", "mulin"]
+    this = str(os.getpid())
     web = [*me, "serve", "--bind", args.bind, "--workers", str(workers), "--web-of", this]
     children = json.dumps([web, [*me, "work", "--of", this]])
     # the same process goes on without Django, whose memory it does not need for watching two children

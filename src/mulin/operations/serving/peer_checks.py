@@ -23,7 +23,8 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.operations import command_errors
 from mulin.operations.server_reports import FOLDER
 
-RUNNING, OWNER = ".running", f"{FOLDER}owner"
+RUNNING = ".running"
+OWNER = f"{FOLDER}owner"
 SAMPLE_SIZE = 20
 LEFT_BEHIND = timedelta(days=2)
 OTHER_FILES = """另一台服务器正在用这个数据库，可是它的文件不在 {where}，所以不启动。
@@ -160,7 +161,8 @@ class WorkerPresence:
                 return
             servers.release_advisory_lock(self.token, shared=True)
         servers.hold_server_running_lock(token)
-        self.token, self.held_by = token, connection.connection
+        self.token = token
+        self.held_by = connection.connection
 
     def renew_presence(self, now: datetime) -> str:
         """Renew the announcement, delete files left by stopped servers, and return any new conflict."""

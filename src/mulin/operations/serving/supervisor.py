@@ -41,7 +41,8 @@ class SupervisedProcess:
         if self.process is not None:
             self.schedule_restart_if_dead(now)
         elif now >= self.due:
-            self.process, self.began = subprocess.Popen(self.command), now  # noqa: S603 - our own command
+            self.process = subprocess.Popen(self.command)  # noqa: S603 - our own command
+            self.began = now
 
     def schedule_restart_if_dead(self, now: float) -> None:
         """If the process has died, log its status and set the time of its next start."""
@@ -49,12 +50,14 @@ class SupervisedProcess:
         if status is None:
             return
         if status == STOP_ALL:
-            self.process, self.refused = None, True
+            self.process = None
+            self.refused = True
             return
         self.pause = (
             1.0 if now - self.began >= HEALTHY_AFTER_SECONDS or not self.pause else min(2 * self.pause, LONGEST_PAUSE)
         )
-        self.process, self.due = None, now + self.pause
+        self.process = None
+        self.due = now + self.pause
         log.error("a child died with status %s; it starts again in %s s", status, int(self.pause))
 
     def send_signal(self, number: int) -> None:

@@ -38,7 +38,9 @@ def run_worker_loop(stop: threading.Event, presence: WorkerPresence | None = Non
 
     Errors are logged and the work is retried: a worker ends only when it is told to.
     """
-    ticked, clock, alerts = -float(MINUTE), ClockJumpDetector(), AlertSender()
+    ticked = -float(MINUTE)
+    clock = ClockJumpDetector()
+    alerts = AlertSender()
     while not stop.is_set():
         if time.monotonic() - ticked >= MINUTE:
             ticked = time.monotonic()

@@ -17,7 +17,9 @@ Text = str | Promise
 MAX_WORKER_DELAY = timedelta(minutes=10)  # a worker takes a job within a second
 NIGHTLY_INTERVAL = timedelta(hours=26)  # once a day, and two hours of grace
 CLOCK_TOLERANCE = timedelta(minutes=5)
-LOW_DISK_BYTES, CRITICAL_DISK_BYTES = 2_000_000_000, 500_000_000  # bytes of free disk
+# bytes of free disk
+LOW_DISK_BYTES = 2_000_000_000
+CRITICAL_DISK_BYTES = 500_000_000
 
 
 @dataclass(frozen=True)

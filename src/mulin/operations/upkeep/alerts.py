@@ -77,7 +77,8 @@ class AlertSender:
         if self.minutes % CHECK_INTERVAL_MINUTES or not list_alert_recipients() or rules.skip_quiet_hours(now) != now:
             return
         found = [_("机器的钟突然快了一天以上，请对准。")] if clock_jumped else list_grave_problems(now)
-        today, host = to_local_date(now), next(iter(settings.ALLOWED_HOSTS), "")
+        today = to_local_date(now)
+        host = next(iter(settings.ALLOWED_HOSTS), "")
         for (way, to), trouble in product(list_alert_recipients(), found):
             port = backends.find_channel_backend(way)
             if port is None or self.sent.get((to, trouble)) == today:

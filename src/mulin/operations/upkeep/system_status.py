@@ -126,7 +126,8 @@ def collect_system_status(now: datetime) -> SystemStatus:
     heads = list(Chain.objects.order_by("name").annotate(written=latest).values_list("name", "seq", "head", "written"))
     day = find_latest_day_with_checksum()
     overdue = jobs.list_overdue_jobs(now).values_list("due_at", flat=True).first()
-    unreadable, plan = "", None
+    unreadable = ""
+    plan = None
     try:
         plan = status.read_backup_settings()
     except Unusable as no:

@@ -26,8 +26,10 @@ PAGE_SIZE = 20
 @declare_page_access(verb="system.run")
 def show_system_status(request: Request) -> HttpResponse:
     """Show the background jobs, the last backup and drill, disk and database usage, and any alarms."""
-    viewer, now = request.viewer, timezone.now()
-    facts, counts = collect_system_status(now), queries.count_jobs_by_state(viewer)
+    viewer = request.viewer
+    now = timezone.now()
+    facts = collect_system_status(now)
+    counts = queries.count_jobs_by_state(viewer)
     listing = Listing(
         title=_("运行状态"),
         rows=queries.list_visible_jobs(viewer, state=""),

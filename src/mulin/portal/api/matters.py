@@ -72,7 +72,8 @@ def _filter_public_matters(given: Mapping[str, Any], now: datetime) -> QuerySet[
 )
 def list_matters_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return one page of public matters; the cursor is the register number of the last one returned."""
-    rows, limit = _filter_public_matters(given, now), given["limit"]
+    rows = _filter_public_matters(given, now)
+    limit = given["limit"]
     if "cursor" in given:
         last = Matter.objects.filter(thread__number=given["cursor"]).values("opened_at", "pk").first()
         if last is None:

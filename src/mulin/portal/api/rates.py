@@ -48,7 +48,8 @@ def get_rates_json(given: Mapping[str, Any], now: datetime) -> ApiResult:
     """Return the response, resolution and satisfaction rates, overall and by community."""
     today = to_local_date(now)
     span = tuple(list_months_backwards_from(int(f"{today:%Y%m}"), given["months"]))
-    narrow, least = RateScope(span, place=given.get("place", "")), get_minimum_sample_size(today)
+    narrow = RateScope(span, place=given.get("place", ""))
+    least = get_minimum_sample_size(today)
     by_place = compute_rates_by_group("community", narrow, now=now, least=least)
     value = {
         "months": [f"{month // 100}-{month % 100:02}" for month in span],

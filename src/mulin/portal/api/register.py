@@ -34,7 +34,8 @@ BEFORE = Parameter(
 )
 def list_register_entries_json(given: Mapping[str, Any], now: datetime) -> ApiResult:  # noqa: ARG001
     """Return one page of register entries, newest first; their sequence numbers have no gaps."""
-    rows, limit = list_register_entries(), given["limit"]
+    rows = list_register_entries()
+    limit = given["limit"]
     if "cursor" in given:
         rows = rows.filter(seq__lt=given["cursor"])
     found = list(rows[:limit])

@@ -62,7 +62,10 @@ class GridCounts:
     """The counts for all grids (workers' patches) in or below a place, taken in a fixed number of queries."""
 
     def __init__(self, viewer: Viewer, now: datetime, among: QuerySet[Person]) -> None:
-        self.viewer, self.now, self.among, self.map = viewer, now, among, GridMap()
+        self.viewer = viewer
+        self.now = now
+        self.among = among
+        self.map = GridMap()
         self._counted: dict[CountColumn, tuple[Counter[Area], Counter[Area]]] = {}
 
     @property
@@ -84,7 +87,8 @@ class GridCounts:
 
     def _count_residents_by_grid(self, question: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
         result = Selection(question.conditions).run(self.viewer, self.now, among=self.among)
-        met, uncounted = Counter[Area](), Counter[Area]()
+        met = Counter[Area]()
+        uncounted = Counter[Area]()
         for rows, counter in ((result.people, met), (result.uncounted, uncounted)):
             for path, number in rows.order_by().values_list("place_path").annotate(Count("pk")):
                 counter[self._get_grid_key_for_place_path(path)] += number

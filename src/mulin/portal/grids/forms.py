@@ -63,7 +63,8 @@ class GridForm(TokenForm):
         )
         self.offered = {str(place.uuid): place for place in places}
         self.linked_doors: dict[str, Place] = {}
-        workers, known = list_grid_worker_candidates([community.path], today)[community.path], GridMap()
+        workers = list_grid_worker_candidates([community.path], today)[community.path]
+        known = GridMap()
         cast("forms.ChoiceField", self.fields["worker"]).choices = [("", _("暂不指定")), *workers.items()]
         cast("forms.ChoiceField", self.fields["places"]).choices = [
             (uuid, self._format_place_choice_label(place, known.by_path.get(place.path), grid))

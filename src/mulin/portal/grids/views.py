@@ -84,17 +84,16 @@ def _build_grid_worker_name_cell(grid: Grid | None, workers: dict[int, str]) -> 
 @declare_page_access(verb=READ)
 def list_grids_with_counts(request: Request) -> HttpResponse:
     """List the grids with their counts, and for each community a row for what lies in no grid."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     grids = list_grids(viewer)
     homes = list(dict.fromkeys(grid.place_path for grid in grids))
     rows = [GridRow(home, grid) for home in homes for grid in (*(one for one in grids if one.place_path == home), None)]
     within = Q(pk__in=[])
     for home in set(homes) & (set(request.GET.getlist("community")) - {""} or set(homes)):
         within |= Q(place_path__below=home)
-    counts, workers = (
-        GridCounts(viewer, now, list_current_residents().filter(within)),
-        get_grid_worker_names(grids, to_local_date(now)),
-    )
+    counts = GridCounts(viewer, now, list_current_residents().filter(within))
+    workers = get_grid_worker_names(grids, to_local_date(now))
 
     def build_grid_name_cell(row: GridRow) -> Cell:
         if row.grid is None:
@@ -127,8 +126,10 @@ def list_grids_with_counts(request: Request) -> HttpResponse:
 @declare_page_access(verb=MANAGE, post=True)
 def create_grid(request: Request) -> HttpResponse:
     """Show and handle the form that creates a grid; a viewer with several communities picks one first."""
-    viewer, now = request.viewer, timezone.now()
-    subject, communities = ActionSubject(title=TITLE, url=reverse("grids")), list_permitted_communities(viewer, MANAGE)
+    viewer = request.viewer
+    now = timezone.now()
+    subject = ActionSubject(title=TITLE, url=reverse("grids"))
+    communities = list_permitted_communities(viewer, MANAGE)
     asked = request.GET.get("community", "")
     found = [one for one in communities if asked in {"", one.path}]
     if asked and not found:
@@ -168,7 +169,8 @@ def _list_grid_buildings_and_flats(grid: Grid) -> list[tuple[str, str]]:
 @declare_page_access(verb=READ, post=True)
 def show_grid(request: Request, uuid: UUID) -> HttpResponse:
     """Show a grid with its counts and places, and handle editing or deleting it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     grid = gate.get_visible_or_404(
         Grid.objects.filter(viewer.build_scope_filter(READ)).select_related("community"), viewer, "read", uuid=uuid
     )

@@ -8,7 +8,8 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.core.practices.registry import Practice
 
-NEEDS_NOTHING, NEEDS_RESIDENT_LIST = _("不需要准备。"), _("先导入居民名单。")
+NEEDS_NOTHING = _("不需要准备。")
+NEEDS_RESIDENT_LIST = _("先导入居民名单。")
 
 
 def _build_switchable_feature(

@@ -47,7 +47,9 @@ def _count_open_work_of_features(practices: list[Practice], place: Place, by: Vi
 
 
 def _serve_feature_switch_form(request: Request, place: Place, url: str, name: str) -> HttpResponse:
-    practice, on, now = find_feature(request.GET.get("practice", "")), name == "on", timezone.now()
+    practice = find_feature(request.GET.get("practice", ""))
+    on = name == "on"
+    now = timezone.now()
     if practice is None or practice.always or name not in {"on", "off"}:
         raise Http404
     affected = list_features_switched_together(practice, on=on)
@@ -83,7 +85,8 @@ def show_feature_switches(request: Request) -> HttpResponse:
     url = reverse("practices", query={"place": place.code})
     if (name := get_requested_action(request)) or request.method == "POST":
         return _serve_feature_switch_form(request, place, url, name)
-    switches, below = get_feature_switches(), [one for one in places if one.parent_id == place.pk]
+    switches = get_feature_switches()
+    below = [one for one in places if one.parent_id == place.pk]
     rows = []
     for practice in list_switchable_features():
         on = switches.is_on(practice.code, place.path)

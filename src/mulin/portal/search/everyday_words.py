@@ -6,7 +6,10 @@ the subjects of those who usually see to it, for when the installation holds not
 
 from __future__ import annotations
 
-COMMITTEE, OFFICE, PROPERTY, COUNTER = "居委会", "街道办", "物业", "服务站"
+COMMITTEE = "居委会"
+OFFICE = "街道办"
+PROPERTY = "物业"
+COUNTER = "服务站"
 
 BODIES = """
 居委会 居委 村委会 村委 村部 居民委员会 村民委员会 社区办公室 社区工作站 值班室 committee

@@ -68,10 +68,8 @@ def _build_search_result(source: SearchSource, cells: Cells) -> SearchResult:
     label = source.labels.get(row["label"]) or choose_localized_name(row["label"], row["label_en"])
     when = to_local_date(row["day"]) if isinstance(row["day"], datetime) else row["day"]
     beside = (label, row["path"] and get_community_title(row["path"]), when and day(when))
-    head, text = (
-        choose_localized_name(row["head"], row["head_en"]),
-        source.read(choose_localized_name(row["text"], row["text_en"])),
-    )
+    head = choose_localized_name(row["head"], row["head_en"])
+    text = source.read(choose_localized_name(row["text"], row["text_en"]))
     bits = tuple(str(bit) for bit in beside if bit)
     return SearchResult(source.url(row), translate_stored_text(head) or str(source.title), text, bits, row["phone"])
 

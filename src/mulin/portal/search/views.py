@@ -48,7 +48,9 @@ from mulin.portal.search.question import Intent, Reading, parse_everyday_words
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF, NOTICES_BY_SUBJECT
 from mulin.portal.templatetags.mulin import day
 
-RESULTS_PER_SECTION, RESULTS_PER_PAGE, MAX_PAGES = 5, 20, 50  # results of a section, of a page, and how many pages
+RESULTS_PER_SECTION = 5
+RESULTS_PER_PAGE = 20
+MAX_PAGES = 50
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
 PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
 EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))

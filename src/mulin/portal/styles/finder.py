@@ -39,7 +39,8 @@ class LoweringFinder(AppDirectoriesFinder):
 
     def list(self, ignore_patterns: Iterable[str] | None) -> Iterator[tuple[str, Any]]:
         """Yield every static file with its storage, building the rewritten style sheets on the way."""
-        built, seen = FileSystemStorage(settings.MULIN_STYLES), set()
+        built = FileSystemStorage(settings.MULIN_STYLES)
+        seen = set()
         for path, storage in super().list(ignore_patterns):
             if not path.endswith(".css"):
                 yield path, storage

@@ -34,9 +34,11 @@ def split_css_top_level(text: str, separator: str) -> list[str]:
 
 def parse_css_rules(css: str) -> Iterator[tuple[str, str | None]]:
     """Yield each CSS rule as its prelude and block; a statement such as `@import` has no block."""
-    start, prelude = 0, ""
+    start = 0
+    prelude = ""
     for at in _find_delimiters_outside_brackets(css, "{};"):
-        part, start = css[start:at].strip(), at + 1
+        part = css[start:at].strip()
+        start = at + 1
         if css[at] == "{":
             prelude = part
         else:

@@ -265,7 +265,8 @@ def label(columns: Sequence[Any], position: int) -> Any:
 @register.filter
 def numbers(text: str) -> SafeString:
     """Escape a text and turn each register number in it into a link."""
-    escaped, find = conditional_escape(text), reverse("search")
+    escaped = conditional_escape(text)
+    find = reverse("search")
     return mark_safe(NUMBER.sub(lambda one: f'<a class="nowrap" href="{find}?q={one[0]}">{one[0]}</a>', escaped))
 
 

@@ -21,7 +21,8 @@ from mulin.core.places.queries import list_path_prefixes
 from mulin.portal.calendar import list_events_on_day
 from mulin.portal.todo.rows import TaskItem
 
-TOPIC_DAYS, TOPICS = 14, 5
+TOPIC_DAYS = 14
+TOPICS = 5
 MAX_VISITS_LISTED = 3  # more of them fold into one line
 
 

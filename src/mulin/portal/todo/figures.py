@@ -79,7 +79,8 @@ def _build_dashboard_count_of_task_filter(items: Sequence[TaskItem], label: str,
 
 
 def _count_matters_by_state(viewer: Viewer, now: datetime) -> dict[str, Any]:
-    today, here = to_local_date(now), viewer.build_scope_filter("voice.read", lookup="below")
+    today = to_local_date(now)
+    here = viewer.build_scope_filter("voice.read", lookup="below")
     found = voices.list_unhandled_voices(viewer).aggregate(
         waiting=Count("pk"), new=Count("pk", filter=Q(recorded_at__gte=start_of_day(today)))
     )

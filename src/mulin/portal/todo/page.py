@@ -30,7 +30,8 @@ from mulin.portal.todo.rows import (
 )
 
 MAX_ROWS = 12
-NOON, EVENING = 12, 18
+NOON = 12
+EVENING = 18
 
 
 def _format_greeting(viewer: Viewer, now: datetime) -> str:
@@ -53,7 +54,8 @@ def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> 
     grids = GridListing(request, "people.read", "task__place")
     if not request.viewer.can_somewhere("people.edit") or not grids.is_one_community:
         return []
-    counts, narrowed = grids.count_rows(items), {"view": view} if view else {}
+    counts = grids.count_rows(items)
+    narrowed = {"view": view} if view else {}
     return [
         (name, counts[uuid], reverse("tasks", query={"grid": uuid} | narrowed))
         for uuid, name in build_grid_choices(grids.grids)
@@ -63,7 +65,8 @@ def _count_tasks_by_grid(request: Request, items: list[TaskItem], view: str) -> 
 @declare_page_access(signed_in=True)
 def show_todo_page(request: Request) -> HttpResponse:
     """Show the open tasks of a staff member or a unit; redirect a resident to the home page."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if not (viewer.grants or viewer.groups):
         return redirect("home")
     items = list_task_items(viewer, now)

@@ -118,7 +118,8 @@ class TaskItem:
     @property
     def deadline(self) -> Cell:
         """Return a table cell that states the task's deadline in a few words."""
-        task, left = self.task, (self.task.due - self.today).days
+        task = self.task
+        left = (self.task.due - self.today).days
         if task.kind.urgent:
             return Cell(
                 _("立即"),
@@ -148,7 +149,8 @@ def filter_tasks_by_named_preset(items: Sequence[TaskItem], view: str) -> list[T
 
 def list_task_items(viewer: Viewer, now: datetime) -> list[TaskItem]:
     """List all of the viewer's open tasks with their assignees, urgent ones first."""
-    tasks, today = records_tasks.list_open_tasks(viewer, now=now), to_local_date(now)
+    tasks = records_tasks.list_open_tasks(viewer, now=now)
+    today = to_local_date(now)
     known = task_assignment.find_task_assignees(tasks, viewer, today, now)
     return [TaskItem(task, known[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
@@ -175,7 +177,8 @@ def _add_task_residents_and_log_access(items: Sequence[TaskItem], viewer: Viewer
     seen = defaultdict[str, set[UUID]](set)
     for item in items:
         if person := people.get(UUID(item.task.person)):
-            item.person, item.where = person, doors[person.place.path]
+            item.person = person
+            item.where = doors[person.place.path]
             seen[item.task.kind.sensitive].add(person.uuid)
     for field, subjects in seen.items():
         write_access_log_rows(subjects=subjects, field=field, purpose=PURPOSE, by=viewer, now=now)

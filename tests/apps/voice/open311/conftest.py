@@ -16,7 +16,8 @@ from mulin.core.places.models import Place
 from tests.apps.voice.open311.spec import Client
 from tests.world import World, build
 
-INSIDE, OUTSIDE = {"lat": "31.105", "long": "121.105"}, {"lat": "48.8566", "long": "2.3522"}
+INSIDE = {"lat": "31.105", "long": "121.105"}
+OUTSIDE = {"lat": "48.8566", "long": "2.3522"}
 
 
 def square(lon: float, lat: float, size: float) -> str:

@@ -18,7 +18,8 @@ import jsonschema_rs
 
 W3 = r"^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)$"
 CONTAINERS = {"services", "attributes", "values", "service_requests", "errors", "endpoints", "formats"}
-_TEXT, _MAYBE = {"type": "string", "minLength": 1}, {"type": ["string", "null"]}
+_TEXT = {"type": "string", "minLength": 1}
+_MAYBE = {"type": ["string", "null"]}
 _YES = {"type": "boolean"}
 
 
@@ -144,7 +145,9 @@ class Client:
     """Speaks GeoReport v2 over a real connection."""
 
     def __init__(self, endpoint: str, form: str = "json", api_key: str = "") -> None:
-        self.endpoint, self.form, self.api_key = endpoint.rstrip("/"), form, api_key
+        self.endpoint = endpoint.rstrip("/")
+        self.form = form
+        self.api_key = api_key
         self._opener = build_opener(ProxyHandler({}))
 
     def _ask(self, url: str, data: bytes | None = None, headers: Mapping[str, str] | None = None) -> Said:
@@ -154,7 +157,8 @@ class Client:
         except HTTPError as error:
             answer = error
         with answer:
-            body, kind = answer.read(), answer.headers["Content-Type"]
+            body = answer.read()
+            kind = answer.headers["Content-Type"]
             headers_in = dict(answer.headers.items())
             status = answer.status
         if kind == "text/xml; charset=utf-8":

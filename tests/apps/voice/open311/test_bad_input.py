@@ -181,7 +181,8 @@ def test_too_many_a_minute_are_told_to_wait_and_nothing_accepted_is_lost(
 ) -> None:
     """A thousand in a minute, at the size of a test."""
     monkeypatch.setattr(endpoints, "POSTS_PER_MINUTE", 12)
-    client, other = client_of(token()), client_of(token(name="别的程序"))
+    client = client_of(token())
+    other = client_of(token(name="别的程序"))
     answers = [client.post(service_code="clean", description=f"第 {n} 条", **INSIDE) for n in range(30)]
     taken = [one.value[0]["service_request_id"] for one in answers if one.status == 201]
     late = [one for one in answers if one.status == 429]

@@ -51,7 +51,8 @@ def test_services_and_their_questions(client_of: Make) -> None:
 
 
 def test_a_category_of_the_street_s_own_is_a_service_until_it_ends(client_of: Make, town: World) -> None:
-    client, now = client_of(token()), timezone.now()
+    client = client_of(token())
+    now = timezone.now()
     create_or_reword_category(
         code="well", name="老井", name_en="Old well", words="井台 井水", order=99, by=town.clerk, now=now
     )
@@ -187,7 +188,8 @@ def test_the_test_endpoint_checks_everything_and_keeps_nothing(client_of: Make) 
 
 
 def test_linked_voices_lead_to_their_matter(client_of: Make, town: World) -> None:
-    client, now = client_of(token()), timezone.now()
+    client = client_of(token())
+    now = timezone.now()
     numbers = [
         client.post(service_code="green", description=f"树要倒了 {n}", **INSIDE).value[0]["service_request_id"]
         for n in range(3)

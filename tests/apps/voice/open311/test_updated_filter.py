@@ -21,8 +21,10 @@ def ask(**moments: datetime) -> set[str]:
 
 def test_only_what_changed_is_listed_however_old_it_is(time_machine) -> None:
     street = Street(build())
-    (changed, _voices), quiet = street.opened(), street.heard()
-    at, second = later(days=200), timedelta(seconds=1)
+    (changed, _voices) = street.opened()
+    quiet = street.heard()
+    at = later(days=200)
+    second = timedelta(seconds=1)
     street.promised(changed, at)
     time_machine.move_to(later(days=201))
     assert ask() == set()

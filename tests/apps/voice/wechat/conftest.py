@@ -15,7 +15,8 @@ from tests.apps.voice.wechat.fake_wechat import SETTINGS, Api
 
 @pytest.fixture(autouse=True)
 def api(settings: Any, monkeypatch: pytest.MonkeyPatch) -> Iterator[Api]:
-    settings.MULIN_WECHAT, settings.MULIN_GATEWAYS = "official", dict(SETTINGS)
+    settings.MULIN_WECHAT = "official"
+    settings.MULIN_GATEWAYS = dict(SETTINGS)
     monkeypatch.setenv("no_proxy", "127.0.0.1")
     cache.clear()
     with Api() as server:

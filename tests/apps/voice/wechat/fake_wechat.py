@@ -16,7 +16,9 @@ from cryptography.hazmat.primitives.ciphers import Cipher, algorithms, modes
 from django.test import Client
 from django.utils import timezone
 
-APP, TOKEN, KEY = "wx0123456789abcdef", "token0", "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG"
+APP = "wx0123456789abcdef"
+TOKEN = "token0"
+KEY = "abcdefghijklmnopqrstuvwxyz0123456789ABCDEFG"
 SETTINGS = {
     "MULIN_WECHAT_ID": APP,
     "MULIN_WECHAT_SECRET": "secret",
@@ -99,7 +101,9 @@ class Phone:
     """One follower: what WeChat posts for her, and her browser inside WeChat."""
 
     def __init__(self, letter: str = "A", *, safe: bool = False) -> None:
-        self.openid, self.safe, self.browser = "o" + letter * 27, safe, Client()
+        self.openid = "o" + letter * 27
+        self.safe = safe
+        self.browser = Client()
 
     def compose(self, kind: str, **fields: str) -> bytes:
         fields = {"ToUserName": "gh_97417a04a28d", "FromUserName": self.openid, "MsgType": kind, **fields}

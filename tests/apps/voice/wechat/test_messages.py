@@ -59,7 +59,8 @@ def test_a_text_is_one_report_however_often_wechat_retries(world, api):
 
 
 def test_two_senders_with_the_same_message_id_are_both_heard():
-    one, other = Phone("A"), Phone("B")
+    one = Phone("A")
+    other = Phone("B")
     body = one.compose("text", Content="路灯坏了")
     one.deliver(body)
     other.deliver(body.replace(one.openid.encode(), other.openid.encode()))
@@ -143,12 +144,15 @@ def test_other_messages_and_events_make_no_report():
 
 
 def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
-    phone, api.media["one"], api.media["two"] = Phone(), photo(), photo("red")
+    phone = Phone()
+    api.media["one"] = photo()
+    api.media["two"] = photo("red")
     body = phone.compose("image", MediaId="one", PicUrl="unused")
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().words.text) == ([], f"（照片 {Voice.objects.get().thread.number}）")
     work()
-    api.token, api.troubles = "renewed", [None]
+    api.token = "renewed"
+    api.troubles = [None]
     phone.send("image", "two")
     work()
     assert Attachment.objects.count() == 1
@@ -167,7 +171,8 @@ def test_a_photo_is_answered_at_once_and_fetched_once_by_a_job(world, api):
     ],
 )
 def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, troubles, cause):
-    api.media, api.troubles = media, list(troubles)
+    api.media = media
+    api.troubles = list(troubles)
     Phone().send("image", "one")
     for hours in range(6):
         work(hours)
@@ -178,7 +183,8 @@ def test_a_photo_that_does_not_come_is_told_to_the_worker(world, api, media, tro
 
 
 def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
-    phone, api.media["one"] = Phone(), amr(3)
+    phone = Phone()
+    api.media["one"] = amr(3)
     body = phone.compose("voice", MediaId="one", Format="amr")
     assert phone.deliver(body) == phone.deliver(body)
     assert (api.asked, Voice.objects.get().only_aloud) == ([], True)

@@ -99,14 +99,16 @@ def test_the_way_back_holds_once_for_ten_minutes_in_one_browser(api, phone, monk
     back = phone.authorise(api)
     api.codes.clear()
     assert "微信那边没有确认" in phone.browser.get(back, follow=True).text
-    back, later = phone.authorise(api), timezone.now() + timedelta(minutes=11)
+    back = phone.authorise(api)
+    later = timezone.now() + timedelta(minutes=11)
     monkeypatch.setattr(timezone, "now", lambda: later)
     phone.browser.get(back)
     assert not is_in(phone)
 
 
 def test_a_receipt_opens_only_itself_until_it_is_reissued(world, api, slip):
-    phone, thief = Phone(), Phone("B")
+    phone = Phone()
+    thief = Phone("B")
     for one in (phone, thief):
         show_receipt(one.browser, slip)
     phone.link(api)

@@ -45,7 +45,8 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
         if (row.away_from, row.away_until) == (first_on, last_on):
             return row
         changed = row.away_until is not None and row.away_until >= today
-        row.away_from, row.away_until = first_on, last_on
+        row.away_from = first_on
+        row.away_until = last_on
         row.save(update_fields=["away_from", "away_until"])
         ahead = Visit.objects.filter(state=Visit.State.PLANNED, starts_at__gt=now)
         for visit in ahead.filter(
@@ -65,11 +66,13 @@ def record_helper_absence(*, helper: Helper, first_on: date, last_on: date, by: 
 
 def _shorten_stand_in_period(cover: Pair, first: date, last: date, now: datetime) -> None:
     """Shorten a substitute helper's period to the given days, or end it if no day is left."""
-    first, last = max(cover.first_on or first, first), min(cover.last_on or last, last)
+    first = max(cover.first_on or first, first)
+    last = min(cover.last_on or last, last)
     if first > last:
         close_pair(cover, Pair.End.COVERED, now)
     elif (first, last) != (cover.first_on, cover.last_on):
-        cover.first_on, cover.last_on = first, last
+        cover.first_on = first
+        cover.last_on = last
         cover.next_due = cover.next_due and max(cover.next_due, first)
         cover.save(update_fields=["first_on", "last_on", "next_due"])
         for visit in cover.visits.filter(state=Visit.State.PLANNED, starts_at__gt=now):
@@ -89,7 +92,8 @@ def propose_stand_in(*, pair: Pair, helper: Helper, by: Viewer, now: datetime, e
     with transaction.atomic():
         row = lock_pair(pair)
         gate.require_permission(by, CARE_PERMISSION, row)
-        first, last = max(row.helper.away_from or today, today), row.helper.away_until
+        first = max(row.helper.away_from or today, today)
+        last = row.helper.away_until
         regular = row.state == Pair.State.ACTIVE and row.last_on is None
         require(regular and last and first <= last, _("这一对的帮扶人没有请假，不用替班。"))
         require(not row.stand_ins.filter(state__in=OPEN).exists(), _("已经请了人替班。要换人，请先结束那一位的。"))

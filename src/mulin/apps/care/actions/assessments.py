@@ -105,7 +105,8 @@ def record_assessments(
             for person, said in listed
         )
         for every in {said.every for _person, said in listed}:  # who needs more now is not visited by the old rhythm
-            soon, hers = today + timedelta(days=every), [person for person, said in listed if said.every == every]
+            soon = today + timedelta(days=every)
+            hers = [person for person, said in listed if said.every == every]
             Pair.objects.filter(person__in=hers, state=Pair.State.ACTIVE, next_due__gt=soon).update(next_due=soon)
     return rows
 
@@ -149,9 +150,14 @@ def enlist_helpers(*, listed: Sequence[tuple[Person, HelperOffer]], by: Viewer, 
         rows: list[Helper] = []
         for person, said in listed:
             row = known.get(person.pk) or Helper(person=person, added_at=now, added_by=by.ref)
-            row.kind, row.capacity, row.sex = said.kind, max(said.capacity, min(load[row.pk], MAX_CAPACITY)), said.sex
-            row.skills, row.slots = join_codes(said.skills, NEEDS), join_codes(said.slots, SLOTS)
-            row.dialects, row.trained_until, row.left_at = join_codes(said.dialects, DIALECTS), said.trained_until, None
+            row.kind = said.kind
+            row.capacity = max(said.capacity, min(load[row.pk], MAX_CAPACITY))
+            row.sex = said.sex
+            row.skills = join_codes(said.skills, NEEDS)
+            row.slots = join_codes(said.slots, SLOTS)
+            row.dialects = join_codes(said.dialects, DIALECTS)
+            row.trained_until = said.trained_until
+            row.left_at = None
             rows.append(row)
             if row.pk is None:
                 new.append(row)

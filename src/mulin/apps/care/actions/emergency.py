@@ -32,7 +32,8 @@ from mulin.core.records.models import Thread
 from mulin.core.refusals import require
 
 ACCESS_DURATION = timedelta(hours=24)  # and by then somebody else has looked at it
-TRUST, EMERGENCY = "care.trust", "care.confirm"
+TRUST = "care.trust"
+EMERGENCY = "care.confirm"
 REVIEWER_ROLES = [role.code for role in ROLES.values() if TRUST in role.verbs]
 
 
@@ -50,7 +51,8 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
             person=person, reason=reason, opened_by=by.ref, opened_at=now, until=now + ACCESS_DURATION
         )
         acts.add_entry("glass_broken", why=reason)
-        number, home = acts.thread.number, get_community_path(person.place_path)
+        number = acts.thread.number
+        home = get_community_path(person.place_path)
         why = {"who": by.name, "why": row.get_reason_display(), "hours": ACCESS_DURATION // timedelta(hours=1)}
         notifications.queue_notifications(
             app=KIND,

@@ -17,7 +17,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 
-Kind, Result = FollowUp.Kind, FollowUp.Result
+Kind = FollowUp.Kind
+Result = FollowUp.Result
 LONGEST_PAUSE = timedelta(days=92)
 VISIT_DUE_AFTER_PAUSE = timedelta(days=3)  # who is just home again is visited soon
 

@@ -25,7 +25,8 @@ from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
 
-Kind, Result = FollowUp.Kind, FollowUp.Result
+Kind = FollowUp.Kind
+Result = FollowUp.Result
 KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
 
 
@@ -38,7 +39,8 @@ def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
 
 def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
     """Return the uninvolved workers who hold a permission at the resident's place, nearest first."""
-    today, roles = to_local_date(row.raised_at), [role.code for role in ROLES.values() if verb in role.verbs]
+    today = to_local_date(row.raised_at)
+    roles = [role.code for role in ROLES.values() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
         role__in=roles, place__path__in=list_path_prefixes(row.pair.person.place_path), login__is_active=True
     )
@@ -106,7 +108,9 @@ def take_over_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:  #
 def close_follow_up(row: FollowUp, result: str, by: Viewer, now: datetime) -> FollowUp:
     """Lock a follow-up and store its result, in the caller's transaction."""
     row = _lock_open_follow_up(row, by)
-    row.done_at, row.done_by, row.result = now, get_actor_uuid(by), result
+    row.done_at = now
+    row.done_by = get_actor_uuid(by)
+    row.result = result
     row.save(update_fields=["done_at", "done_by", "result"])
     if (
         row.visit

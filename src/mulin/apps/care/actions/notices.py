@@ -73,7 +73,8 @@ def _notify_visits_planned_or_cancelled(visits: Iterable[Visit], by: Viewer, now
     """Tell helper and resident that visits are planned or, if `on` is false, cancelled."""
     notices = []
     for visit in visits:
-        home, helper = visit.pair.person, visit.pair.helper.person
+        home = visit.pair.person
+        helper = visit.pair.helper.person
         for person, style, other in ((home, TO_HOME, helper), (helper, TO_HELPER, home)):
             slot = Slot(visit.starts_at, visit.ends_at, other.name)
             change = DateChange("visit", None, slot) if on else DateChange("visit", slot, None)
@@ -199,7 +200,8 @@ def notify_pair_not_resumed(pair: Pair, stayed: str, now: datetime) -> None:
 
 def notify_helper_absence(pair: Pair, now: datetime, *, changed: bool = False) -> None:
     """Tell a resident the days on which the helper is away; with `changed` this replaces the earlier message."""
-    first, last = pair.helper.away_from, pair.helper.away_until
+    first = pair.helper.away_from
+    last = pair.helper.away_until
     if first is None or last is None or pair.last_on is not None:
         return
     with override("zh-hans"):

@@ -173,7 +173,8 @@ def _on_departure_undone(event: PersonStayed) -> None:
             notices.notify_pair_not_resumed(pair, event.person, event.at)
             continue
         pair.state = Pair.State.ACTIVE if pair.began_at else Pair.State.PROPOSED
-        pair.end, pair.ended_at = "", None
+        pair.end = ""
+        pair.ended_at = None
         pair.save(update_fields=["state", "end", "ended_at"])
         if pair.began_at is None:
             notices.withdraw_pending_notices([pair], event.at)
@@ -203,7 +204,8 @@ def restore_cancelled_visits(pair: Pair, ended_at: datetime, now: datetime) -> l
     for visit in pair.visits.filter(pair_ended_at=ended_at, ends_at__gt=now, ended_at=None).order_by("starts_at"):
         with suppress(Refusal):
             require_helpers_available([BusyPeriod(pair.helper.person_id, visit.starts_at, visit.ends_at)])
-            visit.state, visit.pair_ended_at = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED, None
+            visit.state = Visit.State.BEGUN if visit.began_at else Visit.State.PLANNED
+            visit.pair_ended_at = None
             visit.save(update_fields=["state", "pair_ended_at"])
             back.append(visit)
     return back
@@ -213,7 +215,8 @@ def _on_people_moved(event: PeopleMoved) -> None:
     """Recompute the walking time of pairs after a move, so that workers see which now live too far apart."""
     hers = Q(person__uuid__in=event.people) | Q(helper__person__uuid__in=event.people)
     for pair in Pair.objects.filter(hers, state__in=OPEN).select_related("person__place", "helper__person__place"):
-        home, start = get_building_path(pair.person.place), get_building_path(pair.helper.person.place)
+        home = get_building_path(pair.person.place)
+        start = get_building_path(pair.helper.person.place)
         walk = int(compute_walk_seconds([home], [start], event.at)[0, 0])
         pair.walk = walk if walk >= 0 else TOO_FAR_S
         pair.walk_guessed = bool(list_unmapped_buildings([home, start], event.at))

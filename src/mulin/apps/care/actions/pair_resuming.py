@@ -35,7 +35,10 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         other = row.person if side == HELPER else row.helper.person
         require(not is_actor_among_people(by, other.uuid), _("您是这一对里的一方，另一方愿不愿意，要请同事去问。"))
         _prepare_pair_restore(row, ended_at, now)
-        row.state, row.end, row.ended_at, row.parted = Pair.State.ACTIVE, "", None, False
+        row.state = Pair.State.ACTIVE
+        row.end = ""
+        row.ended_at = None
+        row.parted = False
         row.save(update_fields=["state", "end", "ended_at", "parted", "extra"])
         cancelled = list(row.visits.filter(pair_ended_at=ended_at))
         back = restore_cancelled_visits(row, ended_at, now)
@@ -63,7 +66,9 @@ def _prepare_pair_restore(row: Pair, ended_at: datetime, now: datetime) -> None:
     if running.count() >= helper.capacity:
         stood_in = row.last_on and not running.filter(began_at__gte=ended_at).exists()
         require(stood_in, _("帮扶人已经接了别的人家，户数满了，不能撤回。"))
-        row.extra, helper.capacity = True, helper.capacity + 1  # the end had taken her extra household away
+        # the end had taken her extra household away
+        row.extra = True
+        helper.capacity = helper.capacity + 1
         helper.save(update_fields=["capacity"])
     successors = Q(made_at__gte=ended_at, covers=row.covers_id) | Q(helper=helper)
     for asked in others.filter(successors, state=Pair.State.PROPOSED):

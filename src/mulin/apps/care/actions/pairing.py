@@ -29,7 +29,8 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
-HELPER, HOME = "helper", "home"
+HELPER = "helper"
+HOME = "home"
 ANSWER_FIELDS = ["helper_yes_at", "home_yes_at"]
 
 
@@ -64,7 +65,9 @@ def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
     row = Run.objects.select_for_update().get(pk=run.pk)
     require(row.state == Run.State.PROPOSED, _("这份方案已经有人处理过了。"))
-    row.state, row.settled_at, row.settled_by = state, now, by.ref
+    row.state = state
+    row.settled_at = now
+    row.settled_by = by.ref
     row.save(update_fields=["state", "settled_at", "settled_by"])
     return row
 
@@ -227,7 +230,8 @@ def begin_agreed_pairs(*, now: datetime) -> int:
         ending = {key: why for one in fitting for key, why in ends[one.pair].items()}
         begun = [ready[one.pair] for one in fitting if one.pair not in ending]
         for row in begun:
-            row.state, row.began_at = Pair.State.ACTIVE, now
+            row.state = Pair.State.ACTIVE
+            row.began_at = now
             row.next_due = compute_first_visit_due(to_local_date(now), every[row.person_id])
             if row.covers and row.covers.next_due and row.first_on:
                 row.next_due = max(row.covers.next_due, row.first_on)
@@ -268,7 +272,10 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False) -> 
 
     The slip of an earlier visit may still be handed in. A stand-in who has begun keeps coming.
     """
-    pair.state, pair.end, pair.ended_at, pair.parted = Pair.State.ENDED, end, now, parted
+    pair.state = Pair.State.ENDED
+    pair.end = end
+    pair.ended_at = now
+    pair.parted = parted
     pair.save(update_fields=["state", "end", "ended_at", "parted"])
     # Give back the capacity that was added for an extra stand-in, once only.
     if pair.extra and Pair.objects.filter(pk=pair.pk, extra=True).update(extra=False):

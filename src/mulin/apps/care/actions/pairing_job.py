@@ -42,7 +42,8 @@ def enqueue_pairing_job(*, path: str, by: Viewer, now: datetime) -> Job:
 
 def run_pairing_job(work: JobRun) -> None:
     """Compute a place's pairs and store the proposal, unless this job has stored it already."""
-    path, name = work.facts["path"], work.facts["run"]
+    path = work.facts["path"]
+    name = work.facts["run"]
     by = get_viewer_by_ref(work.job.asked_by, today=to_local_date(work.now()))
     require_permission_at(by, CARE_PERMISSION, path)
     if Run.objects.filter(uuid=name).exists():  # the worker was killed behind its last step

@@ -27,7 +27,8 @@ def set_portrait(*, row: Contact | Helper, photo: bytes, agreed: bool, by: Viewe
         delete_portrait(row=row, by=by, now=now)
         file = attachments.create_attachment(acts.thread, photo, role="contact", audience=audience, now=now)
         require(file.content_type == "image/jpeg", _("这里只放照片。"))
-        row.photo, row.photo_agreed_at = file, now
+        row.photo = file
+        row.photo_agreed_at = now
         row.save(update_fields=["photo", "photo_agreed_at"])
         acts.add_entry("face_shown", files=[file.sha256])
 

@@ -25,7 +25,9 @@ from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
 CONFIRM_PERMISSION = "care.confirm"
-MIN_VISIT_LENGTH, MAX_VISIT_LENGTH, PLANNING_HORIZON = timedelta(minutes=10), timedelta(hours=8), timedelta(days=92)
+MIN_VISIT_LENGTH = timedelta(minutes=10)
+MAX_VISIT_LENGTH = timedelta(hours=8)
+PLANNING_HORIZON = timedelta(days=92)
 CHECK_OUT_LIMIT = timedelta(hours=12)  # after this nobody knows any more when she left
 SLIP_WAIT = timedelta(days=7)  # so long a slip is waited for; a later one is still taken
 OVERSTAYED = timedelta(hours=1)  # beyond the agreed length: somebody rings to ask whether all is well
@@ -79,7 +81,10 @@ def begin_visit(*, visit: Visit, how: str, by: Viewer, now: datetime) -> Visit:
         )
         elsewhere = Visit.objects.filter(pair__helper=row.pair.helper, state=State.BEGUN).exists()
         require(not elsewhere, _("帮扶人还在另一户。先记下那边走了。"))
-        row.state, row.how, row.began_at, row.began_by = State.BEGUN, how, now, get_actor_uuid(by)
+        row.state = State.BEGUN
+        row.how = how
+        row.began_at = now
+        row.began_by = get_actor_uuid(by)
         row.save(update_fields=["state", "how", "began_at", "began_by"])
         notices.withdraw_pending_notices([row], now)
     return row
@@ -124,8 +129,10 @@ def require_no_overlapping_visit(row: Visit, helper: int, began: datetime, ended
 
 def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, now: datetime) -> None:
     require(outcome in OUTCOMES, _("请选今天怎么样。"))
-    row.state, row.outcome = State.CANCELLED if outcome == NOT_MET else State.ENDED, outcome
-    row.ended_at, row.recorder = left_at, get_actor_uuid(by)
+    row.state = State.CANCELLED if outcome == NOT_MET else State.ENDED
+    row.outcome = outcome
+    row.ended_at = left_at
+    row.recorder = get_actor_uuid(by)
     row.save(update_fields=["state", "outcome", "ended_at", "recorder"])
     update_next_visit_due(row.pair, now)
     follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
@@ -213,7 +220,8 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
         )
         row.state = State.CONFIRMED if happened else State.DENIED
         if not denied_later:
-            row.confirmer, row.confirmed_at = get_actor_uuid(by), now
+            row.confirmer = get_actor_uuid(by)
+            row.confirmed_at = now
         row.save(update_fields=["state", "confirmer", "confirmed_at"])
         if happened:
             publish_event(HelpConfirmed((build_help_given_event(row),), now))

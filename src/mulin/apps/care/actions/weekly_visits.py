@@ -158,13 +158,18 @@ def _validate_paper_visit_report(row: Visit, slip: VisitSlip, by: Viewer, now: d
 
 
 def _copy_paper_report_to_visit(row: Visit, slip: VisitSlip, recorder: str, now: datetime) -> None:
-    row.how, row.began_at, row.ended_at, row.outcome = Visit.How.SLIP, slip.began, slip.ended, slip.outcome
+    row.how = Visit.How.SLIP
+    row.began_at = slip.began
+    row.ended_at = slip.ended
+    row.outcome = slip.outcome
     row.began_by = row.recorder = recorder
     row.lapsed = False
     if slip.outcome == NOT_MET:
         row.state = State.CANCELLED
     elif slip.signed and recorder != str(row.pair.person.uuid):
-        row.state, row.confirmer, row.confirmed_at = State.CONFIRMED, str(row.pair.person.uuid), now
+        row.state = State.CONFIRMED
+        row.confirmer = str(row.pair.person.uuid)
+        row.confirmed_at = now
     else:
         row.state = State.ENDED
 

@@ -112,7 +112,10 @@ def _get_or_create_pair(row: Visit, helper: Person, person: Person, now: datetim
 def _reassign_past_visit(row: Visit, right: Pair, recorder: str, now: datetime) -> None:
     was = row.pair
     # The earlier confirmation was about other people, so the visit must be confirmed again.
-    row.pair, row.recorder, row.confirmer, row.confirmed_at = right, recorder, "", None
+    row.pair = right
+    row.recorder = recorder
+    row.confirmer = ""
+    row.confirmed_at = None
     if row.state != State.CANCELLED:
         row.state = State.ENDED
     follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.DENIED), now)

@@ -29,7 +29,8 @@ ROWS = 12
 
 def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]:
     """Build the staff actions that record and cancel a helper's absence."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
     return {
         "away": Action(
@@ -71,7 +72,8 @@ def _describe_stand_in_candidate(one: StandInCandidate) -> str:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
     """List substitute helpers for a pair, nearest first; once one is asked, redirect to that new pair."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     pair = gate.get_visible_or_404(
         Pair.objects.select_related("person__place", "helper__person"), viewer, "read", uuid=uuid
     )

@@ -63,7 +63,8 @@ CONTACTS = gettext_lazy("公示联系人")
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def list_household_contacts(request: Request) -> HttpResponse:
     """List the current household contacts in the viewer's places, with a form to appoint another."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
 
     def save_new_contact(form: ContactForm) -> None:
         data = {name: value for name, value in form.cleaned_data.items() if name not in {"community", "building"}}
@@ -111,17 +112,18 @@ def list_household_contacts(request: Request) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff end a contact's appointment, or delete only the contact's photo."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Contact.objects.select_related("photo"), by, "read", uuid=uuid)
     gate.require_permission(by, CARE_PERMISSION, row)
     if "photo" in {request.POST.get("only"), request.GET.get("only")}:
-        label, run, note = _("删除照片"), actions.delete_contact_photo, _("照片连文件一起删掉，找不回来。")
+        label = _("删除照片")
+        run = actions.delete_contact_photo
+        note = _("照片连文件一起删掉，找不回来。")
     else:
-        label, run, note = (
-            _("取消公示"),
-            actions.end_contact_appointment,
-            _("居民不再看到这位联系人，照片一并删除，不能撤回。"),
-        )
+        label = _("取消公示")
+        run = actions.end_contact_appointment
+        note = _("居民不再看到这位联系人，照片一并删除，不能撤回。")
     url = reverse("care:contacts")
     action = Action(label, lambda _form: run(contact=row, by=by, now=now), note=note)
     return serve_action(request, ActionSubject(title=row.name, url=url, parent=Link(CONTACTS, url)), action)
@@ -130,7 +132,8 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def list_contact_requests(request: Request) -> HttpResponse:
     """List the residents waiting to be contacted; their waiting time feeds a public indicator."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if request.method == "POST":
         uuid = request.POST.get("ask") or request.GET.get("ask")
         row = next((one for one in queries.select_open_contact_requests(viewer) if str(one.uuid) == uuid), None)
@@ -179,7 +182,8 @@ def request_contact_for_resident(request: Request, uuid: UUID, contact: UUID) ->
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
 def list_emergency_accesses(request: Request) -> HttpResponse:
     """List emergency accesses, with a form to open one for a resident in danger outside the viewer's place."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     waiting = set(queries.select_emergency_accesses_to_review(viewer).values_list("pk", flat=True))
 
     def grant_access(form: EmergencyAccessForm) -> str:
@@ -230,7 +234,8 @@ def list_emergency_accesses(request: Request) -> HttpResponse:
 @declare_page_access(verb=emergency.EMERGENCY, post=True)
 def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     """Show the household details released for one day in an emergency, and let a second person review it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Emergency.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     parent = Link(_("紧急调阅"), reverse("care:glass"))
 
@@ -239,13 +244,12 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
         return parent.href
 
     def build_context() -> dict[str, Any]:
-        helpers, why = list_current_helpers(row.person), gettext_noop("紧急查看")
+        helpers = list_current_helpers(row.person)
+        why = gettext_noop("紧急查看")
         log_care_access([row.person], viewer, "care", why)
         log_care_access((one.person for one in helpers), viewer, "phone", why)
-        stands, who = (
-            load_current_assessments([row.person_id]).get(row.person_id),
-            get_public_actor_names([row.opened_by]).get(row.opened_by, ""),
-        )
+        stands = load_current_assessments([row.person_id]).get(row.person_id)
+        who = get_public_actor_names([row.opened_by]).get(row.opened_by, "")
         history = [TimelineItem(row.seen_at, _("已复核"))] if row.seen_at else []
         return {
             "row": row,

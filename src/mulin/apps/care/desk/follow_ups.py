@@ -37,7 +37,8 @@ Result = FollowUp.Result
 
 def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
     """Save a follow-up's result and return the next URL, whose page saves a hospital stay or death instead."""
-    result, by = form.cleaned_data["result"], request.viewer
+    result = form.cleaned_data["result"]
+    by = request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         return reverse("care:follow_up", args=[row.uuid], query={"do": result})
     if result in {Result.MISSING, Result.ESCALATED}:
@@ -55,9 +56,12 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
 
 
 def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
-    by, today, visit = request.viewer, to_local_date(now), row.visit
+    by = request.viewer
+    today = to_local_date(now)
+    visit = row.visit
     free = not follow_ups.is_involved_in_follow_up(row, by)
-    is_open, pair_url = free and row.done_at is None, reverse("care:pair", args=[row.pair.uuid])
+    is_open = free and row.done_at is None
+    pair_url = reverse("care:pair", args=[row.pair.uuid])
 
     def report_hospital_stay(form: PauseVisitsForm) -> str:
         follow_up_outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
@@ -138,7 +142,8 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     """Show a follow-up: its cause, its assignee, whom to telephone, and what was done."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = FollowUp.objects.select_related("pair__person__place", "pair__helper__person__place", "visit", "owner")
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
     pair = row.pair
@@ -171,7 +176,8 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def correct_visit_people(request: Request, uuid: UUID) -> HttpResponse:
     """Let staff reassign a visit to the right resident or helper."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person")
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
     gate.require_permission(viewer, CARE_PERMISSION, row)

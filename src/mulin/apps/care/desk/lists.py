@@ -65,7 +65,8 @@ def build_place_filters(viewer: Viewer, column: str) -> list[ChoiceFilter]:
 @declare_page_access(verb=pairs.CARE_PERMISSION)
 def list_helpers(request: Request) -> HttpResponse:
     """List the current helpers for staff."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     rows = Helper.objects.filter(left_at=None, person__left_on=None).select_related("person__place")
     rows = rows.annotate(households=Count("pairs", filter=Q(pairs__state=Pair.State.ACTIVE)))
     rows = rows.order_by("person__place_path", "pk")
@@ -119,7 +120,8 @@ def _build_visits_disclosure(rows: QuerySet[Visit]) -> Disclosure:
 @declare_page_access(verb=pairs.CARE_PERMISSION)
 def list_visits(request: Request) -> HttpResponse:
     """List all visits for staff, latest first."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     rows = Visit.objects.select_related("pair__person__place", "pair__helper__person").order_by("-starts_at", "pk")
 
     def build_name_cell(row: Visit) -> Cell:
@@ -161,14 +163,16 @@ def list_visits(request: Request) -> HttpResponse:
 
 
 def _build_visit_times_cell(row: Visit) -> Cell:
-    began, ended = to_local_time(row.began_at or row.starts_at), to_local_time(row.ended_at or row.ends_at)
+    began = to_local_time(row.began_at or row.starts_at)
+    ended = to_local_time(row.ended_at or row.ends_at)
     return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}", note=row.pair.helper.person.name)
 
 
 @declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
 def list_visits_to_confirm(request: Request) -> HttpResponse:
     """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if request.method == "POST":
         said = request.POST if "visit" in request.POST else request.GET
         row = next((one for one in pairs.select_visits_to_confirm(viewer) if str(one.uuid) == said.get("visit")), None)

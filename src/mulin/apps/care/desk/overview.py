@@ -112,9 +112,12 @@ def show_care_overview(request: Request) -> HttpResponse:
     """Show one of the staff lists of pairs, logging access to each listed resident's needs."""
     if sister := {"helpers": lists.list_helpers, "visits": lists.list_visits}.get(request.GET.get("list", "")):
         return sister(request)  # they were exported from here before they had pages
-    viewer, now = request.viewer, timezone.now()
-    today, which = to_local_date(now), request.GET.get("show", "")
-    which, counts = which if which in LISTS else pairs.ALL, pairs.count_managed_pairs(viewer, today)
+    viewer = request.viewer
+    now = timezone.now()
+    today = to_local_date(now)
+    which = request.GET.get("show", "")
+    which = which if which in LISTS else pairs.ALL
+    counts = pairs.count_managed_pairs(viewer, today)
     numbers = {
         pairs.ALL: counts.active,
         pairs.LATE: counts.late,
@@ -129,10 +132,8 @@ def show_care_overview(request: Request) -> HttpResponse:
         return [OverviewRow(row, known.get(row.person_id)) for row in rows]
 
     names = ["person__name", "person__place__name", *([] if which == pairs.ALONE else ["helper__person__name"])]
-    grids, columns = (
-        GridListing(request, pairs.CARE_PERMISSION, "person__place_path"),
-        _build_overview_columns(which, today),
-    )
+    grids = GridListing(request, pairs.CARE_PERMISSION, "person__place_path")
+    columns = _build_overview_columns(which, today)
     listing = Listing(
         title=gettext_lazy("结对帮扶"),
         rows=pairs.select_unpaired_assessments(viewer)

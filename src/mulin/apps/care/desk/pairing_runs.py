@@ -53,7 +53,8 @@ class AdoptRunForm(forms.Form):
 @declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
 def list_pairing_runs(request: Request) -> HttpResponse:
     """List the pairing runs so far, with a form to compute a new one."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     mine = list_permitted_places(viewer, pairs.CARE_PERMISSION)
 
     def start_pairing_run(form: PairingRunForm) -> str:
@@ -93,7 +94,8 @@ def list_pairing_runs(request: Request) -> HttpResponse:
 @declare_page_access(verb=pairs.CARE_PERMISSION, post=True)
 def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pairing run, where staff exclude unsuitable pairs and adopt or discard the rest."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Run.objects.select_related("left__person"), viewer, "read", uuid=uuid)
     # Both the form's choices and the page need the description; compute it once per request.
     describe = cache(lambda: build_pairing_run_context(row, pairing.load_pairing_proposal(row)))

@@ -51,7 +51,8 @@ def _get_pair_or_404(request: Request, uuid: UUID) -> Pair:
 def list_follow_up_history(rows: Iterable[FollowUp]) -> Iterator[TimelineItem]:
     """Yield timeline items for follow-ups: each one's result, then its cause."""
     for row in rows:
-        href, owner = reverse("care:follow_up", args=[row.uuid]), row.owner.display_name if row.owner else ""
+        href = reverse("care:follow_up", args=[row.uuid])
+        owner = row.owner.display_name if row.owner else ""
         if row.done_at:
             yield TimelineItem(row.done_at, row.get_result_display())
         tone = "" if row.done_at else "warm" if row.kind in URGENT else "gold"
@@ -81,7 +82,9 @@ def _list_pair_history(row: Pair, made: Iterable[Visit], followed: Iterable[Foll
 
 def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, now: datetime) -> dict[str, Action]:
     """Build a pair's staff actions; all but planning use the same handlers as the residents' buttons."""
-    by, asked, active = request.viewer, row.state == Pair.State.PROPOSED, row.state == Pair.State.ACTIVE
+    by = request.viewer
+    asked = row.state == Pair.State.PROPOSED
+    active = row.state == Pair.State.ACTIVE
     sides = {HOME: row.person.name, HELPER: row.helper.person.name}
     silent = {side: sides[side] for side, yes in ((HOME, row.home_yes_at), (HELPER, row.helper_yes_at)) if not yes}
     visit = {"visit": request.GET.get("visit", "")}
@@ -101,10 +104,8 @@ def _build_pair_actions(request: Request, row: Pair, stands: Assessment | None, 
     of_visit = partial(
         build_button_action, form=partial(VisitForm, initial=visit), in_menu=False, intro="care/visit.html"
     )
-    either, back_until = (
-        partial(PairSideForm, sides=sides),
-        undo_window.find_undo_deadline(pair_resuming.find_voluntary_pair_end_time(row), now),
-    )
+    either = partial(PairSideForm, sides=sides)
+    back_until = undo_window.find_undo_deadline(pair_resuming.find_voluntary_pair_end_time(row), now)
     planning = Action(
         _("安排走访"),
         save_planned_visit,
@@ -178,8 +179,11 @@ def _list_pair_links(row: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     """Show a pair to staff: both sides, the planned visits and the history."""
-    viewer, now, row = request.viewer, timezone.now(), _get_pair_or_404(request, uuid)
-    today, stands = to_local_date(now), load_current_assessments([row.person_id]).get(row.person_id)
+    viewer = request.viewer
+    now = timezone.now()
+    row = _get_pair_or_404(request, uuid)
+    today = to_local_date(now)
+    stands = load_current_assessments([row.person_id]).get(row.person_id)
     followed = list(row.follow_ups.select_related("owner").order_by(F("done_at").desc(nulls_first=True))[:VISITS])
     latest = list(row.visits.order_by("-starts_at", "-pk")[:VISITS])
     waiting = next((one for one in followed if one.done_at is None), None)
@@ -243,7 +247,8 @@ def submit_pair_action(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION)
 def download_pair_letters(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of the letters that ask both sides of a pair to agree."""
-    now, row = timezone.now(), _get_pair_or_404(request, uuid)
+    now = timezone.now()
+    row = _get_pair_or_404(request, uuid)
     return paper.render_pair_letters([row], load_current_assessments([row.person_id]), today=to_local_date(now))
 
 

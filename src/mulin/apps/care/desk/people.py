@@ -45,7 +45,8 @@ def _get_viewer_and_resident(request: Request, uuid: UUID) -> tuple[Viewer, Pers
 
 def build_visit_pause_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that pause and resume a resident's visits during an absence from home."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     paused = bool(stands and stands.paused_until) and row.left_on is None
     return {
         "pause": Action(
@@ -67,7 +68,8 @@ def build_visit_pause_actions(request: Request, row: Person, stands: Assessment 
 
 def build_care_recipient_actions(request: Request, row: Person, stands: Assessment | None) -> dict[str, Action]:
     """Build the staff actions that assess a resident's needs, pause the visits and end the care."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     typed = build_form_initial(stands, ("needs", "tips", "slots")) | {"expires_on": None} if stands else {}
     typed = {name: value for name, value in typed.items() if value is not None}
 
@@ -102,7 +104,8 @@ def build_care_recipient_actions(request: Request, row: Person, stands: Assessme
 
 
 def _build_helper_actions(request: Request, row: Person, helper: Helper | None) -> dict[str, Action]:
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
 
     def retire_and_redirect(_form: object) -> str:
         run = pair_ending.retire_helper(
@@ -153,7 +156,8 @@ def _list_care_history(row: Person, pairs: list[Pair]) -> Iterator[TimelineItem]
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResponse:
     """Show a resident's care record, as recipient and as helper; `action` serves one action at its own URL."""
-    (viewer, row), today = _get_viewer_and_resident(request, uuid), to_local_date(timezone.now())
+    (viewer, row) = _get_viewer_and_resident(request, uuid)
+    today = to_local_date(timezone.now())
     stands = Assessment.objects.filter(person=row, ended_at=None).first()
     enlisted: Helper | None = getattr(row, "helper", None)
     helper = enlisted if enlisted and enlisted.left_at is None else None
@@ -205,7 +209,8 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
 @declare_page_access(verb=CARE_PERMISSION)
 def download_door_card(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's door card, which names the contacts and helpers."""
-    (_viewer, row), now = _get_viewer_and_resident(request, uuid), timezone.now()
+    (_viewer, row) = _get_viewer_and_resident(request, uuid)
+    now = timezone.now()
     return paper.render_door_card(
         request, row, list_nearest_contacts(row.place_path), list_current_helpers(row), today=to_local_date(now)
     )

@@ -71,7 +71,8 @@ OUTCOMES: dict[str, dict[str, Text]] = {
     },
     Round.Kind.PAIRING: {Stop.Outcome.SKIPPED: gettext_lazy("不需要")},
 }
-EXPORTED, PRINTED = gettext_noop("导出走访或电话名单"), gettext_noop("打印走访或电话名单")
+EXPORTED = gettext_noop("导出走访或电话名单")
+PRINTED = gettext_noop("打印走访或电话名单")
 
 
 class StopRow(NamedTuple):
@@ -90,8 +91,10 @@ class StopRow(NamedTuple):
 
 def _build_round_stop_rows(viewer: Viewer, kind: str, stops: list[Stop]) -> list[StopRow]:
     log_care_access((stop.person for stop in stops), viewer)
-    known, people = get_public_actor_names(stop.noted_by for stop in stops), [stop.person_id for stop in stops]
-    assessed, proposed = {}, set()
+    known = get_public_actor_names(stop.noted_by for stop in stops)
+    people = [stop.person_id for stop in stops]
+    assessed = {}
+    proposed = set()
     if kind == Round.Kind.PAIRING:
         assessed = load_current_assessments(people)
         proposed = set(Pair.objects.filter(person__in=people, state__in=OPEN).values_list("person", flat=True))
@@ -119,10 +122,12 @@ def _build_outcome_button_columns(request: Request, row: Round) -> list[Column]:
     """Build a button column per visit outcome; a finished resident's row has only an undo button, in the first."""
 
     def build_cell(outcome: str, label: Text, line: StopRow) -> Cell:
-        query, is_first = request.GET.copy(), outcome == next(iter(OUTCOMES[row.kind]))
+        query = request.GET.copy()
+        is_first = outcome == next(iter(OUTCOMES[row.kind]))
         if line.is_done and not (is_first and line.stop.outcome):
             return Cell()
-        query["stop"], query["outcome"] = str(line.stop.uuid), "" if line.is_done else outcome
+        query["stop"] = str(line.stop.uuid)
+        query["outcome"] = "" if line.is_done else outcome
         return Cell(_("撤回") if line.is_done else label, post=f"{request.path}?{query.urlencode()}")
 
     def build_assessment_link_cell(line: StopRow) -> Cell:
@@ -199,7 +204,8 @@ def _build_bulk_outcome_action(row: Round, viewer: Viewer, today: date, stops: l
 
 def _submit_round_stop_outcome(request: Request, stops: QuerySet[Stop]) -> HttpResponse:
     query = request.GET.copy()
-    wanted, outcome = parsing.parse_uuid(query.pop("stop")[-1]), query.pop("outcome", [""])[-1]
+    wanted = parsing.parse_uuid(query.pop("stop")[-1])
+    outcome = query.pop("outcome", [""])[-1]
     stop = stops.filter(uuid=wanted).first() if wanted else None
     if stop is None:
         messages.warning(request, _("这一位已经不在名单里了。"))
@@ -229,7 +235,8 @@ def _serve_assessment_form(request: Request, row: Round, stops: QuerySet[Stop]) 
 
 def _render_printable_visiting_round(request: Request, row: Round, stops: list[Stop]) -> HttpResponse:
     """Render a visiting round's printable list, without residents' tags because it may be left lying around."""
-    people, keys = [stop.person for stop in stops], ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
+    people = [stop.person for stop in stops]
+    keys = ["address", *["phone"] * (row.kind == Round.Kind.CALL)]
     values = load_fact_values(people, keys, viewer=request.viewer, now=timezone.now(), purpose=PRINTED)
     context = {
         "round": row,
@@ -245,16 +252,20 @@ def _render_printable_visiting_round(request: Request, row: Round, stops: list[S
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def show_visiting_round(request: Request, uuid: UUID) -> HttpResponse:
     """List the residents to reach on a visiting round, unfinished ones first."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Round.objects.all(), viewer, "read", uuid=uuid)
     stops = select_visiting_round_stops(viewer).filter(round=row).select_related("round", "person__place")
     if request.method == "POST" and "stop" in request.GET:
         return _submit_round_stop_outcome(request, stops)
     if "assess" in request.GET:
         return _serve_assessment_form(request, row, stops)
-    waiting, grids = stops.filter(~DONE), GridListing(request, CARE_PERMISSION, "person__place_path")
+    waiting = stops.filter(~DONE)
+    grids = GridListing(request, CARE_PERMISSION, "person__place_path")
     grids.grids = [grid for grid in grids.grids if grid.place_path == row.place_path]
-    total, left, changes = stops.count(), waiting.count(), _build_visiting_round_actions(row, waiting, viewer, now)
+    total = stops.count()
+    left = waiting.count()
+    changes = _build_visiting_round_actions(row, waiting, viewer, now)
     listing = Listing(
         title=row.title,
         subtitle=_("%(kind)s · 已完成 %(done)s / %(total)s 人 · 期限 %(day)s")

@@ -66,8 +66,11 @@ def build_create_round_action(
     kind: Round.Kind, people: Sequence[Person], viewer: Viewer, then: Callable[[], None] | None = None
 ) -> Action:
     """Build the page action that creates visiting rounds for these people and afterwards calls `then`."""
-    now, (label, days) = timezone.now(), LABELS[kind]
-    today, homes, grids = to_local_date(now), {get_community_path(one.place_path) for one in people}, GridMap()
+    now = timezone.now()
+    (label, days) = LABELS[kind]
+    today = to_local_date(now)
+    homes = {get_community_path(one.place_path) for one in people}
+    grids = GridMap()
     handlers = {viewer.ref: viewer.name} | (
         list_grid_worker_candidates(homes, today)[min(homes)] if len(homes) == 1 else {}
     )
@@ -98,11 +101,13 @@ def start_visiting_round(request: Request, kind: str) -> HttpResponse:
     """Create a visiting round of the selected residents or, with none selected, of all who match the filters."""
     if kind not in Round.Kind.values:
         raise Http404
-    viewer, query = request.viewer, request.GET.copy()
+    viewer = request.viewer
+    query = request.GET.copy()
     ticked = [parsing.parse_uuid(text) for text in query.pop("id", [])]
     for name in ("do", "page"):
         query.pop(name, None)
-    back, asked = reverse("people:list", query=query), ResidentQuery(request, timezone.now())
+    back = reverse("people:list", query=query)
+    asked = ResidentQuery(request, timezone.now())
     rows = (
         asked.select_people().filter(viewer.build_scope_filter(CARE_PERMISSION), left_on=None).select_related("place")
     )
@@ -152,10 +157,8 @@ def list_visiting_rounds(request: Request) -> HttpResponse:
     running = Q(pk__in=select_unfinished_round_stops(viewer).values("round"))
 
     def attach_round_progress(rows: list[Round]) -> list[RoundProgress]:
-        stops, known = (
-            select_visiting_round_stops(viewer).filter(round__in=rows),
-            get_public_actor_names(row.handler for row in rows),
-        )
+        stops = select_visiting_round_stops(viewer).filter(round__in=rows)
+        known = get_public_actor_names(row.handler for row in rows)
         total, done = (Counter(some.values_list("round", flat=True)) for some in (stops, stops.filter(DONE)))
         return [RoundProgress(row, done[row.pk], total[row.pk], known.get(row.handler, "")) for row in rows]
 

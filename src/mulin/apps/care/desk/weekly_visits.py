@@ -32,14 +32,16 @@ from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
 
-ROWS, MAX_PRINTED = 50, 200
+ROWS = 50
+MAX_PRINTED = 200
 CARE_PERMISSION = pairs.CARE_PERMISSION
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def enter_signed_pair_agreements(request: Request) -> HttpResponse:
     """List the proposed pairs, so that staff can tick each side that signed its agreement."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now))
     if request.method == "POST":
         willing: dict[str, list[str]] = {}
@@ -68,7 +70,8 @@ def enter_signed_pair_agreements(request: Request) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION)
 def download_all_pair_letters(request: Request) -> HttpResponse:
     """Return one PDF with the letters to both sides of every proposed pair."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = list(
         pairs.select_pairs_for_staff_list(viewer, pairs.ASKED, to_local_date(now)).select_related(
             "person__place", "helper__person__place"
@@ -84,7 +87,8 @@ def download_all_pair_letters(request: Request) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def plan_coming_week_visits(request: Request) -> HttpResponse:
     """Suggest an hour for every pair that is due a visit; staff telephone both sides and tick what is agreed."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     today = to_local_date(now)
     shown = Paginator(weekly_visits_queries.select_pairs_needing_visit_planned(viewer, today), ROWS).get_page(
         request.GET.get("page")
@@ -102,7 +106,8 @@ def plan_coming_week_visits(request: Request) -> HttpResponse:
     people = [person.uuid for row in rows for person in (row.person, row.helper.person)]
     with log_access(subjects=people, field="phone", purpose=PURPOSE, by=viewer, now=now):
         found = weekly_visits_queries.suggest_visit_times(rows, today)
-    there, ticked = {one.pair.pk for one in found}, request.POST.getlist("agreed")
+    there = {one.pair.pk for one in found}
+    ticked = request.POST.getlist("agreed")
     values = [f"{one.pair.uuid} {one.starts_at.isoformat()} {one.service}" for one in found]
     context = {
         "page": shown,
@@ -130,7 +135,8 @@ def _parse_agreed_visits(data: QueryDict, viewer: Viewer) -> list[AgreedVisit]:
 @declare_page_access(verb=CARE_PERMISSION)
 def download_all_visit_report_forms(request: Request) -> HttpResponse:
     """Return one PDF with the paper report forms (slips) of all planned visits."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = weekly_visits_queries.select_upcoming_visits(viewer, now)[:MAX_PRINTED]
     found = [row.pair for row in rows]
     if not found:
@@ -142,11 +148,11 @@ def download_all_visit_report_forms(request: Request) -> HttpResponse:
 @declare_page_access(verb=CARE_PERMISSION, post=True)
 def enter_paper_visit_reports(request: Request) -> HttpResponse:
     """Let staff type in a stack of paper visit reports; with `?late=1`, those of lapsed visits."""
-    viewer, now, late = request.viewer, timezone.now(), bool(request.GET.get("late"))
-    awaited, lapsed = (
-        weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now),
-        weekly_visits_queries.select_lapsed_visits(viewer),
-    )
+    viewer = request.viewer
+    now = timezone.now()
+    late = bool(request.GET.get("late"))
+    awaited = weekly_visits_queries.select_visits_awaiting_paper_reports(viewer, now)
+    lapsed = weekly_visits_queries.select_lapsed_visits(viewer)
     shown = Paginator(lapsed if late else awaited, ROWS).get_page(request.GET.get("page"))
     rows = list(shown)
     if request.method == "POST":

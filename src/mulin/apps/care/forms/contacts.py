@@ -38,7 +38,8 @@ class ContactForm(CommunityChoicesMixin):
         """Find the community or building as `place`."""
         if self.errors:
             return
-        home, written = self.cleaned_data["community"], self.cleaned_data["building"].strip()
+        home = self.cleaned_data["community"]
+        written = self.cleaned_data["building"].strip()
         place = find_place_by_address(home.path, written) if written else home
         if place is None or place.kind == Kind.DOOR:
             raise forms.ValidationError({"building": _("没有找到这一幢。")})

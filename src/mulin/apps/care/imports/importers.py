@@ -58,7 +58,8 @@ class ChoiceParser:
     """A parser of a field's choices, by their label in Chinese or the current language, or by their code."""
 
     def __init__(self, field: str, codes: Mapping[Any, Any]) -> None:
-        self._field, self._names = field, [str(name) for name in codes.values()]
+        self._field = field
+        self._names = [str(name) for name in codes.values()]
         self._codes = {_normalize_choice_text(str(name)): code for code, name in codes.items()}
         with translation.override("zh-hans"):
             self._codes |= {_normalize_choice_text(str(name)): code for code, name in codes.items()}
@@ -100,7 +101,9 @@ class _CareImport(ABC):
     pair_side: str  # the lookup from a pair to the person of a row
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now, self._today = by, now, to_local_date(now)
+        self._by = by
+        self._now = now
+        self._today = to_local_date(now)
         self._reader = PersonRowParser(by=by, now=now, community=community, verb=assessments.CARE_PERMISSION)
         self._words = {name: ChoiceParser(name, codes) for name, codes in self.coded.items()}
         self._living = Person.objects.filter(left_on=None).in_bulk()
@@ -110,7 +113,9 @@ class _CareImport(ABC):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._rows, self._taken, self._ending = [], set(), []
+        self._rows = []
+        self._taken = set()
+        self._ending = []
         self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
         return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
 
@@ -172,7 +177,8 @@ class _CareImport(ABC):
 class HelpersImport(_CareImport):
     """The importer that enrols the members of a volunteer team as helpers."""
 
-    fields, pair_side = HELPERS, "helper__person"
+    fields = HELPERS
+    pair_side = "helper__person"
     coded = MappingProxyType(
         {
             "kind": dict(Helper.Kind.choices),
@@ -227,7 +233,8 @@ def _is_helper_unchanged(row: Helper, said: HelperOffer) -> bool:
 class CareNeedsImport(_CareImport):
     """The importer that records residents' care needs from forms signed at home."""
 
-    fields, pair_side = HOMES, "person"
+    fields = HOMES
+    pair_side = "person"
     coded = MappingProxyType({"needs": NEEDS, "risk": RISKS, "every": VISIT_INTERVALS, "tips": TIPS, "slots": SLOTS})
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:

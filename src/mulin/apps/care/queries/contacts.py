@@ -24,8 +24,10 @@ from mulin.core.places.grids import GridMap, describe_grid_area, get_grid_title,
 from mulin.core.places.models import Grid, GridPlace, Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
 
-ANSWER_DEADLINE, MEASURED_PERIOD = timedelta(days=1), timedelta(days=90)
-DOORS_CACHE_KEY, DOORS_CACHE_SECONDS = "mulin.doors-by-community", 600
+ANSWER_DEADLINE = timedelta(days=1)
+MEASURED_PERIOD = timedelta(days=90)
+DOORS_CACHE_KEY = "mulin.doors-by-community"
+DOORS_CACHE_SECONDS = 600
 ROLE_ORDER = list(Contact.Role.values)
 
 
@@ -37,7 +39,8 @@ def _select_contacts_serving_place(path: str) -> QuerySet[Contact]:
 
 def list_grid_workers_as_contacts(grids: Iterable[Grid]) -> list[Contact]:
     """Return the neighbourhood grid workers as unsaved contacts, so that one who left disappears at once."""
-    today, rows = to_local_date(timezone.now()), list(grids)
+    today = to_local_date(timezone.now())
+    rows = list(grids)
     workers = get_grid_worker_names(rows, today)
     homes = Place.objects.defer("shape").in_bulk({grid.community_id for grid in rows if grid.pk in workers})
     whole = find_subdistrict() if any(not home.phone for home in homes.values()) else None
@@ -103,7 +106,8 @@ def list_grid_workers(community: Place, home: str) -> list[tuple[Contact, str, s
     if not grids:
         return []
     links = GridPlace.objects.filter(grid__community=community).select_related("place__parent__parent")
-    places, own = defaultdict[int, list[Place]](list), GridMap().find_grid(home)
+    places = defaultdict[int, list[Place]](list)
+    own = GridMap().find_grid(home)
     for link in links:
         places[link.grid_id].append(link.place)
     found = [
@@ -166,7 +170,8 @@ def _suppress_small_count(count: int) -> int | None:
 
 def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[ContactCoverage]:
     """Return, per community, how many households have a contact who answers; counts below ten are withheld."""
-    doors, swift = _load_doors_by_community(), list_promptly_answering_contact_ids(now)
+    doors = _load_doors_by_community()
+    swift = list_promptly_answering_contact_ids(now)
     named: dict[str, list[tuple[str, bool]]] = defaultdict(list)
     for pk, path in Contact.objects.filter(ends_on=None).values_list("pk", "place_path"):
         named[get_community_path(path)].append((path, pk in swift))
@@ -174,7 +179,8 @@ def compute_contact_coverage(places: Iterable[Place], now: datetime) -> list[Con
     staffed = get_grid_worker_names(set(grids.by_path.values()), to_local_date(now))
     found = []
     for place in places:
-        here, all_ = named.get(place.path, []), doors.get(place.path, [])
+        here = named.get(place.path, [])
+        all_ = doors.get(place.path, [])
         with_name = sum(
             any(door.startswith(path) for path, _swift in here)
             or bool((grid := grids.find_grid(door)) and grid.pk in staffed)

@@ -11,11 +11,9 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.rules.codes import FOLLOW_UP_OUTCOMES
 
-VISIT_WARNING_PERIOD, TRAINING_WARNING_PERIOD, ASSESSMENT_WARNING_PERIOD = (
-    timedelta(days=3),
-    timedelta(days=30),
-    timedelta(days=30),
-)
+VISIT_WARNING_PERIOD = timedelta(days=3)
+TRAINING_WARNING_PERIOD = timedelta(days=30)
+ASSESSMENT_WARNING_PERIOD = timedelta(days=30)
 
 
 def select_paused_assessments() -> QuerySet[Assessment]:

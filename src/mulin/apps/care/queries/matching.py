@@ -20,10 +20,8 @@ from mulin.engines import pairing
 STABILITY_SECONDS = 7200  # when somebody leaves, no other pair is looked at anew unless it saves two hours of walking
 REPAIR_PRICE_SECONDS = 300  # breaking a pair to repair another must save five minutes' walk
 MAX_RECRUITING_PLACES = 3
-ADDRESS_FIELDS, ABSENCE_FIELDS = (
-    ("person__household", "person__place__path", "person__place__kind"),
-    ("away_from", "away_until"),
-)
+ADDRESS_FIELDS = ("person__household", "person__place__path", "person__place__kind")
+ABSENCE_FIELDS = ("away_from", "away_until")
 
 ProgressCallback = Callable[[int, int], None]  # how many households are told, and of how many
 
@@ -143,7 +141,8 @@ def build_pairing_input(path: str, now: datetime) -> PairingInput:
     found = pairing.candidates(
         offered, asked, table, day=today, bans=bans | _list_same_household_pairings(helpers, homes)
     )
-    problem, walks = found.problem, table.tolist()
+    problem = found.problem
+    walks = table.tolist()
     nodes = {one.id: one.node for one in asked} | {one.id: one.node for one in offered}
     edges = zip(problem.rows.tolist(), problem.cols.tolist(), strict=True)
     named = ((problem.households[row], problem.helpers[col]) for row, col in edges)
@@ -162,7 +161,8 @@ def compute_pairing_proposal(
 ) -> PairingProposal:
     """Compute a place's provably best pairs; when a helper leaves, change other pairs only if worthwhile."""
     known = build_pairing_input(path, now)
-    problem, gone = known.candidates.problem, str(leaves.uuid) if leaves else ""
+    problem = known.candidates.problem
+    gone = str(leaves.uuid) if leaves else ""
     if leaves is None:
         plan = pairing.solve(problem)
     else:
@@ -188,14 +188,16 @@ def _clamp_extra_walking_seconds(seconds: int, problem: pairing.Problem) -> int:
 def _build_pairing_proposal(
     known: PairingInput, problem: pairing.Problem, plan: pairing.Plan, gone: str, alive: ProgressCallback
 ) -> PairingProposal:
-    risks, today = known.risks, known.now
+    risks = known.risks
+    today = known.now
     unready = {one.household: one.code for one in known.candidates.refused if one.household}
     # A household that cannot be paired anew, as with an expired assessment, keeps its present helper.
     stays = {home: helper for home, helper in today.items() if home in unready and helper != gone}
     paired = {problem.households[problem.rows[edge]]: problem.helpers[problem.cols[edge]] for edge in plan.edges}
     after = {**paired, **stays}
     hand = {**pair_households_with_nearest_helper(problem, known.walk), **stays}
-    lines, alone = [], []
+    lines = []
+    alone = []
     for done, (home, risk) in enumerate(sorted(risks.items(), key=lambda item: -item[1])):
         alive(done, len(risks))
         if home in unready:

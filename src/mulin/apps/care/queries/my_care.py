@@ -19,7 +19,8 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 
-CODE_BYTES, RECENT_VISITS_SHOWN = 10, 5
+CODE_BYTES = 10
+RECENT_VISITS_SHOWN = 5
 RECENT_PERIOD = timedelta(days=30)
 RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 

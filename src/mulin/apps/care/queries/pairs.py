@@ -21,7 +21,14 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 
 CARE_PERMISSION = "care.work"
-LATE, LONG, SOON, FOUND, ASKED, FAR, ALL, ALONE = "late", "long", "soon", "found", "asked", "far", "all", "alone"
+LATE = "late"
+LONG = "long"
+SOON = "soon"
+FOUND = "found"
+ASKED = "asked"
+FAR = "far"
+ALL = "all"
+ALONE = "alone"
 A_WEEK = timedelta(days=7)  # so late, somebody else has to step in for those who should have seen to it
 PAIR_RELATIONS = ("person__place", "helper__person")
 RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)

@@ -156,10 +156,8 @@ def build_pairing_run_context(run: Run, found: PairingProposal) -> dict[str, Any
         for line in found.lines
     ]
     after, today, hand = _compute_mean_walk_minutes(found)
-    new, helped = (
-        [one for one in lines if not one.line.stays],
-        sum(covered for _risk, _all, covered, *_rest in found.cover),
-    )
+    new = [one for one in lines if not one.line.stays]
+    helped = sum(covered for _risk, _all, covered, *_rest in found.cover)
     return {
         "run": run,
         "found": found,

@@ -42,8 +42,10 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     Walks are in seconds. Helpers with spare capacity come before those who would have to take one household
     more than usual (`full`).
     """
-    person, today = pair.person, to_local_date(now)
-    first, last = pair.helper.away_from or today, pair.helper.away_until or today
+    person = pair.person
+    today = to_local_date(now)
+    first = pair.helper.away_from or today
+    last = pair.helper.away_until or today
     rows = (
         Helper.objects.filter(left_at=None, person__left_on=None, trained_until__gte=max(first, today))
         .filter(person__place_path__startswith=get_community_path(person.place_path))
@@ -61,11 +63,10 @@ def list_stand_in_candidates(pair: Pair, now: datetime) -> list[StandInCandidate
     free = list(rows.exclude(uuid__in=barred).select_related("person__place").order_by("pk"))
     if not free:
         return []
-    home, starts = get_building_path(person.place), [get_building_path(row.person.place) for row in free]
-    walks, unmeasured = (
-        compute_walk_seconds([home], starts, now)[0].tolist(),
-        list_unmapped_buildings([home, *starts], now),
-    )
+    home = get_building_path(person.place)
+    starts = [get_building_path(row.person.place) for row in free]
+    walks = compute_walk_seconds([home], starts, now)[0].tolist()
+    unmeasured = list_unmapped_buildings([home, *starts], now)
     near = [
         StandInCandidate(row, int(walk), row.load >= row.capacity, not unmeasured.isdisjoint((home, start)))
         for row, start, walk in zip(free, starts, walks, strict=True)

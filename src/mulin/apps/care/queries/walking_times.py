@@ -18,7 +18,9 @@ from mulin.engines import reach
 
 FARTHEST_S = 1800
 TOO_FAR_S = FARTHEST_S + 1  # kept for a pair that lives farther apart since somebody moved
-SAME_BUILDING_S, SAME_PART_S, SAME_COMMUNITY_S = 60, 300, 900
+SAME_BUILDING_S = 60
+SAME_PART_S = 300
+SAME_COMMUNITY_S = 900
 
 
 def get_building_path(place: Place) -> str:

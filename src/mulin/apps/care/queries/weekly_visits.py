@@ -23,7 +23,9 @@ from mulin.core.gate import Viewer
 from mulin.core.people import availability
 from mulin.engines.pairing import Slot, Wish, rota
 
-WEEK, SATURDAY, MINUTES = 7, 5, 60
+WEEK = 7
+SATURDAY = 5
+MINUTES = 60
 HOURS = {"week-am": (9, 10), "week-pm": (14, 15, 16), "evening": (19,), "weekend": (9, 10, 15)}
 
 
@@ -78,16 +80,20 @@ def _build_coming_week_visit_times(today: date) -> dict[str, tuple[Slot, str, da
 
 def suggest_visit_times(pairs: list[Pair], today: date) -> list[SuggestedVisit]:
     """Suggest an hour for each pair that suits both sides, on time if possible, without double-booking a helper."""
-    known, slots = load_current_assessments(row.person_id for row in pairs), _build_coming_week_visit_times(today)
+    known = load_current_assessments(row.person_id for row in pairs)
+    slots = _build_coming_week_visit_times(today)
     pairs = [row for row in pairs if row.person_id in known]
     counted = Visit.objects.filter(pair__in=pairs).values_list("pair").annotate(n=Count("pk"))
     before: dict[int, int] = dict(counted.order_by())
-    hour, times = timedelta(minutes=MINUTES), [at for _slot, _code, at in slots.values()]
+    hour = timedelta(minutes=MINUTES)
+    times = [at for _slot, _code, at in slots.values()]
     taken = availability.list_busy_periods({row.helper.person_id for row in pairs}, min(times), max(times) + hour)
-    by_ref, wishes = {str(row.uuid): row for row in pairs}, []
+    by_ref = {str(row.uuid): row for row in pairs}
+    wishes = []
     for name, row in by_ref.items():
         home = known[row.person_id]
-        wanted, can = set(split_codes(home.slots)), set(split_codes(row.helper.slots))
+        wanted = set(split_codes(home.slots))
+        can = set(split_codes(row.helper.slots))
         last = max(row.next_due or today, today + timedelta(days=2))
         suits = [
             slot

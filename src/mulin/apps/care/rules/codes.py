@@ -49,7 +49,8 @@ OUTCOMES: dict[str, Text] = {
     "nobody": _("没有见到人"),
 }
 POOR_EYESIGHT = "eyes"
-NOT_MET, DANGER = "nobody", "danger"
+NOT_MET = "nobody"
+DANGER = "danger"
 FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # a worker must ask the helper for details
 
 

@@ -20,7 +20,8 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 def serve_absence_form(request: Request, helper: Helper, *, back: str) -> HttpResponse:
     """Show and process the form that records or cancels a helper's absence."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     if request.POST.get("do") == "back":
         absence.cancel_helper_absence(helper=helper, by=by, now=now)
         messages.success(request, _("销假了，结对照旧。"))

@@ -23,7 +23,8 @@ from mulin.core.web.submit import refusal_as_message
 @declare_page_access(everybody=True)
 def show_community_contacts(request: Request) -> HttpResponse:
     """Show the contacts of a chosen community or the viewer's own, with the viewer's helpers and contacts first."""
-    every, viewer = list(list_communities()), request.viewer
+    every = list(list_communities())
+    viewer = request.viewer
     chosen = next((place for place in every if place.code == request.GET.get("community")), None)
     chosen = chosen or next((place for place in every if place.path == viewer.home), None)
     me = Person.objects.filter(uuid=viewer.person).first() if chosen and chosen.path == viewer.home else None

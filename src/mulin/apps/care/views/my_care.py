@@ -31,7 +31,8 @@ ACCESS_PURPOSE = gettext_noop("上门帮扶")
 @declare_page_access(signed_in=True)
 def show_own_care(request: Request) -> HttpResponse:
     """Show whom the viewer helps, who helps the viewer, and what awaits the viewer's answer."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if not viewer.person:
         raise Http404
     helped = queries.list_own_helping_pairs(viewer)
@@ -77,7 +78,8 @@ def submit_own_pair_action(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def plan_own_visit(request: Request, uuid: UUID) -> HttpResponse:
     """Let a helper plan the next visit."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     pair = next((row for row in queries.list_own_helping_pairs(viewer) if row.uuid == uuid), None)
     if pair is None:
         raise Http404
@@ -106,7 +108,8 @@ def show_helper_portrait(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def check_in_at_door(request: Request, code: str) -> HttpResponse:
     """Let a helper check in or out with the code on a door card; anybody not paired with that door gets a 404."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     pair = queries.find_pair_by_door_code(viewer, code)
     if pair is None:
         raise Http404

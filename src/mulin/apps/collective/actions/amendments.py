@@ -25,7 +25,8 @@ from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
 from mulin.core.refusals import require
 
-Kind, State = Amendment.Kind, Amendment.State
+Kind = Amendment.Kind
+State = Amendment.State
 
 
 def _build_amendment_payload(row: Amendment) -> dict[str, Any]:
@@ -107,7 +108,10 @@ def apply_amendment(held: BooksTransaction, row: Amendment) -> None:
     row.state = State.APPLIED
     if row.ends_on:
         row.was = lease.ends_on
-        lease.ends_on, lease.agreed_until, lease.why, lease.proposed_on = row.ends_on, None, "", None
+        lease.ends_on = row.ends_on
+        lease.agreed_until = None
+        lease.why = ""
+        lease.proposed_on = None
     row.save()
     _rebuild_rent_adjustments(lease)
     was: dict[str, Any] = {"was": row.was.isoformat()} if row.was else {}
@@ -126,9 +130,12 @@ def revert_amendment(held: BooksTransaction, row: Amendment) -> None:
 
     The earlier end date is restored, unless the asset has been leased again for that time.
     """
-    lease, later = row.contract, row.contract.amendments.filter(state=State.APPLIED, order__gt=row.order)
+    lease = row.contract
+    later = row.contract.amendments.filter(state=State.APPLIED, order__gt=row.order)
     changed: list[Amendment] = []
-    row.state, row.revoked, row.in_force_on = State.DROPPED, True, None
+    row.state = State.DROPPED
+    row.revoked = True
+    row.in_force_on = None
     row.save()
     if row.was and (following := later.exclude(ends_on=None).order_by("order").first()):
         # A later amendment also set the end date and stays in force; it inherits the date to fall back to.
@@ -136,7 +143,8 @@ def revert_amendment(held: BooksTransaction, row: Amendment) -> None:
         following.save()
         changed = [following]
     elif row.was and lease.agreed_until:  # it has been ended early since
-        lease.agreed_until, lease.ends_on = row.was, min(lease.ends_on, row.was)
+        lease.agreed_until = row.was
+        lease.ends_on = min(lease.ends_on, row.was)
     elif row.was and not find_overlapping_lease(lease, row.was):
         lease.ends_on = row.was
     _rebuild_rent_adjustments(lease)

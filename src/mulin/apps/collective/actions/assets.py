@@ -72,10 +72,12 @@ def save_assets(
             return
         lacking = [row for row in missing if row.missing_on is None and row.state != Asset.State.GONE]
         for row in rows:
-            row.books, row.place_path = books, books.place_path
+            row.books = books
+            row.place_path = books.place_path
         for row in lacking:
             row.missing_on = held.today
-        new, changed = [row for row in rows if row.pk is None], [row for row in (*rows, *lacking) if row.pk]
+        new = [row for row in rows if row.pk is None]
+        changed = [row for row in (*rows, *lacking) if row.pk]
         Asset.objects.bulk_create(new, batch_size=500)
         for row in changed:
             row.save(update_fields=UPDATED_FIELDS)
@@ -107,7 +109,9 @@ def set_asset_state(
                 facts = {"what": one.what, "number": one.thread.number}
                 raise Refusal(_("“%(what)s”还有合同 %(number)s 没有到期，请先终止合同。") % facts)
         for row in assets:
-            row.state, row.note, row.missing_on = state or row.state, note.strip(), None
+            row.state = state or row.state
+            row.note = note.strip()
+            row.missing_on = None
             row.save()
         held.record_row_hashes(books.thread, "assets_answered", assets)
 

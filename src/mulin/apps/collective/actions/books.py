@@ -59,7 +59,8 @@ def set_account_posting_interval(*, books: Books, months: int, by: Viewer, now: 
     """Set whether accounts are posted monthly or quarterly. A period that has ended must still be posted."""
     with books_transaction(books, by=by, now=now, key=key) as held:
         if not held.is_replay and months != books.months:
-            books.months, books.next_on = months, rent.get_accounting_period(min(books.next_on, held.today), months)[1]
+            books.months = months
+            books.next_on = rent.get_accounting_period(min(books.next_on, held.today), months)[1]
             held.save_with_entry(books, "books_changed")
 
 

@@ -25,16 +25,20 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal, require
 
-State, Ground = Contract.State, Contract.Ground
+State = Contract.State
+Ground = Contract.Ground
 ContractWithAssets = tuple[Contract, Sequence[Asset]]
-OLDEST, LONGEST_LISTED, MOST_FEN = date(1950, 1, 1), 100, 10**15
+OLDEST = date(1950, 1, 1)
+LONGEST_LISTED = 100
+MOST_FEN = 10**15
 
 
 class ContractValidator:
     """A validator of contracts against a group's signed leases and its current board members."""
 
     def __init__(self, books: Books, today: date) -> None:
-        self.books, self.today = books, today
+        self.books = books
+        self.today = today
         self.board = [office.holder_name for office in list_office_holders(books.group, today)]
         self.of: dict[int, list[Contract]] = defaultdict(list)
         for row in books.contracts.filter(state=State.SIGNED).annotate(asset=F("assets")).select_related("thread"):
@@ -53,7 +57,8 @@ class ContractValidator:
                 if other.starts_on < row.ends_on and row.starts_on < other.ends_on:
                     raise Refusal(_describe_lease_overlap(asset, row, other))
         kinds = {asset.kind for asset in assets}
-        row.books, row.place_path = self.books, self.books.place_path
+        row.books = self.books
+        row.place_path = self.books.place_path
         if row.pk is None:
             row.what = truncate_text("、".join(asset.name for asset in assets), 120)
             row.kind = kinds.pop() if len(kinds) == 1 else ""
@@ -190,7 +195,8 @@ def _require_signing_approval(
 ) -> date:
     """Return the day on which a resolution or board minutes approved a contract; refuse if neither did."""
     if row.in_force_on:
-        since, aside = row.in_force_on, bool(row.insider) and _has_conflicted_board_member_recused(row)
+        since = row.in_force_on
+        aside = bool(row.insider) and _has_conflicted_board_member_recused(row)
     else:
         require(
             is_small_contract(row, LocalRule.get_in_force(held.today)),
@@ -198,7 +204,10 @@ def _require_signing_approval(
         )
         if not minutes or minutes_on is None or minutes_on > held.today:
             raise Refusal(_("小额合同凭理事会或业委会的纪要：请写哪天开的会、记在哪里。"))
-        since, row.ground, row.minutes, row.decided_on = minutes_on, Ground.MINUTES, minutes, minutes_on
+        since = minutes_on
+        row.ground = Ground.MINUTES
+        row.minutes = minutes
+        row.decided_on = minutes_on
     said = _("%(name)s在本组织任职，又是承租方。纪要里要记着本人回避，这份合同才能签。")
     require(aside or not row.insider, said % {"name": row.insider})
     return since
@@ -231,7 +240,8 @@ def sign_contract(
         since = _require_signing_approval(held, row, minutes, minutes_on, aside=aside)
         said = _("合同不能倒签：签字和开始的日子都不能早于%(day)s，那天它才获准。")
         require(min(signed_on, starts_on) >= since, said % {"day": format_full_date(since)})
-        row.state, row.signed_on = State.SIGNED, signed_on
+        row.state = State.SIGNED
+        row.signed_on = signed_on
         update_next_rent_due_date(row, {})
         held.save_with_entry(
             row, "contract_signed", paper=_attach_signed_copy(row, paper, now), terms=_build_contract_terms_payload(row)
@@ -263,7 +273,9 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
         require(row.state == State.DRAFT or listed, _("签了字或者收过租金的合同不能作废，只能提前终止。"))
         if listed and (held.today - to_local_date(row.thread.opened_at)).days > law.MISTAKE_DAYS:
             require_actor_not_tenant(row, by)
-        row.state, row.why, row.next_due = State.DROPPED, why, None
+        row.state = State.DROPPED
+        row.why = why
+        row.next_due = None
         drop_pending_amendment(held, row, why)
         held.save_with_entry(row, "contract_dropped")
 
@@ -272,7 +284,8 @@ def drop_pending_amendment(held: BooksTransaction, row: Contract, why: str) -> b
     """Drop a contract's pending amendment; return whether there was one."""
     pending = queries.find_pending_amendment(row)
     if pending:
-        pending.state, pending.dropped_why = Amendment.State.DROPPED, why[:120]
+        pending.state = Amendment.State.DROPPED
+        pending.dropped_why = why[:120]
         pending.save()
         held.record_row_hashes(row.thread, "amendment_dropped", [pending], order=pending.order, why=why)
     return pending is not None
@@ -303,7 +316,8 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         if held.is_replay:
             return
         require_actor_not_tenant(row, by)
-        was, agreed = row.ends_on, queries.get_agreed_end_date(row)
+        was = row.ends_on
+        agreed = queries.get_agreed_end_date(row)
         require(
             row.state == State.SIGNED and row.starts_on <= on <= agreed and on != was, _("终止的日子要在租期以内。")
         )

@@ -27,7 +27,8 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
-NO_STAKES, NOT_OWN_STAKE = gettext_lazy("小区的业主没有份额。"), gettext_lazy("自己的份额和账号要由别人来登记。")
+NO_STAKES = gettext_lazy("小区的业主没有份额。")
+NOT_OWN_STAKE = gettext_lazy("自己的份额和账号要由别人来登记。")
 NO_HOUSEHOLD = gettext_lazy("份额留在户内，要先有户号。")
 CHANGED_ALREADY = gettext_lazy("这份份额已经终止或者改过了。")
 NON_RESIDENT_SUFFIX = re.compile(r"[ (（]*不在册[)）]?$")  # behind a name: she is not the resident who is called so
@@ -90,7 +91,8 @@ class StakeValidator:
     def validate_new_stake(self, books: Books, row: Stake) -> None:
         """Refuse a second shareholding in this collective or another village; hamlet plus own village is allowed."""
         require(books.has_members, NO_STAKES)
-        row.books, row.place_path = books, books.place_path
+        row.books = books
+        row.place_path = books.place_path
         require(row.kind != Stake.Kind.KEPT or row.household, NO_HOUSEHOLD)
         if row.kind == Stake.Kind.COLLECTIVE:
             require(not (row.person_id or row.household or row.account), _("集体股不属于哪个人、哪一户，也没有账号。"))
@@ -158,7 +160,8 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
 def _notify_member(held: BooksTransaction, row: Stake, text: str) -> None:
     if row.person and row.person.left_on is None:
         said = f"{held.books.group.name}：{text}有异议请到服务台说。"
-        drafts, about = [direct_recipients.build_person_addressee(row.person)], held.books.thread.number
+        drafts = [direct_recipients.build_person_addressee(row.person)]
+        about = held.books.thread.number
         notifications.queue_notifications(
             app=direct_recipients.APP, about=about, text=said, drafts=drafts, now=held.writer.now
         )
@@ -168,7 +171,9 @@ def _create_successor_stake(stake: Stake, last: date, why: str, **changes: Any) 
     """End a member's shareholding (stake) on the day `last` and create its successor with the given changes."""
     same = {name: getattr(stake, name) for name in CARRIED_OVER_FIELDS}
     new = Stake.objects.create(starts_on=max(last + DAY, stake.starts_on), why=why, **same | changes)
-    stake.ends_on, stake.ended, stake.ended_why = new.starts_on - DAY, law.CHANGED, why
+    stake.ends_on = new.starts_on - DAY
+    stake.ended = law.CHANGED
+    stake.ended_why = why
     stake.save()
     return new
 
@@ -208,11 +213,13 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
         _require_actor_not_member(stake, by)
         require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于哪个人、哪一户，也没有账号。"))
         require(household or stake.kind != Stake.Kind.KEPT, NO_HOUSEHOLD)
-        payee, rows = households.get_household_payees(held.books).get(household), _list_stake_history(stake)
+        payee = households.get_household_payees(held.books).get(household)
+        rows = _list_stake_history(stake)
         if payee:
             _require_actor_not_member(payee, by)
         for row in rows:
-            row.household, row.payee = household, bool(household) and payee is None and not stake.kind
+            row.household = household
+            row.payee = bool(household) and payee is None and not stake.kind
             row.save()
         held.record_row_hashes(held.books.thread, "household_changed", rows)
         _notify_member(held, stake, f"您的分红改由{payee.name}一并领取。" if payee else "您的分红改由本人领取。")
@@ -244,7 +251,9 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
         law.require_lawful_end_reason(reason, why)
         require(stake.ends_on is None, CHANGED_ALREADY)
         require(stake.starts_on <= on <= held.today, _("终止的日子要在份额开始以后，不能在将来。"))
-        stake.ends_on, stake.ended, stake.ended_why = on, reason, why
+        stake.ends_on = on
+        stake.ended = reason
+        stake.ended_why = why
         stake.save()
         held.record_row_hashes(held.books.thread, "member_ended", [stake])
         if reason != "died":

@@ -74,7 +74,8 @@ def _notify_payout_recipients(held: BooksTransaction, row: Payout, text: str, ne
     drafts = [
         direct_recipients.build_person_addressee(one.stake.person) for one in living.order_by("pk") if one.stake.person
     ]
-    about, details = row.thread.number, notifications.MessageDetails(short=ShortMessage(news, title=row.title))
+    about = row.thread.number
+    details = notifications.MessageDetails(short=ShortMessage(news, title=row.title))
     notifications.queue_notifications(
         app=direct_recipients.APP, about=about, text=text, drafts=drafts, now=held.writer.now, details=details
     )
@@ -91,8 +92,12 @@ def allocate_payout_portions(held: BooksTransaction, row: Payout) -> bool:
     portions = [Portion(payout=row, stake=stake, fen=fen) for stake, fen in zip(stakes, given, strict=True)]
     Portion.objects.bulk_create(portions, batch_size=500)
     own = [one.fen for one in portions if one.stake.kind == Stake.Kind.COLLECTIVE]
-    row.state, row.members, row.shares, row.retained = State.DECIDED, len(stakes) - len(own), sum(shares), sum(own)
-    row.odd, row.proof = apportionment.count_fen_left_by_rounding(row.shared, shares), hash_payout_portions(portions)
+    row.state = State.DECIDED
+    row.members = len(stakes) - len(own)
+    row.shares = sum(shares)
+    row.retained = sum(own)
+    row.odd = apportionment.count_fen_left_by_rounding(row.shared, shares)
+    row.proof = hash_payout_portions(portions)
     _notify_payout_recipients(
         held, row, f"“{row.title}”定下来了。您分多少，凭邻里卡能看，也可以到服务台问。", "定了，分多少可问服务台"
     )
@@ -106,7 +111,11 @@ def stop_revoked_payout(held: BooksTransaction, row: Payout) -> None:
         return
     _notify_payout_recipients(held, row, f"“{row.title}”的决议撤销了，先不发。", "决议撤销了，先不发")
     row.portions.all().delete()
-    row.state, row.members, row.shares, row.odd, row.proof = State.DRAFT, 0, 0, 0, ""
+    row.state = State.DRAFT
+    row.members = 0
+    row.shares = 0
+    row.odd = 0
+    row.proof = ""
     row.retained = row.unpaid = 0
 
 
@@ -139,7 +148,8 @@ def record_payout_payment(
         since = row.in_force_on or on
         require(on >= since, _("发放的日子不能早于决议生效的%(day)s。") % {"day": format_full_date(since)})
         waiting = households.filter_outstanding_payments(row, households.list_household_payments(row))
-        left, owed = [one for one in waiting if one.key in without], row.payable - row.paid
+        left = [one for one in waiting if one.key in without]
+        owed = row.payable - row.paid
         require(len(left) == len(set(without)), _("名单刚有变动，请重新勾选。"))
         require(not left or len(left) < len(waiting), _("勾的是没有发到的户，不能全部勾上。"))
         _set_unpaid_households(row, left)
@@ -178,7 +188,8 @@ def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key:
             return
         require(row.state in {State.DRAFT, State.PAID} or row.unpaid, _("定了的方案，要撤销决议才能不发。"))
         if row.state == State.DRAFT:
-            row.state, row.why = State.DROPPED, why
+            row.state = State.DROPPED
+            row.why = why
             held.save_with_entry(row, "payout_dropped")
             return
         for line in money.list_unreversed_money_lines(money.list_money_lines(row.thread)):

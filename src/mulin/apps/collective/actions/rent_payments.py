@@ -46,7 +46,8 @@ def record_rent_payment(
             )
         )
         listed = [one for one in unpaid if one.day <= (through or date.max)]
-        parts, most = rent.allocate_to_instalments(listed, fen), sum(one.fen for one in listed)
+        parts = rent.allocate_to_instalments(listed, fen)
+        most = sum(one.fen for one in listed)
         if through:
             require(through >= due, _("“交到哪一期”不能早于租金期次。"))
             require(fen <= most, _("这几期一共只差 %(left)s。") % {"left": format_yuan(most)})
@@ -70,9 +71,11 @@ def record_rent_payments(
         if held.is_replay:
             return
         rows = books.contracts.select_related("thread").in_bulk({one[0].pk for one in payments})
-        paid, sums = queries.get_rent_paid_by_thread(books), []
+        paid = queries.get_rent_paid_by_thread(books)
+        sums = []
         for contract, due, fen, on, payer, receipt in payments:
-            row, came = rows[contract.pk], paid[contract.thread_id]
+            row = rows[contract.pk]
+            came = paid[contract.thread_id]
             require_actor_not_tenant(row, by)
             _require_within_amount_due(row, came, due, fen)
             came[due] = came.get(due, 0) + fen

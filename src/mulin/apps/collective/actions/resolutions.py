@@ -45,7 +45,8 @@ def list_voting_members(group: str, day: date) -> list[ServingMember]:
 
 def _get_or_open_next_meeting(held: BooksTransaction, codes: tuple[str, ...]) -> Meeting:
     """Return a meeting with no notice posted and enough reading time left, or open a new undated one."""
-    group, writer = held.books.group, held.writer
+    group = held.books.group
+    writer = held.writer
     coming = group.meetings.filter(state__in=[Meeting.State.WANTED, Meeting.State.NOTICED])
     for row in (
         coming.exclude(starts_at__lt=writer.now + MATERIAL_READING_PERIOD).select_related("thread").order_by("pk")
@@ -161,8 +162,12 @@ def _apply_resolution_to_draft(held: BooksTransaction, row: Draft, event: Resolu
             amendments.validate_amendment(row)
         if tried.refusal:
             return "overtaken"
-    row.resolution, row.meeting, row.item, row.revoked = event.number, event.meeting, event.item, False
-    row.decided_on, row.in_force_on = to_local_date(event.passed_at), held.today
+    row.resolution = event.number
+    row.meeting = event.meeting
+    row.item = event.item
+    row.revoked = False
+    row.decided_on = to_local_date(event.passed_at)
+    row.in_force_on = held.today
     if isinstance(row, Amendment):
         amendments.apply_amendment(held, row)
         return ""
@@ -194,7 +199,8 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     for model in (Contract, Payout):
         for row in model.objects.filter(resolution=event.number).order_by("pk"):
             with books_transaction(row.books, row, by=SYSTEM, now=event.at) as held:
-                row.revoked, row.in_force_on = True, None
+                row.revoked = True
+                row.in_force_on = None
                 if isinstance(row, Payout) and row.state == Payout.State.DECIDED:
                     payouts.stop_revoked_payout(held, row)
                 held.save_with_entry(row, "disallowed", resolution=event.number)

@@ -35,7 +35,10 @@ def cancel_contract_before_start(
         require(row.state == State.SIGNED and on < row.starts_on, _("已经起租的合同，请用“提前终止”。"))
         require((row.signed_on or on) <= on <= held.today, _("解除的日子要在签订以后，不能在将来。"))
         require(row.starts_on > rent.get_public_arrears_cutoff(held.today), _("起租已经一个月以上，租金要经会议减免。"))
-        row.state, row.why, row.called_off_on, row.next_due = State.DROPPED, why, on, None
+        row.state = State.DROPPED
+        row.why = why
+        row.called_off_on = on
+        row.next_due = None
         drop_pending_amendment(held, row, why)
         held.save_with_entry(row, "contract_called_off", on=on.isoformat(), why=why)
 
@@ -52,7 +55,9 @@ def set_carried_over_arrears(
         require(row.earns and row.ground == Ground.BEFORE, _("只有建账以前签的合同才有旧欠。"))
         require(queries.get_arrears_due_date(row) < held.today, _("租金已经交到今天以后，不会还有欠租。请核对。"))
         require(fen != row.arrears, _("和原来的一样，没有改。"))
-        was, row.arrears, row.arrears_on = row.arrears, fen, row.arrears_on or held.today
+        was = row.arrears
+        row.arrears = fen
+        row.arrears_on = row.arrears_on or held.today
         fresh = (held.today - row.arrears_on).days <= law.MISTAKE_DAYS
         require(fen > was or fresh, _("旧欠登记已经超过一周，要少收须经会议减免。"))
         update_next_rent_due_date(row, queries.get_rent_paid(row))

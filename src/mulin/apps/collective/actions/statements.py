@@ -68,7 +68,8 @@ def record_statement_posting(
     *, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Record that a statement was posted, which starts the objection period. Member list photos are private."""
-    row, books = statement, statement.books
+    row = statement
+    books = statement.books
     with books_transaction(books, row, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
@@ -77,11 +78,13 @@ def record_statement_posting(
         account = row.kind == Statement.Kind.ACCOUNT
         audience = Attachment.PUBLIC if account else Attachment.STAFF
         row.photo = attachments.create_attachment(row.thread, photo, role="posted", audience=audience, now=now)
-        row.posted_on, row.where = on, where
+        row.posted_on = on
+        row.where = where
         row.objections_on = on + timedelta(days=LocalRule.get_in_force(on).objection_days)
         row.thread.state = "posted"
         held.save_with_entry(row, "statement_posted", sha256=row.sha256, photo=row.photo.sha256)
-        posted, was = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None), books.next_on
+        posted = books.statements.filter(kind=Statement.Kind.ACCOUNT).exclude(posted_on=None)
+        was = books.next_on
         # Periods may be posted out of order: skip every period that a posted statement already covers.
         while posted.filter(
             first__lte=rent.get_accounting_period(books.next_on, books.months)[0], last__gte=books.next_on

@@ -26,7 +26,8 @@ FIGURES = ("small_years", "large_fen", "large_days", "objection_days")
 
 
 def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Action]:
-    by, actions = request.viewer, {}
+    by = request.viewer
+    actions = {}
     if by.can_somewhere("rules.set"):
         initial = {name: getattr(rule, name) for name in FIGURES} | {"small_fen": rule.small_fen or None}
         actions["rule"] = components.build_form_action(
@@ -55,7 +56,8 @@ def _build_books_list_actions(request: Request, rule: LocalRule) -> dict[str, Ac
 
 def build_books_listing(request: Request, rule: LocalRule) -> Listing:
     """Build the staff list of account books; overdue rent is counted only where the viewer is bookkeeper."""
-    by, today = request.viewer, timezone.localdate()
+    by = request.viewer
+    today = timezone.localdate()
     rows = gate.filter_visible(Books.objects.select_related("thread", "group"), by, "list").annotate(
         running=Count("contracts", filter=Q(contracts__state=Contract.State.SIGNED, contracts__ends_on__gte=today)),
         late=Count("contracts", filter=Q(contracts__next_due__lte=today) & by.build_scope_filter(KEEPER_PERMISSION)),

@@ -38,7 +38,10 @@ SECTIONS = {
     "members": _("成员和份额"),
     "payouts": _("收益分配"),
 }
-WAITING, DOING, DONE, ENDED = "state state--waiting", "state state--doing", "state state--done", "state"
+WAITING = "state state--waiting"
+DOING = "state state--doing"
+DONE = "state state--done"
+ENDED = "state"
 CONTRACT_STATES = {
     "draft": (_("待决议"), WAITING),
     "allowed": (_("待签订"), WAITING),

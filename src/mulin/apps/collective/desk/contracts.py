@@ -23,8 +23,10 @@ from mulin.core.workbench import Action, Link
 def build_contract_actions(
     request: Request, row: Contract, paid: dict[date, int], lines: list[Money]
 ) -> dict[str, Action]:
-    today, build = timezone.localdate(), partial(components.build_form_action, request)
-    draft, signed = row.state == Contract.State.DRAFT, row.state == Contract.State.SIGNED
+    today = timezone.localdate()
+    build = partial(components.build_form_action, request)
+    draft = row.state == Contract.State.DRAFT
+    signed = row.state == Contract.State.SIGNED
     small = draft and not row.in_force_on and contracts.is_small_contract(row, LocalRule.get_in_force(today))
     begins = {"starts_on": max(row.starts_on, row.in_force_on or row.starts_on)}
     listed = signed and row.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
@@ -75,9 +77,12 @@ def build_contract_actions(
 def build_contract_change_actions(
     request: Request, row: Contract, pending: Amendment | None, ahead: int
 ) -> dict[str, Action]:
-    today, build = timezone.localdate(), partial(components.build_form_action, request, group=_("变更和更正"))
-    signed, agreed = row.state == Contract.State.SIGNED, queries.get_agreed_end_date(row)
-    ended, amendable = agreed != row.ends_on, row.earns and pending is None
+    today = timezone.localdate()
+    build = partial(components.build_form_action, request, group=_("变更和更正"))
+    signed = row.state == Contract.State.SIGNED
+    agreed = queries.get_agreed_end_date(row)
+    ended = agreed != row.ends_on
+    amendable = row.earns and pending is None
     correcting = _("两个日期和原因都公开，租金重新计算。填%(day)s，即撤回提前终止。") % {
         "day": board_text.format_full_date(agreed)
     }

@@ -73,7 +73,8 @@ def _build_multi_choice_filter(name: str, label: Text, options: dict[str, tuple[
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_contracts(request: Request, number: str) -> HttpResponse:
     """List a group's contracts with the rent owed on each."""
-    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
+    books = components.get_managed_books_or_404(request, number)
+    today = timezone.localdate()
     rows = gate.filter_visible(books.contracts.select_related("thread"), request.viewer, "list").order_by("-pk")
     paid = queries.get_rent_paid_by_thread(books)
     states = {
@@ -151,7 +152,8 @@ def _build_asset_usage_state_cell(row: Any) -> Cell:
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_assets(request: Request, number: str) -> HttpResponse:
     """List a group's assets; selected ones can be leased or given another state."""
-    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
+    books = components.get_managed_books_or_404(request, number)
+    today = timezone.localdate()
     let = Contract.objects.filter(assets=OuterRef("pk"), state="signed", starts_on__lte=today, ends_on__gte=today)
     actions = build_bookkeeping_actions(request, books)
 

@@ -89,7 +89,8 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
 
 
 def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QuerySet[Stake]) -> HttpResponse:
-    build, holds = partial(components.build_form_action, request), stake.ends_on is None
+    build = partial(components.build_form_action, request)
+    holds = stake.ends_on is None
     parent = components.build_account_books_tab_link(books, "members")
 
     def remove_member(_form: forms.EmptyForm) -> str:
@@ -175,7 +176,8 @@ def _serve_stake_page(request: Request, books: Books, stake: Stake, rows: QueryS
 @declare_page_access(verb=KEEPER_PERMISSION, post=True)
 def list_collective_members(request: Request, number: str) -> HttpResponse:
     """List a collective's members with their stakes; `?stake=` opens one stake."""
-    books, today = components.get_managed_books_or_404(request, number), timezone.localdate()
+    books = components.get_managed_books_or_404(request, number)
+    today = timezone.localdate()
     rows = gate.filter_visible(books.stakes.select_related("person__place"), request.viewer, "list")
     stake = None
     with suppress(ValueError):

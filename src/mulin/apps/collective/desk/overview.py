@@ -24,7 +24,8 @@ from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_record
 
-LISTED, HISTORY = 50, 20
+LISTED = 50
+HISTORY = 20
 OWN_KINDS = {code: kind for code, kind in KINDS.items() if code not in CONTRACT_AND_PAYOUT_KINDS}
 
 
@@ -39,7 +40,8 @@ def _submit_asset_form(books: Books, *, key: str, by: Any, now: Any, **said: Any
 
 
 def _submit_contract_form(books: Books, form: contract_forms.ContractTermsForm, **acting: Any) -> Contract:
-    row, said = form.build_contract(), form.cleaned_data
+    row = form.build_contract()
+    said = form.cleaned_data
     if row.ground == Contract.Ground.BEFORE:
         row.counts_from = contracts.compute_rent_tracking_start(row, said["paid_through"], to_local_date(acting["now"]))
         row.arrears = contracts.compute_arrears_before_rent_tracking(
@@ -80,8 +82,10 @@ def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:
 
 def build_bookkeeping_actions(request: Request, books: Books) -> dict[str, Action]:
     """Return all page actions on a group's account books by name; each list page offers a subset."""
-    asked, build = request.GET, partial(components.build_form_action, request)
-    of_money, of_assets = _("收支和公示"), _("资产和合同")
+    asked = request.GET
+    build = partial(components.build_form_action, request)
+    of_money = _("收支和公示")
+    of_assets = _("资产和合同")
     lacking = books.assets.exclude(missing_on=None) if asked.get("missing") else books.assets.all()
     actions = {
         "money": build(
@@ -185,7 +189,8 @@ def _suggest_next_bookkeeping_step(books: Books, unposted: Statement | None) -> 
 
 
 def _build_books_context(books: Books) -> dict[str, Any]:
-    today, rows = timezone.localdate(), books.contracts.select_related("thread")
+    today = timezone.localdate()
+    rows = books.contracts.select_related("thread")
     late = list(rows.filter(next_due__lte=today).order_by("next_due", "pk"))
     paid = queries.get_rent_paid_by_thread(books) if late else {}
     owed = [(row, queries.compute_rent_owed(row, paid[row.thread_id], today)) for row in late]

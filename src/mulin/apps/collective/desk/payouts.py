@@ -40,10 +40,8 @@ def load_portions_for_export(request: Request, row: Payout) -> tuple[list[Portio
 def build_payout_actions(
     request: Request, row: Payout, payments: list[households.HouseholdPayment]
 ) -> dict[str, Action]:
-    paid, waiting = (
-        row.state == Payout.State.PAID or row.unpaid > 0,
-        households.filter_outstanding_payments(row, payments),
-    )
+    paid = row.state == Payout.State.PAID or row.unpaid > 0
+    waiting = households.filter_outstanding_payments(row, payments)
     had = [one for one in payments if row.paid and not one.portions[0].unpaid]
     return {
         **components.build_propose_to_meeting_action(request, row, "collective/left_out.html"),

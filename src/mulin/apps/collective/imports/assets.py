@@ -32,8 +32,12 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 MAX_NAMES_SHOWN = 10
-NUMBERS, SAME_LIST, OTHER_LIST = "numbers", "same", "other"
-EXTENT, WHOLE, PART = "extent", "whole", "part"
+NUMBERS = "numbers"
+SAME_LIST = "same"
+OTHER_LIST = "other"
+EXTENT = "extent"
+WHOLE = "whole"
+PART = "part"
 _COUNT_OR_AREA = {"数量或建筑面积", "数量或面积", "数量面积"}
 _HAVE_AREA = {Asset.Kind.LAND, Asset.Kind.BUILDING, Asset.Kind.SHOP, Asset.Kind.POND}
 _USES = {"自用": "自用", "闲置": "闲置", **dict.fromkeys(("出租", "出租或出借", "对象", "出租对象"), "出租")}
@@ -102,12 +106,11 @@ class AssetMatcher:
     """
 
     def __init__(self, books: Books, rows: list[AssetRow]) -> None:
-        self.inventory, self.rows = assets.AssetIndex(books), rows
+        self.inventory = assets.AssetIndex(books)
+        self.rows = rows
         self.numbers = find_row_numbers(row.code for row in rows)
-        self._names, self._codes = (
-            {build_name_key(row.name) for row in rows},
-            {build_name_key(row.code) for row in rows},
-        )
+        self._names = {build_name_key(row.name) for row in rows}
+        self._codes = {build_name_key(row.code) for row in rows}
         self._by_both: dict[tuple[str, str], list[Asset]] = defaultdict(list)
         for asset in (one for one in self.inventory.rows if one.code):
             self._by_both[build_name_key(asset.code), build_name_key(asset.name)].append(asset)
@@ -235,7 +238,8 @@ class AssetsImport(CollectiveImport):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row, and note the stored assets that a complete list no longer contains."""
-        answers, fields = sheet.answers or {}, {one.code: one for one in ASSETS}
+        answers = sheet.answers or {}
+        fields = {one.code: one for one in ASSETS}
 
         def get_cell_text(line: SheetRow, code: str) -> str:
             return fields[code].normalize_cell(line.cells[mapped[code]]).text if code in mapped else ""
@@ -259,7 +263,8 @@ class AssetsImport(CollectiveImport):
 
     def _find_stored_asset(self, row: ImportRow, books: Books) -> Asset | None:
         """Return the stored asset that a row refers to, flagging a second row for the same asset as an error."""
-        matching, listed = self.matchings[books], AssetRow(row.line, *map(row.text, ("code", "name", "where")))
+        matching = self.matchings[books]
+        listed = AssetRow(row.line, *map(row.text, ("code", "name", "where")))
         known = row.parse_field("name", None, lambda: matching.find_asset(listed, other_list=self.other_list))
         by_name = build_name_key(f"{listed.name}@{listed.where}")
         new = (build_name_key(listed.code), by_name if not listed.code or listed.code in matching.numbers else "")
@@ -305,7 +310,8 @@ class AssetsImport(CollectiveImport):
     def write(self, journal: ImportJournal) -> None:
         """Save the validated assets, and flag those missing from the list."""
         for books in self.matchings:
-            rows, missing = self.rows[books], self.missing.get(books, [])
+            rows = self.rows[books]
+            missing = self.missing.get(books, [])
             journal.track_changes(Asset, [row.pk for row in (*rows, *missing) if row.pk])
             assets.save_assets(books=books, rows=rows, missing=missing, by=self.by, now=self.now)
             journal.track_created(rows)

@@ -39,7 +39,9 @@ class OwnerResolver:
     """A lookup of the village collective's ledger for an import row: by name, or the only one in its village."""
 
     def __init__(self, by: Viewer, community: Place | None, atlas: PlaceIndex) -> None:
-        self._by, self._community, self._atlas = by, community, atlas
+        self._by = by
+        self._community = community
+        self._atlas = atlas
         self._all = list(Books.objects.select_related("group", "thread").order_by("pk"))
         self._found: dict[str, Books] = {}
 
@@ -77,7 +79,9 @@ class CollectiveImport:
     fields: tuple[ImportField, ...]
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self.by, self.now, self.today = by, now, to_local_date(now)
+        self.by = by
+        self.now = now
+        self.today = to_local_date(now)
         self.atlas = PlaceIndex(doors=self.fields is STAKES)
         self.owners = OwnerResolver(by, community, self.atlas)
         self.day = cache(parsing.parse_typed_date)  # many contracts begin and end on the same days

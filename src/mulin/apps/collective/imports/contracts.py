@@ -82,7 +82,8 @@ class ContractsImport(CollectiveImport):
             last = row.parse_field("ends_on", one.ends_on, self.day, row.text("ended_on"))
             row.values["ends_on"] = one.ends_on = min(last, one.ends_on)
         elif one.ends_on > self.today:
-            one.state, row.values["ends_on"] = Contract.State.DROPPED, _("已经结束，不收租金")
+            one.state = Contract.State.DROPPED
+            row.values["ends_on"] = _("已经结束，不收租金")
 
     def _build_contract(self, row: ImportRow) -> Contract:
         households = parse_optional_cell(row, "ground", False, terms.is_household_land_contract)
@@ -177,7 +178,8 @@ def _parse_lease_term(text: str, starts_on: str) -> tuple[date, date]:
     """Parse a lease's first and last day from a date range, or from a number of years and a start date."""
     written = parsing.normalize_for_parsing(text)
     if starts_on and (found := _YEARS.fullmatch(written)):
-        first, years = parsing.parse_typed_date(starts_on), parsing.parse_int(found[1])
+        first = parsing.parse_typed_date(starts_on)
+        years = parsing.parse_int(found[1])
         if 0 < years <= contracts.LONGEST_LISTED:
             return first, rent.compute_term_end(first, years)
     beside = _YEARS_BESIDE.fullmatch(written)

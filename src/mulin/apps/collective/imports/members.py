@@ -93,9 +93,14 @@ def assign_row_households(draft: ImportDraft) -> None:
     if code is None:
         return
     lines = [line for line in draft.sheet.lines if not _COLLECTIVE.fullmatch(draft.get_row_text(line, "name"))]
-    above, heads, current, before, team = _ask_about_blank_households(draft, code, lines), Counter[str](), "", "", ""
+    above = _ask_about_blank_households(draft, code, lines)
+    heads = Counter[str]()
+    current = ""
+    before = ""
+    team = ""
     for line in lines:
-        head, team = _is_household_head(draft, line), draft.get_row_text(line, "team") or team
+        head = _is_household_head(draft, line)
+        team = draft.get_row_text(line, "team") or team
         written = draft.get_row_text(line, code) if code != "relation" else ""
         written = written or (draft.get_row_text(line, "name") if head else "")
         if not written:
@@ -183,7 +188,8 @@ class StakesImport(CollectiveImport):
         with suppress(Wrong, Refusal):
             door = self.atlas.resolve_address(home, row.text("door"), "door") if found and row.text("door") else None
         if door:
-            row.values["door"], found = door, [one for one in found if one.place_path.startswith(door.path)]
+            row.values["door"] = door
+            found = [one for one in found if one.place_path.startswith(door.path)]
             require(found, _("同名的居民不住在这个门牌。请核对；是另一位的，在姓名后面写“不在册”。"))
         require(len(found) < 2, _("同名的不止一位，请写门牌。"))
         return found[0] if found else None

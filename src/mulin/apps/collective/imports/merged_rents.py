@@ -31,7 +31,8 @@ def join_rows_sharing_rent(draft: ImportDraft, groups: RowGroups) -> RowGroups:
 
 def _are_rows_one_contract(draft: ImportDraft, group: Sequence[SheetRow]) -> bool:
     """Return whether rows differ only in their assets; later rows may leave the terms empty."""
-    first, assets = group[0], draft.mapped["assets"]
+    first = group[0]
+    assets = draft.mapped["assets"]
     terms = [code for code in draft.mapped if code != "assets"]
     return all(
         line.cells[assets].text

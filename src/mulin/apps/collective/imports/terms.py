@@ -15,7 +15,9 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
 Code = TypeVar("Code")
-Kind, State, Found = Asset.Kind, Asset.State, Contract.Found
+Kind = Asset.Kind
+State = Asset.State
+Found = Contract.Found
 
 _KINDS = {  # the first that fits: 商铺用房 is a shop
     Kind.SHOP: "店|铺|门面|摊位",
@@ -60,7 +62,8 @@ _FOUND = {
 
 
 def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
-    key, named = build_name_key(text), list(choices)
+    key = build_name_key(text)
+    named = list(choices)
     for code, label in named:
         if key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], key):
             return code

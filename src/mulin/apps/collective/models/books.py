@@ -15,8 +15,11 @@ from mulin import canon
 from mulin.core.groups.models import GroupKind
 from mulin.core.records import money
 
-RENT, SHARED, OPENING = "rent", "shared", "opening"
-REFUND, RETURNED = "refund", "returned"
+RENT = "rent"
+SHARED = "shared"
+OPENING = "opening"
+REFUND = "refund"
+RETURNED = "returned"
 KINDS = {
     RENT: money.MoneyCategory(_("租金"), incoming=True),
     "yield": money.MoneyCategory(_("经营、投资和利息"), incoming=True),

@@ -11,7 +11,8 @@ from mulin.core.laws import Provision
 from mulin.core.refusals import require
 
 EXPIRY_WARNING_DAYS = 90  # before its end a contract is proposed for the agenda
-MISTAKE_DAYS, DROPPED_DAYS = 7, 100  # a contract dropped later than the first stays on the board for the second
+MISTAKE_DAYS = 7  # a contract dropped later than this stays on the board
+DROPPED_DAYS = 100  # for so long
 POSTING_DAYS = 15  # after a period, to put up its account
 
 LAWFUL_END_REASONS = {

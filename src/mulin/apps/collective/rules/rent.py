@@ -12,9 +12,11 @@ from mulin.core.dates import add_months
 
 DAY = timedelta(days=1)
 ONCE = 0  # as `months`: all of it on the first day
-LONGEST_YEARS, LONG_YEARS = 20, 10
+LONGEST_YEARS = 20
+LONG_YEARS = 10
 HUNDRED_PERCENT = 10_000  # a rise is counted in hundredths of a percent
-REMISSION, NEW_RENT = "remission", "terms"
+REMISSION = "remission"
+NEW_RENT = "terms"
 
 
 @dataclass(frozen=True)
@@ -81,10 +83,12 @@ def divide_half_up(top: int, bottom: int) -> int:
 
 def _compute_rent_for_year(terms: RentTerms, year: int, day: date) -> int:
     """Return a lease year's rent. A new rent replaces the old; increases continue on the agreed dates."""
-    fen, risen = terms.yearly, 0
+    fen = terms.yearly
+    risen = 0
     for one in terms.adjustments:
         if one.kind == NEW_RENT and one.first <= day:
-            fen, risen = one.fen, _count_months_since_lease_start(terms, one.first) // 12 // terms.rise_years
+            fen = one.fen
+            risen = _count_months_since_lease_start(terms, one.first) // 12 // terms.rise_years
     steps = max(0, year // terms.rise_years - risen)
     for _step in range(steps if terms.rise else 0):
         fen = divide_half_up(fen * (HUNDRED_PERCENT + terms.rise), HUNDRED_PERCENT)
@@ -110,7 +114,8 @@ def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterato
         if day > terms.ends_on or (order and day == terms.ends_on):  # 1 May to 1 May means whole years
             return
         year, part = divmod(order, parts)
-        rent, until = _compute_rent_for_year(terms, year, day), min(following - DAY, terms.ends_on)
+        rent = _compute_rent_for_year(terms, year, day)
+        until = min(following - DAY, terms.ends_on)
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
         whole = rent * (part + 1) // parts - rent * part // parts
         yield Instalment(day, until, divide_half_up(whole * ((until - day).days + 1), (following - day).days))
@@ -134,10 +139,12 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
 
 def apply_rent_waivers(listed: Iterable[Instalment], terms: RentTerms) -> Iterator[Instalment]:
     """Yield rent instalments less waivers; each waiver starts at its first date and any rest carries over."""
-    waiting, left = [one for one in terms.adjustments if one.kind == REMISSION], 0
+    waiting = [one for one in terms.adjustments if one.kind == REMISSION]
+    left = 0
     for due in listed:
         left += sum(one.fen for one in waiting if one.first <= due.day)
-        waiting, taken = [one for one in waiting if one.first > due.day], min(left, due.fen)
+        waiting = [one for one in waiting if one.first > due.day]
+        taken = min(left, due.fen)
         left -= taken
         yield Instalment(due.day, due.until, due.fen - taken) if taken else due
 
@@ -164,7 +171,9 @@ def compute_rent_balance(listed: Iterable[Instalment], paid: Mapping[date, int],
     due = settled = owed = 0
     for one in takewhile(lambda one: one.day <= day, listed):
         came = paid.get(one.day, 0)
-        due, settled, owed = due + one.fen, settled + min(came, one.fen), owed + max(0, one.fen - came)
+        due = due + one.fen
+        settled = settled + min(came, one.fen)
+        owed = owed + max(0, one.fen - came)
     return RentBalance(due, settled, owed, sum(paid.values()) - settled)
 
 

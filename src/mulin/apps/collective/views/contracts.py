@@ -28,15 +28,15 @@ from mulin.core.records import money
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_record
 
-NEIGHBOURS, PAST, AHEAD = 8, 6, 2
+NEIGHBOURS = 8
+PAST = 6
+AHEAD = 2
 
 
 def _build_instalment_rows(row: Contract, paid: dict[date, int], today: date, *, keeps: bool) -> list[list[str]]:
     """Return table rows for recent, overdue and upcoming rent. The public sees arrears only after a month."""
-    listed, known = (
-        list(queries.list_contract_instalments(row)),
-        today if keeps else rent.get_public_arrears_cutoff(today),
-    )
+    listed = list(queries.list_contract_instalments(row))
+    known = today if keeps else rent.get_public_arrears_cutoff(today)
     past = [one for one in listed if one.day <= today]
     rows = []
     for one in (*past, *islice(listed, len(past), len(past) + AHEAD)):
@@ -55,10 +55,12 @@ def _build_instalment_rows(row: Contract, paid: dict[date, int], today: date, *,
 @declare_page_access(everybody=True, post=True)
 def show_contract(request: Request, number: str) -> HttpResponse:
     """Show a contract's terms, comparable prices, approval and rent; the bookkeeper also gets actions."""
-    by, today = request.viewer, timezone.localdate()
+    by = request.viewer
+    today = timezone.localdate()
     rows = Contract.objects.select_related("thread", "books__thread", "books__group", "paper")
     row = gate.get_visible_or_404(rows, by, "read", thread__number=number)
-    keeps, lines = gate.has_permission(by, "keep", row), list(money.list_money_lines(row.thread))
+    keeps = gate.has_permission(by, "keep", row)
+    lines = list(money.list_money_lines(row.thread))
     paid: dict[date, int] = {}
     for line in lines:
         paid[date.fromisoformat(line.about)] = paid.get(date.fromisoformat(line.about), 0) + (
@@ -67,7 +69,8 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     known = board.load_comparison_prices([row], today)
     near = {key: price for key, _home, price in board.list_comparable_prices(row, known)[-NEIGHBOURS:]}
     beside = gate.filter_visible(Contract.objects.filter(pk__in=near).select_related("thread"), by, "list")
-    pending, plain = queries.find_pending_amendment(row), board.serialize_lease(row, paid, known, today)
+    pending = queries.find_pending_amendment(row)
+    plain = board.serialize_lease(row, paid, known, today)
     waiting = row if row.state == Contract.State.DRAFT and not row.in_force_on else pending
     context: dict[str, Any] = {
         "contract": row,

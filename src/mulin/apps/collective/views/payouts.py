@@ -29,7 +29,8 @@ from mulin.core.workbench import Record, serve_record
 @declare_page_access(everybody=True, post=True)
 def show_payout(request: Request, number: str) -> HttpResponse:
     """Show a payout plan and, once decided, how its portions add up; `?save` downloads the bank file."""
-    row, by = get_payout_or_404(request, number), request.viewer
+    row = get_payout_or_404(request, number)
+    by = request.viewer
     if "save" in request.GET:
         portions, discloses = load_portions_for_export(request, row)
         if file := build_spreadsheet_response(

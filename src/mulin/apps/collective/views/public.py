@@ -36,14 +36,17 @@ from mulin.core.records.queries import annotate_latest_register_hash, pin_latest
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_list, serve_record
 
-ROWS, YEARS, POSTED = 20, 10, 12
+ROWS = 20
+YEARS = 10
+POSTED = 12
 SHOWN = ("day", "kind", "what", "fen", "incoming", "counters")  # of a line of money
 
 
 @declare_page_access(everybody=True, post=True)
 def list_public_account_books(request: Request) -> HttpResponse:
     """List the groups that keep public books, with the rules. Bookkeepers get the staff list instead."""
-    by, rule = request.viewer, LocalRule.get_in_force(timezone.localdate())
+    by = request.viewer
+    rule = LocalRule.get_in_force(timezone.localdate())
     context = {"rule": rule, "provisions": (*law.COMMON_PROVISIONS, *law.VILLAGE_PROVISIONS, *law.ESTATE_PROVISIONS)}
     if by.can_somewhere(KEEPER_PERMISSION) or by.can_somewhere("rules.set"):
         return serve_list(request, build_books_listing(request, rule), "collective/books_list.html", context)
@@ -78,7 +81,8 @@ def _annotate_viewer_shares(by: Viewer, today: date) -> QuerySet[Books]:
 @declare_page_access(everybody=True)
 def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     """Show a group's assets, leases and accounts for this year or an earlier one."""
-    by, today = request.viewer, timezone.localdate()
+    by = request.viewer
+    today = timezone.localdate()
     books = gate.get_visible_or_404(
         annotate_latest_register_hash(_annotate_viewer_shares(by, today)), by, "read", thread__number=number
     )
@@ -86,7 +90,8 @@ def show_public_accounts_board(request: Request, number: str) -> HttpResponse:
     year = next((one for one in years if str(one) == request.GET.get("year")), today.year)
 
     def render_board() -> SafeString:
-        first, last = date(year, 1, 1), min(date(year, 12, 31), today)
+        first = date(year, 1, 1)
+        last = min(date(year, 12, 31), today)
         of_year = queries.list_money_lines(books).filter(day__range=(first, last)).order_by("-day", "-pk")
         lines = of_year.select_related("receipt").only(*SHOWN, "receipt__uuid")
         shown = Paginator(list(lines), ROWS).get_page(request.GET.get("page"))
@@ -121,7 +126,8 @@ def _get_statement_or_404(request: Request, number: str) -> Statement:
 def show_statement(request: Request, number: str) -> HttpResponse:
     """Show a frozen statement with its hash and any later corrections."""
     row = _get_statement_or_404(request, number)
-    plain, keeps = json.loads(row.content), gate.has_permission(request.viewer, "keep", row)
+    plain = json.loads(row.content)
+    keeps = gate.has_permission(request.viewer, "keep", row)
     context: dict[str, Any] = {"statement": row, "books": row.books}
     if row.kind == Statement.Kind.ACCOUNT:
         later = list(queries.list_statement_corrections(row))

@@ -39,7 +39,10 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require
 
-THREAD, RUN, FILE, KEEP = "association", "activity.run", "association.file", "keep"
+THREAD = "association"
+RUN = "activity.run"
+FILE = "association.file"
+KEEP = "keep"
 LEADER = "负责人"
 PROFILE_FIELDS = ("kind", "field", "purpose", "meets", "open_to")
 
@@ -159,7 +162,8 @@ def update_association(
         _require_not_closed(row)
         if based_on and based_on != compute_association_version(row):
             raise Changed(_("您打开以后，有人改过这个组织。您写的还在，请对照新的内容再保存一次。"))
-        group, name = row.group, collapse_whitespace(about.name)
+        group = row.group
+        name = collapse_whitespace(about.name)
         if (name, about.kind, about.field) != (group.name, row.kind, row.field):
             allowed = row.state == associations.IDEA or by.can(FILE, group.place_path)
             require(allowed, _("名称、类别和领域是备过案的，要改请找街道。"))
@@ -216,7 +220,8 @@ def add_association_members(*, number: str, people: Sequence[Person], by: Viewer
 def remove_association_member(*, number: str, person: Person, by: Viewer, now: datetime) -> None:
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
-        row, today = lock_association(number, by), to_local_date(now)
+        row = lock_association(number, by)
+        today = to_local_date(now)
         leads = list_office_holders(row.group, today).filter(title=LEADER, person=person).exclude(ends_on=today)
         require(not leads.exists(), _("%(name)s是负责人，请先换一位。") % {"name": person.name})
         groups.end_group_membership(group=row.group, person=person, by=SYSTEM, now=now)
@@ -236,16 +241,15 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
     Only the number of members is checked now; the sub-district checks the documents.
     """
     with write_to_register(by=by, now=now) as writer:
-        row, terms = (
-            lock_association(number, by),
-            queries.get_filing_requirements(associations.FILED, to_local_date(now)),
-        )
+        row = lock_association(number, by)
+        terms = queries.get_filing_requirements(associations.FILED, to_local_date(now))
         if row.applied_at is None:
             # The required funds and documents are passed as if present, so that only the member count can fail.
             associations.require_filing_requirements_met(
                 terms, members=queries.list_current_memberships(row).count(), fen=terms.fen, papers=terms.papers
             )
-            row.applied_at, row.why = now, ""
+            row.applied_at = now
+            row.why = ""
             _apply_association_transition(writer, row, "association_applied")
 
 
@@ -255,7 +259,8 @@ def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime
     with write_to_register(by=by, now=now) as writer:
         row = lock_association(number, by, FILE)
         require(row.applied_at, _("这个社团现在不能这样办，可能别人刚处理过。请看一看它现在的样子。"))
-        row.applied_at, row.why = None, collapse_whitespace(why)
+        row.applied_at = None
+        row.why = collapse_whitespace(why)
         _apply_association_transition(writer, row, "association_returned")
         _notify_officers(row, _("%(name)s还不能备案：%(why)s") % {"name": row, "why": row.why}, by, now)
 
@@ -280,13 +285,16 @@ def record_association_filing(
     groups.require_plausible_year(day)
     require(day <= today, _("这一天还没到。办好了以后再记。"))
     with write_to_register(by=by, now=now) as writer:
-        row, terms = lock_association(number, by, FILE), queries.get_filing_requirements(step, day)
+        row = lock_association(number, by, FILE)
+        terms = queries.get_filing_requirements(step, day)
         require(not may_manage_group(by, row.group, today), _("您在这个社团里任职，请别的同事来办。"))
         members = queries.list_current_memberships(row).count()
-        row.applied_at, row.why = None, ""
+        row.applied_at = None
+        row.why = ""
         if step == associations.REGISTERED:
             require(not row.filed_on or row.filed_on <= day, _("登记的日子不能比备案早。"))
-            row.registered_on, row.credit_code = day, associations.parse_credit_code(code)
+            row.registered_on = day
+            row.credit_code = associations.parse_credit_code(code)
             taken = Association.objects.filter(credit_code=row.credit_code).exclude(pk=row.pk)
             require(not taken.exists(), _("这个代码是另一个社团的。"))
         else:
@@ -318,7 +326,9 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
         row = lock_association(number, by, RUN if for_good else KEEP)
         ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False).count()
         require(not ahead, _("它还有 %(n)s 场活动没办。请先取消，报了名的人才会接到通知。") % {"n": ahead})
-        was, row.why, row.applied_at = row.state, collapse_whitespace(why), None
+        was = row.state
+        row.why = collapse_whitespace(why)
+        row.applied_at = None
         _apply_association_transition(writer, row, "association_closed" if for_good else "association_asleep")
         if for_good:
             require(was == associations.IDEA or by.can(FILE, row.group.place_path), _("备过案的社团要由街道办解散。"))
@@ -331,10 +341,8 @@ def suspend_or_close_association(*, number: str, why: str, for_good: bool, by: V
 
 def _store_annual_account(writer: RegisterWriter, row: Association, year: int) -> None:
     today = to_local_date(writer.now)
-    figures, whole = (
-        asdict(queries.compute_annual_figures(row, year, today)),
-        year < today.year or row.state == associations.CLOSED,
-    )
+    figures = asdict(queries.compute_annual_figures(row, year, today))
+    whole = year < today.year or row.state == associations.CLOSED
     if not row.accounts.filter(year=year, figures=canon.to_canonical_json(figures), whole=whole).exists():
         said = {"figures": canon.to_canonical_json(figures), "whole": whole, "posted_on": today}
         YearAccount.objects.update_or_create(association=row, year=year, defaults=said)

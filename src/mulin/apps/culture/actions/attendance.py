@@ -84,7 +84,8 @@ def _build_attendance_records(
         else:
             row = Presence(occasion_id=occasion.pk, person_id=who.person_id, name=who.name, sign_up=who)
         if sign_up := listed.get(_get_attendee_key(row)) or row.sign_up:
-            row.sign_up, row.helped = sign_up, sign_up.occasion_id == occasion.pk
+            row.sign_up = sign_up
+            row.helped = sign_up.occasion_id == occasion.pk
         wanted[_get_attendee_key(row)] = row
     return wanted
 
@@ -115,7 +116,8 @@ def record_attendance(
     `signed` the leader signed the paper list, which vouches for the helpers.
     """
     with activity_transaction(number, by=by, now=now, key=key) as held:
-        occasion, activity = held.get_occasion(order), held.activity
+        occasion = held.get_occasion(order)
+        activity = held.activity
         if held.is_replay:
             return occasion
         require(not occasion.cancelled, _("这一场取消了，不能点名，也不能记帮忙的时间。"))
@@ -143,8 +145,10 @@ def record_attendance(
             if name in wanted and wanted[name].helped and not row.helped:  # took the shift after a first roll
                 Presence.objects.filter(pk=row.pk).update(helped=True, sign_up=wanted[name].sign_up)
         _update_excused_absences(expected, order, {row.pk for row in excused if _get_attendee_key(row) not in wanted})
-        occasion.came, occasion.guests = len(before) - len(there) + len(wanted) + guests, guests
-        occasion.rolled_at, occasion.recorder = now, _get_timebank_actor_id(by)
+        occasion.came = len(before) - len(there) + len(wanted) + guests
+        occasion.guests = guests
+        occasion.rolled_at = now
+        occasion.recorder = _get_timebank_actor_id(by)
         occasion.save(update_fields=["came", "guests", "rolled_at", "recorder"])
         helpers = sum(row.helped for row in wanted.values())
         held.writer.add_entry(

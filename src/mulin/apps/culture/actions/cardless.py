@@ -30,7 +30,8 @@ from mulin.core.people import guests
 from mulin.core.people.models import Consent, Purpose
 from mulin.core.refusals import require
 
-Stage, State = Activity.Stage, SignUp.State
+Stage = Activity.Stage
+State = SignUp.State
 LONGEST_DOOR = 60
 _MAC = "sign-up-receipt"
 
@@ -49,10 +50,8 @@ def _serialize_receipt(number: str, receipt: SignUpReceipt) -> str:
 def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | None:
     """Return the sign-up that matches a receipt, under the server's current key or a former one."""
     rows = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
-    row, macs = (
-        rows.select_related("occasion__room").first(),
-        tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt)),
-    )
+    row = rows.select_related("occasion__room").first()
+    macs = tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt))
     return row if row and any(constant_time_compare(row.secret_mac, mac) for mac in macs) else None
 
 
@@ -137,7 +136,8 @@ def sign_up_without_card(
     with activity_transaction(number, by=by, now=now, key=token, check_permission=False) as held:
         if held.earlier_result is not None:
             return SignUpReceipt(held.earlier_result, secret)
-        activity, shift = held.activity, None if order is None else held.get_occasion(order)
+        activity = held.activity
+        shift = None if order is None else held.get_occasion(order)
         require(door.strip() and len(door) <= LONGEST_DOOR and phone.strip(), _("请写上门牌和电话。"))
         _require_sign_up_open(held, shift)
         lottery.advance_lottery(held)

@@ -35,7 +35,9 @@ def may_verify_sign_up_identities(viewer: Viewer, place_path: str) -> bool:
 
 
 def _close_sign_up(held: ActivityTransaction, row: SignUp, state: str) -> None:
-    row.state, row.lost, row.untold = state, False, False
+    row.state = state
+    row.lost = False
+    row.untold = False
     row.save(update_fields=["state", "lost", "untold"])
     private_notices.cancel_pending_private_notices([format_sign_up_reference(row)], now=held.writer.now)
 
@@ -68,12 +70,15 @@ def _drop_duplicate_sign_up(held: ActivityTransaction, row: SignUp, person: Pers
 
 
 def _confirm_sign_up(held: ActivityTransaction, row: SignUp, guest: Person, resident: Person | None) -> None:
-    by, now = held.writer.by, held.writer.now
+    by = held.writer.by
+    now = held.writer.now
     person = resident or _find_matching_verified_guest(guest)
     require(not person.left_on, _("%(name)s已经不在这里住了，不能再约。") % {"name": person.name})
     require(person == guest or guest.guest, _("这条报名已经并到一位居民的档案里了，请重新打开这一页。"))
     _drop_duplicate_sign_up(held, row, person)
-    row.person, row.unchecked, row.door = person, False, row.door if person.guest else ""
+    row.person = person
+    row.unchecked = False
+    row.door = row.door if person.guest else ""
     row.save(update_fields=["unchecked", "door"])
     if person != guest:
         merge_people(keep=person, other=guest, by=by, now=now)

@@ -118,7 +118,8 @@ def notify_leader_changed(held: ActivityTransaction, former_title: str) -> None:
 
     The message leaves out the leader's name, which is not public.
     """
-    activity, now = held.activity, held.writer.now
+    activity = held.activity
+    now = held.writer.now
     about = arrangement_checks.format_setback_reference(format_leader_vacancy_key(activity))
     private_notices.cancel_pending_private_notices([about], now=now)
     if activity.leader is None or not held.list_upcoming_occasions().exists():

@@ -37,7 +37,8 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import Refusal, require
 
-MAX_OCCASIONS, MOST_HELPERS = 400, 200
+MAX_OCCASIONS = 400
+MOST_HELPERS = 200
 PLANNING_HORIZON = timedelta(days=550)
 
 
@@ -63,7 +64,8 @@ def serialize_occasion(row: Occasion) -> list[Any]:
 
 
 def _validate_occasion(activity: Activity, one: OccasionPlan, now: datetime) -> None:
-    day, room = to_local_date(one.starts), one.room
+    day = to_local_date(one.starts)
+    room = one.room
     require(one.starts < one.ends, _("结束比开始还早，请核对时间。"))
     require(one.ends <= end_of_day(day), _("一场要在当天结束。跨天的，请分成几场。"))
     require(day >= to_local_date(now), _("%(day)s已经过去了，请核对日期。") % {"day": format_short_date(day)})
@@ -111,7 +113,8 @@ def create_activity_occasions(
     held: ActivityTransaction, when: Sequence[OccasionPlan], *, first: int
 ) -> list[list[Any]]:
     """Validate and create an activity's dates (occasions); return their data for the register entry."""
-    activity, now = held.activity, held.writer.now
+    activity = held.activity
+    now = held.writer.now
     require(first + len(when) - 1 <= MAX_OCCASIONS, _("一个活动最多排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
     for one in when:
         _validate_occasion(activity, one, now)
@@ -186,7 +189,9 @@ def _remove_double_booked_helpers(held: ActivityTransaction, row: Occasion) -> l
 
 
 def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionPlan, why: str) -> None:
-    activity, now, before = held.activity, held.writer.now, get_occasion_time_and_location(row)
+    activity = held.activity
+    now = held.writer.now
+    before = get_occasion_time_and_location(row)
     was = row.starts_at
     require(not row.came, _("这一场已经点过名，不能再改时间和地方。"))
     sign_up_deadline.bring_sign_up_deadline_forward(held, to.starts)
@@ -204,18 +209,20 @@ def _apply_occasion_move(held: ActivityTransaction, row: Occasion, to: OccasionP
     if same and not row.cancelled:
         row.save(update_fields=["helpers_wanted"])
         return
-    row.starts_at, row.ends_at, row.room, row.spot = to.starts, to.ends, to.room, collapse_whitespace(to.spot)[:60]
-    row.why, row.cancelled, row.changed_at = (
-        clean_required_line(why, 120, _("请写一句为什么，大家会看到。")),
-        False,
-        now,
-    )
+    row.starts_at = to.starts
+    row.ends_at = to.ends
+    row.room = to.room
+    row.spot = collapse_whitespace(to.spot)[:60]
+    row.why = clean_required_line(why, 120, _("请写一句为什么，大家会看到。"))
+    row.cancelled = False
+    row.changed_at = now
     row.rolled_at = None
     row.save()
     held.writer.add_entry(activity.thread, "occasion_moved", {"occasion": serialize_occasion(row)})
     busy = _remove_double_booked_helpers(held, row)
     notify_date_changes(held, [(row, before)])
-    old_time, new_time = format_spoken_time(was), format_spoken_time(row.starts_at)
+    old_time = format_spoken_time(was)
+    new_time = format_spoken_time(row.starts_at)
     text = f"原定{old_time}的一场改在{new_time}。那时您另有安排，这一场就不请您帮忙了。"
     held.notify_people((one.person, private_notices.format_arrangement_reference("CC", row.uuid), text) for one in busy)
 
@@ -235,7 +242,9 @@ def _mark_occasion_cancelled(held: ActivityTransaction, row: Occasion, why: str)
     if row.came:
         said = {"title": held.activity.title, "day": format_short_date(to_local_date(row.starts_at)), "n": row.came}
         raise Refusal(_("“%(title)s”%(day)s点过名，记着 %(n)s 位到场，不能再算取消。点错了，请先改点名册。") % said)
-    row.cancelled, row.why, row.changed_at = True, clean_required_line(why, 120, _("请写一句为什么，大家会看到。")), now
+    row.cancelled = True
+    row.why = clean_required_line(why, 120, _("请写一句为什么，大家会看到。"))
+    row.changed_at = now
     row.rolled_at = None
     row.save()
     held.writer.add_entry(held.activity.thread, "occasion_cancelled", {"order": row.order})

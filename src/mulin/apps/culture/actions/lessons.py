@@ -34,7 +34,10 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, require
 
-THREAD, WRITE, PUBLISH, OFFER = "lesson", "press.write", "press.publish", "culture.films"
+THREAD = "lesson"
+WRITE = "press.write"
+PUBLISH = "press.publish"
+OFFER = "culture.films"
 State = Lesson.State
 STEPS = {  # from which states an entry leads to which
     "lesson_begun": ((State.DRAFT,), State.DRAFT),
@@ -81,11 +84,9 @@ def _apply_lesson_transition(writer: RegisterWriter, row: Lesson, verb: str, **f
 
 
 def _set_lesson_content(row: Lesson, words: LessonContent) -> None:
-    row.title, row.teacher, row.course = (
-        collapse_whitespace(words.title),
-        collapse_whitespace(words.teacher),
-        words.course,
-    )
+    row.title = collapse_whitespace(words.title)
+    row.teacher = collapse_whitespace(words.teacher)
+    row.course = words.course
     row.text = "\n".join(words.text.strip().splitlines())
     require(row.title, _("请写标题。"))
     require(row.parts, _("正文还空着。"))

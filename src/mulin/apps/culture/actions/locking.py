@@ -22,7 +22,9 @@ from mulin.core.records.transaction import ActionTransaction, action_transaction
 from mulin.core.records.writing import RegisterWriter
 
 THREAD = "activity"
-PLANNED, CANCELLED, REPORTED = "planned", "cancelled", "reported"
+PLANNED = "planned"
+CANCELLED = "cancelled"
+REPORTED = "reported"
 
 
 @dataclass

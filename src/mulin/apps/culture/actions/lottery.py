@@ -22,7 +22,8 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import require
 from mulin.engines import sample
 
-Stage, State = Activity.Stage, SignUp.State
+Stage = Activity.Stage
+State = SignUp.State
 
 
 def _update_sign_ups(rows: Sequence[SignUp], **values: object) -> None:
@@ -34,7 +35,8 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
 
     The hash enters the register today, so today's code cannot be known before the list is fixed.
     """
-    activity, today = held.activity, to_local_date(held.writer.now)
+    activity = held.activity
+    today = to_local_date(held.writer.now)
     rows = list(activity.sign_ups.filter(state=State.ENTERED).select_related("person").order_by("pk"))
     losses = sign_up_lists.count_lost_seat_lotteries(activity.sign_ups.filter(state=State.ENTERED).values("person"))
     by_slips: dict[int, list[SignUp]] = {}
@@ -44,7 +46,8 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
     for slips, some in by_slips.items():
         _update_sign_ups(some, slips=slips)
     tickets = sign_up_lists.list_lottery_tickets(activity)
-    activity.closed_on, activity.drawn_for = today, (activity.places or 0) - activity.kept
+    activity.closed_on = today
+    activity.drawn_for = (activity.places or 0) - activity.kept
     pending = activity.sign_ups.filter(occasion=None, state=State.PENDING).count()  # they may still join today
     activity.stage = Stage.FITS if len(rows) + pending <= activity.drawn_for else Stage.CLOSED
     facts = {"codes": len(tickets), "people": len(rows), "places": activity.drawn_for}
@@ -56,7 +59,8 @@ def _close_sign_up_list(held: ActivityTransaction) -> None:
 
 def _draw_lots_for_seats(held: ActivityTransaction, day: Day) -> None:
     activity = held.activity
-    activity.stage, activity.day_code = Stage.DRAWN, day.code
+    activity.stage = Stage.DRAWN
+    activity.day_code = day.code
     lots = sign_up_lists.compute_lottery_result(activity, sign_up_lists.list_lottery_tickets(activity))
     turns = {lot.ticket.code: (rank, lot.placed) for rank, lot in enumerate(lots, 1)}
     rows = list(activity.sign_ups.filter(slips__gt=0).select_related("person"))
@@ -88,11 +92,13 @@ def _draw_lots_for_seats(held: ActivityTransaction, day: Day) -> None:
 
 def advance_lottery(held: ActivityTransaction) -> None:
     """Run an activity's due lottery steps as the system user: close sign-up, draw seats, offer free ones."""
-    activity, now = held.activity, held.writer.now
+    activity = held.activity
+    now = held.writer.now
     if activity.places is None:
         return
     with write_to_register(by=SYSTEM, now=now) as writer:
-        own, look_at = ActivityTransaction(writer, activity), None
+        own = ActivityTransaction(writer, activity)
+        look_at = None
         if activity.thread.state != CANCELLED:
             if activity.stage == Stage.OPEN and activity.closes_at and activity.closes_at <= now:
                 _close_sign_up_list(own)
@@ -135,7 +141,8 @@ def change_activity_seat_counts(
         if activity.stage != Stage.OPEN:
             before = (activity.places or 0) - activity.kept
             require(places - kept >= before, _("报名已经截止，公开的 %(n)s 个名额只能加，不能减。") % {"n": before})
-        activity.places, activity.kept = places, kept
+        activity.places = places
+        activity.kept = kept
         activity.save(update_fields=["places", "kept"])
         held.writer.add_entry(activity.thread, "places_changed", {"places": places, "kept": kept})
         advance_lottery(held)

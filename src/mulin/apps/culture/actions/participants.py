@@ -62,7 +62,8 @@ def link_sign_up_to_resident(held: ActivityTransaction, person: Person, *, said:
     ]
     if len(found) != 1 or held.activity.sign_ups.filter(person=person, occasion=None, state__in=ACTIVE).exists():
         return ""
-    row, guest = found[0], found[0].person
+    row = found[0]
+    guest = found[0].person
     namesakes = people.list_residents_by_name(person.name, get_community_path(person.place_path))
     if not said and (row.first or (guest and guest.phone) or namesakes.count() != 1):
         return ""

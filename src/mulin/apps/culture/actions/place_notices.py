@@ -40,7 +40,8 @@ def _build_admission_message(activity: Activity, row: SignUp, first: Occasion | 
 def notify_admitted_people(held: ActivityTransaction, rows: Sequence[SignUp]) -> None:
     """Notify people that they have a seat in an activity and when to come; send nothing after the last date."""
     first = held.list_upcoming_occasions().select_related("room").order_by("starts_at").first()
-    link, notes = reverse("culture:activity", args=[held.activity.number]), []
+    link = reverse("culture:activity", args=[held.activity.number])
+    notes = []
     for row in rows:
         if row.person and first:
             wording = _build_admission_message(held.activity, row, first)

@@ -67,12 +67,12 @@ class ActivityDescription:
 
     def copy_to_activity(self, activity: Activity) -> None:
         """Validate the texts and set them on the activity, without saving."""
-        activity.title, activity.text = (
-            clean_required_line(self.title, 60, _("请写活动的名字。")),
-            clean_long_text(self.text, MAX_TEXT_LENGTH),
-        )
-        activity.needs, activity.rain_plan = clean_long_text(self.needs, 200), clean_long_text(self.rain_plan, 200)
-        activity.hope, activity.hoped = clean_long_text(self.hope, 200), self.hoped
+        activity.title = clean_required_line(self.title, 60, _("请写活动的名字。"))
+        activity.text = clean_long_text(self.text, MAX_TEXT_LENGTH)
+        activity.needs = clean_long_text(self.needs, 200)
+        activity.rain_plan = clean_long_text(self.rain_plan, 200)
+        activity.hope = clean_long_text(self.hope, 200)
+        activity.hoped = self.hoped
 
 
 @dataclass(frozen=True)
@@ -100,12 +100,12 @@ def _open_sign_up_period(activity: Activity, seats: PlaceSettings, when: Sequenc
     require(closes_at, _("限名额的活动要留出报名和抽签的时间，最晚在头一次的前一天截止。"))
     assert closes_at is not None  # noqa: S101 - just insisted on
     require(closes_at >= now + timedelta(hours=1), _("报名截止的时间已经过了，或者不到一小时。请往后定。"))
-    activity.places, activity.kept, activity.words = (
-        places,
-        seats.kept,
-        sign_up_period.normalize_lottery_seed_phrase(seats.words),
-    )
-    activity.stage, activity.closes_at, activity.look_at = Activity.Stage.OPEN, closes_at, closes_at
+    activity.places = places
+    activity.kept = seats.kept
+    activity.words = sign_up_period.normalize_lottery_seed_phrase(seats.words)
+    activity.stage = Activity.Stage.OPEN
+    activity.closes_at = closes_at
+    activity.look_at = closes_at
 
 
 def _may_announce_activity(
@@ -197,7 +197,8 @@ def update_activity(
         if (activity.hope, activity.hoped) != (words.hope.strip(), words.hoped):
             counted = Occasion.objects.filter(build_occasions_filter(activity), rolled_at__isnull=False)
             require(not counted.exists(), _("已经点过名了，事先的打算不能再改。有话请写在“办得怎么样”里。"))
-        title, before = activity.title, activity.leader
+        title = activity.title
+        before = activity.leader
         words.copy_to_activity(activity)
         activity.leader = get_or_create_participant(leader, activity.place_path, now) if leader else None
         succeeds = leader is not None and fill_vacancy(format_leader_vacancy_key(activity))

@@ -55,7 +55,8 @@ def receive_upload_chunk(
         if first and offset == upload_parts.count_received_bytes(upload.uuid):
             upload_parts.append_chunks(upload.uuid, chain([first], pieces), offset=offset, size=size)
         have = upload_parts.count_received_bytes(upload.uuid)
-        upload.whole, upload.touched_at = have == size, now
+        upload.whole = have == size
+        upload.touched_at = now
         upload.save()
         lesson.save()
         if upload.whole:
@@ -106,7 +107,8 @@ def _run_conversion_step(upload: Upload, step: int) -> dict[str, str] | None:
     """
     part = partial(upload_parts.get_upload_temp_file_path, upload.uuid)
     found = ffmpeg.probe_recording(part())
-    upload.done, upload.steps = step + 1, found.spans + 2
+    upload.done = step + 1
+    upload.steps = found.spans + 2
     if step < found.spans:
         ffmpeg.convert_video_segment(part(), part(str(step)), step, last=step == found.spans - 1)
         upload_parts.store_conversion_step_output(upload.uuid, str(step))
@@ -146,7 +148,8 @@ def _run_conversion_job(work: JobRun) -> None:
             got = {"problem": Problem.BROKEN}
     with work.step():
         # The lesson is locked only now, after the slow conversion, so the upload may be gone by this time.
-        lesson, now = lock_row(Lesson, pk=upload.lesson_id), work.now()
+        lesson = lock_row(Lesson, pk=upload.lesson_id)
+        now = work.now()
         there = Upload.objects.filter(pk=upload.pk).update(done=upload.done, steps=upload.steps, touched_at=now)
         if lesson is None or not there:  # given up meanwhile; the sweep takes what is left
             return

@@ -31,7 +31,8 @@ def _store_sign_up_deadline(held: ActivityTransaction, closes_at: datetime) -> N
 
 def bring_sign_up_deadline_forward(held: ActivityTransaction, starts: datetime) -> None:
     """Move the sign-up deadline to before a new first date, if enough time is left."""
-    activity, now = held.activity, held.writer.now
+    activity = held.activity
+    now = held.writer.now
     if activity.stage != Activity.Stage.OPEN or not activity.closes_at:
         return
     if to_local_date(starts) <= to_local_date(activity.closes_at):

@@ -15,7 +15,8 @@ from mulin.core.notifications import delivery_records, private_notices
 from mulin.core.people import availability
 from mulin.core.refusals import Refusal
 
-Stage, State = Activity.Stage, SignUp.State
+Stage = Activity.Stage
+State = SignUp.State
 
 
 def _save_sign_up_state(row: SignUp, **values: object) -> str:
@@ -45,7 +46,8 @@ def restore_sign_up(
     if activity.stage == Stage.OPEN or (activity.stage == Stage.CLOSED and row.slips):
         return _save_sign_up_state(row, state=State.ENTERED, kept=False)
     if state == State.ENTERED and activity.stage != Stage.FITS and not _has_won_seat_lottery(activity, row):
-        state, row.lost = State.WAITING, bool(row.slips)
+        state = State.WAITING
+        row.lost = bool(row.slips)
     if state == State.WAITING:
         for party in _list_parties_newly_offered_seats(activity, offered):
             if not _was_seat_offer_delivered(party, since):
@@ -114,7 +116,8 @@ def _withdraw_mistaken_seat_offer(held: ActivityTransaction, party: list[SignUp]
 
 def _try_to_free_seat(held: ActivityTransaction, since: datetime, offered: Collection[int]) -> bool:
     """Return whether an activity has a free seat, withdrawing unaccepted offers if that frees one."""
-    free, going = sign_up_lists.count_free_seats(held.activity), []
+    free = sign_up_lists.count_free_seats(held.activity)
+    going = []
     for party in _list_parties_newly_offered_seats(held.activity, offered):
         if free < 1:
             going.append(party)

@@ -35,7 +35,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 
-Stage, State = Activity.Stage, SignUp.State
+Stage = Activity.Stage
+State = SignUp.State
 
 
 def _may_act_for_person(held: ActivityTransaction, person: Person | None) -> bool:
@@ -108,18 +109,21 @@ class _SignUpRoster:
         code = pick_sign_up_code(self.codes)
         self.codes.add(code)
         for index, row in enumerate(party):
-            said, alike = {"name": row.who}, self.names.get(build_name_key(row.who), set())
+            said = {"name": row.who}
+            alike = self.names.get(build_name_key(row.who), set())
             require(row.person_id not in self.people, _("%(name)s已经在名单上了，一个人只能报一次。") % said)
             if not namesake and (False in alike or (alike and not row.is_resident)):
                 raise Refusal(_("名单上已经有一位%(name)s。要是同名的另一位，请到窗口说明。") % said)
-            row.code, row.first = code, index == 0
+            row.code = code
+            row.first = index == 0
             self._record_member(row.person_id, row.who, resident=row.is_resident)
         return code
 
 
 def _choose_party_sign_up_state(held: ActivityTransaction, size: int, taken: int, *, kept: bool) -> str:
     """Return the sign-up state of `size` people who sign up together, with `taken` already on the list."""
-    activity, said = held.activity, {"size": size}
+    activity = held.activity
+    said = {"size": size}
     seats = (
         held.list_upcoming_occasions().aggregate(seats=Min("room__capacity"))["seats"]
         if activity.places is None
@@ -192,7 +196,11 @@ def sign_up_parties(
         require(held.list_upcoming_occasions().exists(), _("这个活动已经办完或者取消了。"))
         # A new sign-up's state depends on the stage, so close the list or draw first if that is due.
         lottery.advance_lottery(held)
-        listed, codes, entered, named, claimed = _SignUpRoster(held), [], [], [], set()
+        listed = _SignUpRoster(held)
+        codes = []
+        entered = []
+        named = []
+        claimed = set()
         for party in parties:
             alone = party[0] if len(party) == 1 and isinstance(party[0], Person) and not (namesake or kept) else None
             if (
@@ -304,7 +312,9 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
 
 
 def _cancel_sign_ups(held: ActivityTransaction, going: Sequence[SignUp]) -> None:
-    activity, now, first = held.activity, held.writer.now, going[0]
+    activity = held.activity
+    now = held.writer.now
+    first = going[0]
     SignUp.objects.filter(pk__in=[row.pk for row in going]).update(state=State.GONE)
     private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in going], now=now)
     drop_date_notices_for_leavers(held, [row.person for row in going])

@@ -25,7 +25,8 @@ from mulin.core.places.open_days import OpenDays
 State = SignUp.State
 KIND = "culture.offer"
 ANSWER_ALLOWANCE = deadlines.TimeAllowance(days=1, working_days=1, hourly=True)
-NOON, BEFORE_START = timedelta(hours=12), timedelta(hours=3)
+NOON = timedelta(hours=12)
+BEFORE_START = timedelta(hours=3)
 KEPT_PLACE_GRACE = timedelta(hours=2)  # a worker who has just kept a place has somebody in mind
 
 
@@ -57,10 +58,8 @@ def _find_party_member_to_notify(party: Sequence[SignUp]) -> SignUp | None:
 
 
 def _notify_of_seat_offer(held: ActivityTransaction, rows: Sequence[SignUp], until: datetime) -> None:
-    wording, link = (
-        _build_seat_offer_message(held.activity, until),
-        reverse("culture:activity", args=[held.activity.number]),
-    )
+    wording = _build_seat_offer_message(held.activity, until)
+    link = reverse("culture:activity", args=[held.activity.number])
     private_notices.cancel_pending_private_notices([format_sign_up_reference(row) for row in rows], now=held.writer.now)
     notes = [
         private_notices.PersonalNote(
@@ -80,7 +79,8 @@ def _list_open_seat_offers() -> list[SignUp]:
 
 
 def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    offers, open_days = {format_sign_up_reference(row): row for row in _list_open_seat_offers()}, OpenDays()
+    offers = {format_sign_up_reference(row): row for row in _list_open_seat_offers()}
+    open_days = OpenDays()
     worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         if (row := offers.get(message.about)) and (latest := vars(row)["last_start"]):
@@ -139,7 +139,9 @@ def _expire_or_renew_seat_offer(
     held: ActivityTransaction, party: list[SignUp], latest: datetime, if_told_now: datetime
 ) -> None:
     """Let an offer of a seat lapse, or renew its deadline if the people are not yet told or the dates changed."""
-    now, head, until = held.writer.now, _find_party_member_to_notify(party), party[0].offer_until or latest
+    now = held.writer.now
+    head = _find_party_member_to_notify(party)
+    until = party[0].offer_until or latest
     if party[0].untold:
         if latest <= now:
             _withdraw_seat_offers(party, now)
@@ -185,7 +187,8 @@ def _offer_free_seats(held: ActivityTransaction, until: datetime) -> datetime | 
     empty = activity.kept and activity.kept - activity.sign_ups.filter(kept=True, state=State.IN).count()
     release = _compute_reserved_seats_release_time(held) if empty else None
     if release and release <= held.writer.now:
-        left, release = left + empty, None
+        left = left + empty
+        release = None
     offered: list[SignUp] = []
     for party in parties:
         if len(party) <= left:
@@ -203,7 +206,8 @@ def _offer_free_seats(held: ActivityTransaction, until: datetime) -> datetime | 
 
 def advance_waiting_list(held: ActivityTransaction) -> datetime | None:
     """End expired offers of seats and make new ones; return when the activity next needs processing."""
-    activity, now = held.activity, held.writer.now
+    activity = held.activity
+    now = held.writer.now
     offered = activity.sign_ups.filter(state=State.OFFERED)
     if not activity.sign_ups.filter(state__in=(State.OFFERED, State.WAITING)).exists():
         return None

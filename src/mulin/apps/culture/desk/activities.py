@@ -51,7 +51,8 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import Text
 
-LATEST, DATES = 5, 120
+LATEST = 5
+DATES = 120
 TITLE = _("活动课程")
 
 
@@ -70,7 +71,9 @@ def _filter_activities_by_community(rows: QuerySet[Activity], paths: list[str]) 
 @declare_page_access(signed_in=True)
 def list_managed_activities(request: Request) -> HttpResponse:
     """List the activities that the viewer runs: coming ones, or finished ones with `?over=1`."""
-    viewer, now, over = request.viewer, timezone.now(), bool(request.GET.get("over"))
+    viewer = request.viewer
+    now = timezone.now()
+    over = bool(request.GET.get("over"))
     signed = SignUp.objects.filter(occasion=None, state__in=activities.ACTIVE)
     rows = activities.list_visible_activities(viewer, now, purpose="run", over=over).select_related("group")
     if viewer.grants and not (request.GET.get("kind") or request.GET.get("q")):  # a stall is found under its festival
@@ -136,15 +139,20 @@ def list_managed_activities(request: Request) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def create_activity(request: Request) -> HttpResponse:
     """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`."""
-    viewer, now, parent = request.viewer, timezone.now(), None
+    viewer = request.viewer
+    now = timezone.now()
+    parent = None
     initial: dict[str, Any] = {name: request.GET[name] for name in ("kind", "group") if name in request.GET}
     back = Link(TITLE, reverse("culture:desk"))
     # PostgreSQL does not accept NUL characters in text.
     if number := request.GET.get("parent", "").replace("\x00", ""):
         file = activities.get_activity_or_404(number, viewer, now, "run")
-        parent, initial, back = file.row, {"kind": "stall", **initial}, ActivityDesk(request, file).parent
+        parent = file.row
+        initial = {"kind": "stall", **initial}
+        back = ActivityDesk(request, file).parent
         for row in [slot.row for slot in file.slots if slot.activity == parent and slot.open][:1]:
-            starts, ends = row.starts_at.astimezone(ZONE), row.ends_at.astimezone(ZONE)
+            starts = row.starts_at.astimezone(ZONE)
+            ends = row.ends_at.astimezone(ZONE)
             initial |= {"day": starts.date(), "starts": starts.time(), "ends": ends.time()}
             initial |= {"room": str(row.room.uuid)} if row.room else {"spot": row.spot}
     elif not _may_create_activity(request):
@@ -169,7 +177,8 @@ def create_activity(request: Request) -> HttpResponse:
 
 
 def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -> dict[str, Action]:
-    file, row = desk.file, desk.file.row
+    file = desk.file
+    row = desk.file.row
     plan = partial(desk.build_action, group=_("活动安排"))
     close = partial(desk.build_action, group=_("经费和总结"))
     return {
@@ -265,7 +274,8 @@ def _build_activity_actions(desk: ActivityDesk, unrolled: list[ProgrammeSlot]) -
 def _suggest_next_activity_step(
     desk: ActivityDesk, actions: dict[str, Action], unrolled: list[ProgrammeSlot]
 ) -> tuple[Text, str | Link]:
-    file, row = desk.file, desk.file.row
+    file = desk.file
+    row = desk.file.row
 
     def build_occasion_link(slot: ProgrammeSlot, label: Text, name: str, icon: str) -> Link:
         href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": name})
@@ -292,7 +302,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's management page: dates, missing helpers, latest sign-ups, money and history."""
     viewer = request.viewer
     file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
-    row, desk = file.row, ActivityDesk(request, file)
+    row = file.row
+    desk = ActivityDesk(request, file)
     unrolled = [slot for slot in file.slots if slot.unrolled and slot.row.ends_at <= file.now]
     actions = _build_activity_actions(desk, unrolled)
     actions["places"] = add_dependency_check(request, actions["places"], row)

@@ -24,7 +24,10 @@ from mulin.core.workbench import Action, Cell, Link, TimelineItem
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
 
-WAITING, DOING, DONE, ENDED = "state state--waiting", "state state--doing", "state state--done", "state"
+WAITING = "state state--waiting"
+DOING = "state state--doing"
+DONE = "state state--done"
+ENDED = "state"
 ENTRIES = {
     "activity_announced": (pgettext_lazy("history", "发布活动"), "megaphone"),
     "activity_described": (pgettext_lazy("history", "编辑活动介绍"), "pencil-line"),
@@ -107,7 +110,8 @@ class ActivityDesk:
         **options: Any,
     ) -> Action:
         """Build a workbench action from a form and its function; `then` maps the result to the next URL."""
-        file, viewer = self.file, self.request.viewer
+        file = self.file
+        viewer = self.request.viewer
 
         def submit_and_redirect(sent: ActivityActionForm) -> str:
             return then(
@@ -125,7 +129,8 @@ class ActivityDesk:
 
     def build_context(self, section: str = "") -> dict[str, Any]:
         """Return the context of the activity's templates; tabs appear only with sign-ups or shifts."""
-        row, labels = self.file.row, {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("帮手名单")}
+        row = self.file.row
+        labels = {"keep": _("概况"), "sign_ups": _("报名名单"), "helpers": _("帮手名单")}
         shown = {"keep": True, "sign_ups": row.traits.signs_up, "helpers": self.file.wants_helpers}
         sections = [
             (label, self.build_page_url(name), name == section) for name, label in labels.items() if shown[name]

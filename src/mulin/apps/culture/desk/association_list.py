@@ -72,7 +72,8 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
         return reverse("culture:association_keep", args=[row.number])
 
     def save_filing_requirements(form: association_forms.FilingRequirementsForm) -> None:
-        step, key = form.cleaned_data["step"], form.cleaned_data["key"]
+        step = form.cleaned_data["step"]
+        key = form.cleaned_data["key"]
         actions.set_filing_requirements(
             step=step, terms=form.to_filing_requirements(), by=by, now=timezone.now(), key=key
         )

@@ -67,8 +67,10 @@ def list_managed_associations(request: Request) -> HttpResponse:
 
 def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRule]) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
-    state, build = row.state, partial(Action, group=_("备案和状态"))
-    staff, files = by.can(RUN, row.group.place_path), by.can(FILE, row.group.place_path)
+    state = row.state
+    build = partial(Action, group=_("备案和状态"))
+    staff = by.can(RUN, row.group.place_path)
+    files = by.can(FILE, row.group.place_path)
 
     def build_filing_action(label: Text, step: str, **options: Any) -> Action:
         return build(
@@ -135,7 +137,8 @@ def _build_filing_actions(row: Association, by: Viewer, rules: Iterable[FilingRu
 
 def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.number, "by": by, "now": timezone.now()}
-    alive, build = row.state != associations.CLOSED, partial(Action, group=_("资料和成员"))
+    alive = row.state != associations.CLOSED
+    build = partial(Action, group=_("资料和成员"))
     told = {name: getattr(row, name) for name in PROFILE_FIELDS} | {"name": row.group.name, "phone": row.group.phone}
     found = {
         "describe": build(
@@ -184,7 +187,8 @@ def _build_member_actions(row: Association, by: Viewer, members: list[Person]) -
 
 
 def _build_money_actions(row: Association, by: Viewer, lines: list[Money], year: dict[str, Any]) -> dict[str, Action]:
-    now, build = timezone.now(), partial(Action, group=_("经费"))
+    now = timezone.now()
+    build = partial(Action, group=_("经费"))
 
     def record_money_line(form: MoneyForm) -> None:
         money.record_money_lines(row.thread, [form.build_money_line()], by=by, now=now, key=form.cleaned_data["key"])
@@ -234,7 +238,8 @@ def _build_account_year_context(request: Request, row: Association) -> dict[str,
     last = accounts.get(today.year - 1)
     owed = queries.owes_annual_account(row, today.year - 1) and not (last and last.whole)
     chosen = next((one for one in years if str(one) == request.GET.get("year")), today.year - owed)
-    counted, account = queries.compute_annual_figures(row, chosen, today), accounts.get(chosen)
+    counted = queries.compute_annual_figures(row, chosen, today)
+    account = accounts.get(chosen)
     stands = account and queries.parse_posted_figures(account) == counted and (account.whole or chosen == today.year)
     shown = {"years": years, "chosen": chosen, "year": counted, "account": account, "stands": stands}
     return shown | {"owed": owed and chosen == today.year - 1}
@@ -263,16 +268,15 @@ def _build_new_activity_link(row: Association) -> Link:
 @declare_page_access(signed_in=True, post=True)
 def manage_association(request: Request, number: str) -> HttpResponse:
     """Show an association's management page: filing, members, money and annual account."""
-    viewer, today = request.viewer, timezone.localdate()
+    viewer = request.viewer
+    today = timezone.localdate()
     row = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
     members = [
         one.person for one in queries.list_current_memberships(row).select_related("person").order_by("starts_on", "pk")
     ]
-    rules, lines, year = (
-        FilingRule.objects.all(),
-        list(money.list_money_lines(row.thread)),
-        _build_account_year_context(request, row),
-    )
+    rules = FilingRule.objects.all()
+    lines = list(money.list_money_lines(row.thread))
+    year = _build_account_year_context(request, row)
     offered = (
         _build_member_actions(row, viewer, members)
         | _build_money_actions(row, viewer, lines, year)

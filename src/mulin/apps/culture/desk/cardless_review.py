@@ -27,7 +27,8 @@ MOST_ROWS = 100
 @declare_page_access(verb=RUN_PERMISSION, post=True)
 def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
     """List an activity's and its shifts' unverified sign-ups, each with the residents it may match."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = activities.get_activity_or_404(number, viewer, now, "run").row
     if not cardless_review.may_verify_sign_up_identities(viewer, row.place_path):
         raise Http404

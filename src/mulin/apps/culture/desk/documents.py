@@ -42,12 +42,11 @@ def _serve_pdf_with_personal_names(
 @declare_page_access(signed_in=True)
 def download_activity_document(request: Request, number: str, name: str) -> HttpResponse:
     """Download a PDF that names people: a receipt (`code`), attendance sheet (`order`), roster or certificates."""
-    frame, viewer = build_print_context(request, number), request.viewer
+    frame = build_print_context(request, number)
+    viewer = request.viewer
     row = frame.file.row
-    runs, to_pdf = (
-        policies.may_run_activity(viewer, row, to_local_date(frame.file.now)),
-        partial(_serve_pdf_with_personal_names, name, row),
-    )
+    runs = policies.may_run_activity(viewer, row, to_local_date(frame.file.now))
+    to_pdf = partial(_serve_pdf_with_personal_names, name, row)
     if name == "slip":
         code = parse_sign_up_code(request.GET.get("code", ""))
         for party in sign_up_lists.find_sign_up_parties_for_viewer(row, viewer, code):

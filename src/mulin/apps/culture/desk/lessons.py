@@ -142,7 +142,8 @@ def list_managed_lessons(request: Request) -> HttpResponse:
 def _build_lesson_actions(row: Lesson, by: Viewer, *, waits: bool) -> dict[str, Action]:
     who: dict[str, Any] = {"number": row.number, "by": by}
     how = who | {"now": timezone.now()}
-    draft, recorded = row.state == State.DRAFT, bool(row.film or row.sound)
+    draft = row.state == State.DRAFT
+    recorded = bool(row.film or row.sound)
     words = {name: getattr(row, name) for name in lesson_forms.LessonContentForm.base_fields} | {
         "based_on": actions.compute_lesson_version(row)
     }

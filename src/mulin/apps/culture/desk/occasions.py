@@ -28,13 +28,16 @@ from mulin.core.workbench import Link, Record, choose_base_template, serve_recor
 @declare_page_access(signed_in=True, post=True)
 def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     """Show who is expected at or attended one date of an activity, and the next step due."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     file = activities.get_activity_or_404(number, viewer, now, "run")
     row = gate.get_visible_or_404(
         file.row.occasions.select_related("room"), viewer, "read", order=min(order, dates.MAX_OCCASIONS + 1)
     )
-    desk, lines = ActivityDesk(request, file, row), attendance_queries.list_attendance_rows(file.row, row)
-    on, over = not row.cancelled, row.ends_at <= now
+    desk = ActivityDesk(request, file, row)
+    lines = attendance_queries.list_attendance_rows(file.row, row)
+    on = not row.cancelled
+    over = row.ends_at <= now
     helpers = [line for line in lines if line.sign_up and line.sign_up.occasion_id]
     waiting = list(attendance_queries.list_occasion_unconfirmed_shifts(row)) if row.came and helpers else []
     gap = max(0, row.helpers_wanted - len(helpers)) if on and not over else 0

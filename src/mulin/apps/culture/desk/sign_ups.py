@@ -60,13 +60,15 @@ def _build_sign_up_state_cell(row: SignUp) -> Cell:
 
 
 def _find_party_by_code(desk: ActivityDesk, typed: str) -> sign_up_lists.SignUpParty | None:
-    row, code = desk.file.row, parse_sign_up_code(typed)
+    row = desk.file.row
+    code = parse_sign_up_code(typed)
     found = sign_up_lists.find_sign_up_parties_for_viewer(row, desk.request.viewer, code) if code else []
     return next((one for one in found if (one.head.code, one.head.activity_id) == (code, row.pk)), None)
 
 
 def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpParty) -> HttpResponse:
-    request, head = desk.request, party.head
+    request = desk.request
+    head = party.head
     how: dict[str, Any] = {
         "number": desk.file.row.number,
         "code": head.code,
@@ -127,10 +129,8 @@ def _build_sign_up_export(viewer: Viewer) -> Export | None:
 
 def _build_sign_up_columns(desk: ActivityDesk, own: Column) -> list[Column]:
     """Build the columns shared by the attendee and helper lists, plus `own`: the lottery rank or the shift."""
-    viewer, url = (
-        desk.request.viewer,
-        desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else "",
-    )
+    viewer = desk.request.viewer
+    url = desk.build_page_url("sign_ups") if desk.request.path != desk.build_page_url("sign_ups") else ""
 
     def build_name_cell(one: SignUp) -> Cell:
         guest = one.person and one.person.guest and not one.unchecked
@@ -182,7 +182,8 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     """List an activity's sign-ups in lottery order; `?code=` opens the people who share one sign-up code."""
     viewer = request.viewer
     file = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
-    desk, row = ActivityDesk(request, file), file.row
+    desk = ActivityDesk(request, file)
+    row = file.row
     if "code" in request.GET:
         party = _find_party_by_code(desk, request.GET["code"])
         if party is None:

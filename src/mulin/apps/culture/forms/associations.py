@@ -25,7 +25,8 @@ from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal, require
 
-MOST_NAMES, MOST_PAPERS = 200, 20
+MOST_NAMES = 200
+MOST_PAPERS = 20
 
 
 def split_names(typed: str) -> list[str]:
@@ -35,7 +36,9 @@ def split_names(typed: str) -> list[str]:
 
 def resolve_typed_people(typed: str, viewer: Viewer) -> list[Person]:
     """Return the residents named in typed text; one refusal lists all names that cannot be resolved."""
-    names, found, unknown = split_names(typed), [], []
+    names = split_names(typed)
+    found = []
+    unknown = []
     require(len(names) <= MOST_NAMES, _("一次最多 %(n)s 位。") % {"n": MOST_NAMES})
     for name in names:
         try:

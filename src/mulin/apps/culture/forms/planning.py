@@ -145,7 +145,9 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
     def __init__(self, *args: Any, viewer: Viewer, parent: Activity | None, today: date, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.viewer, self.parent, self.works = viewer, parent, viewer.can_somewhere(RUN_PERMISSION)
+        self.viewer = viewer
+        self.parent = parent
+        self.works = viewer.can_somewhere(RUN_PERMISSION)
         near = Q(pk__in=list_groups_managed_by(viewer, today)) | Q(
             viewer.build_scope_filter(RUN_PERMISSION), kind__in=ORGANISING
         )
@@ -176,7 +178,8 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
     def arguments(self) -> dict[str, Any]:
         """Return the keyword arguments for announcing the activity."""
-        data, group = self.cleaned_data, self.groups.get(self.cleaned_data["group"])
+        data = self.cleaned_data
+        group = self.groups.get(self.cleaned_data["group"])
         path = self.parent.place_path if self.parent else data.get("place")
         return {
             "kind": data["kind"],
@@ -288,7 +291,8 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
 
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the move or cancellation; cancelling must be chosen, never inferred from empty fields."""
-        data, room = self.cleaned_data, self.rooms.get(self.cleaned_data["room"])
+        data = self.cleaned_data
+        room = self.rooms.get(self.cleaned_data["room"])
         moved = bool(data["to"] or room)
         require(moved or data["how"] == "cancel", _("请写改到哪一天，或者选另一个场地。"))
         require(not moved or data["how"] == "move", _("选了不办，就不要再写新的日子和场地。"))

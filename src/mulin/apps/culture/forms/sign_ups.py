@@ -223,7 +223,8 @@ class AttendanceForm(ActivityActionForm):
 
         An absence costs lottery tickets, so it is never assumed.
         """
-        data, there = self.cleaned_data, {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
+        data = self.cleaned_data
+        there = {attendance.THERE, ""} if self.cleaned_data.get("rest") else {attendance.THERE}
         unmarked = [line.name for line in self.lines if line.sign_up and not line.mark and "" not in there]
         require(not unmarked, _("还没有标到没到：%(names)s。") % {"names": _("、").join(unmarked[:10])})
         came: list[Attendee] = [line.who for line in self.lines if line.mark in there]

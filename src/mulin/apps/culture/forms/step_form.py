@@ -45,7 +45,9 @@ class NameResolver:
     """
 
     def __init__(self, viewer: Viewer, activity: Activity | None, *, runs: bool) -> None:
-        self.viewer, self.activity, self.runs = viewer, activity, runs
+        self.viewer = viewer
+        self.activity = activity
+        self.runs = runs
         self.searches = viewer.can_somewhere("people.read")
 
     @cached_property
@@ -142,7 +144,10 @@ class ActivityActionForm(forms.Form):
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.file, self.viewer, self.runs, self.occasion = file, viewer, runs, occasion
+        self.file = file
+        self.viewer = viewer
+        self.runs = runs
+        self.occasion = occasion
         self.names = NameResolver(viewer, file.row, runs=runs)
         self.adapt_fields()
 

@@ -28,7 +28,8 @@ class ActivityPrintContext:
     @cached_property
     def head(self) -> dict[str, Any]:
         """Return the header values that every printed page needs: community, telephone, day and language."""
-        place, today = self.file.row.place, to_local_date(self.file.now)
+        place = self.file.row.place
+        today = to_local_date(self.file.now)
         return {
             "community": place.title,
             "phone": choose_duty_phone(place, find_subdistrict()),
@@ -38,7 +39,8 @@ class ActivityPrintContext:
 
     def build_poster(self, kind: object, blocks: Sequence[Block], **more: Any) -> Poster:
         """Build a poster for the activity, in type as large as the page allows."""
-        row, sealed = self.file.row, find_latest_day_with_checksum()
+        row = self.file.row
+        sealed = find_latest_day_with_checksum()
         usual = {"title": row.title, "link": self.link, "day_code": sealed.code if sealed else ""}
         signed = row.group.title if row.group else ""
         return Poster(kind=str(kind)[:24], blocks=blocks, number=row.number, signed=signed, **self.head, **usual | more)

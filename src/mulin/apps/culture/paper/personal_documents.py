@@ -22,8 +22,10 @@ ROWS_PER_PAGE = 23  # lines of a roll
 
 def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Poster:
     """Build a party's printed receipt, with the sign-up code in the largest type and what happens next."""
-    file, head = frame.file, party.head
-    row, stands = file.row, str(head.get_state_display())
+    file = frame.file
+    head = party.head
+    row = file.row
+    stands = str(head.get_state_display())
     own = [slot for slot in file.slots if slot.activity == row and head.occasion_id in (None, slot.row.pk)]
     note = _("来不了，请打电话说一声。")
     if head.occasion_id and head.state == State.IN:
@@ -41,7 +43,8 @@ def build_sign_up_receipt(frame: ActivityPrintContext, party: SignUpParty) -> Po
         build_dates_block([slot for slot in own if slot.open] or own),
         Framed(stands, note, "warm"),
     ]
-    title, link = _("报名号 %(code)s") % {"code": head.code}, f"{frame.link}?code={head.code}"
+    title = _("报名号 %(code)s") % {"code": head.code}
+    link = f"{frame.link}?code={head.code}"
     return frame.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫一扫，看有没有名额"))
 
 

@@ -21,7 +21,8 @@ from mulin.engines.typeset import Block, Code, Column, Facts, Framed, Heading, P
 
 def _arrange_table_rows_side_by_side(cells: Sequence[Sequence[str]], times: int) -> list[list[str]]:
     """Lay short table rows side by side, the given number (`times`) to a line."""
-    flat, width = [cell for row in cells for cell in row], len(cells[0]) * times
+    flat = [cell for row in cells for cell in row]
+    width = len(cells[0]) * times
     return [(flat[at : at + width] + [""] * width)[:width] for at in range(0, len(flat), width)]
 
 
@@ -75,7 +76,8 @@ def _build_sign_up_blocks(file: ActivityDetails) -> Iterator[Block]:
 
 def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that says what is on, when and where, and how to take part."""
-    file, row = frame.file, frame.file.row
+    file = frame.file
+    row = frame.file.row
     blocks: list[Block] = [
         Paragraph(row.text),
         *_build_programme_blocks(file),
@@ -91,7 +93,8 @@ def build_activity_notice_posters(frame: ActivityPrintContext) -> list[Poster]:
 
 def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the posters of a seat lottery: the winning codes, and the data and script to recompute it."""
-    row, sheets = frame.file.row, []
+    row = frame.file.row
+    sheets = []
     tickets = sign_up_lists.list_lottery_tickets(row)
     if row.day_code:
         lots = sign_up_lists.compute_lottery_result(row, tickets)
@@ -107,7 +110,8 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
             ]
         blocks.append(Paragraph(_("有人退出，社区会通知候补的人。没抽中的，下次报名多一支签。")))
         sheets.append(frame.build_poster(_("抽签结果"), blocks))
-    digest, unknown = sample.list_hash(tickets), _("今夜封存，明早公布")
+    digest = sample.list_hash(tickets)
+    unknown = _("今夜封存，明早公布")
     seed = _("%(day)s的校验码") % {"day": format_short_date(row.closed_on) if row.closed_on else ""}
     columns = [Column(_("报名号"), 6, "right"), Column(_("人数"), 3, "center"), Column(_("签数"), 3, "center")]
     listed = [
@@ -128,8 +132,11 @@ def build_lottery_result_posters(frame: ActivityPrintContext) -> list[Poster]:
 
 def build_activity_report_posters(frame: ActivityPrintContext) -> list[Poster]:
     """Build the poster that compares an activity's results with its plans and lists every sum of money."""
-    file, row, outcome = frame.file, frame.file.row, frame.file.outcome
-    real, planned = money.compute_money_totals(file.money), money.compute_money_totals(file.money, planned=True)
+    file = frame.file
+    row = frame.file.row
+    outcome = frame.file.outcome
+    real = money.compute_money_totals(file.money)
+    planned = money.compute_money_totals(file.money, planned=True)
     wanted = sum(slot.row.helpers_wanted for slot in file.slots if not slot.row.cancelled)
     rows = [
         [_("场次"), str(len(file.slots)), str(outcome.held)],

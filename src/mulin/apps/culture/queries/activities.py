@@ -44,10 +44,8 @@ def build_count_subquery(
     return Coalesce(Subquery(found), 0)
 
 
-_HELPING, _HELPED = (
-    build_count_subquery(SignUp.objects.filter(state=State.IN)),
-    build_count_subquery(Presence.objects.filter(helped=True)),
-)
+_HELPING = build_count_subquery(SignUp.objects.filter(state=State.IN))
+_HELPED = build_count_subquery(Presence.objects.filter(helped=True))
 _OF_A_PART = ("title", "kind", "needs", "thread__number", "places", "closes_at")
 
 

@@ -120,7 +120,9 @@ def compute_annual_figures(association: Association, year: int, today: date) -> 
 
     Members are counted on the year's last day, or today if the year is not over.
     """
-    group, first, after = association.group, date(year, 1, 1), date(year + 1, 1, 1)
+    group = association.group
+    first = date(year, 1, 1)
+    after = date(year + 1, 1, 1)
     last = min(date(year, 12, 31), today)
     held = Occasion.objects.filter(
         activity__group=group, starts_at__gte=start_of_day(first), starts_at__lt=start_of_day(after), cancelled=False

@@ -15,7 +15,10 @@ from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person, Proof
 from mulin.core.places.normalization import build_name_key
 
-THERE, AWAY, EXCUSED = "1", "0", "2"  # the keys that are typed
+# the keys that are typed
+THERE = "1"
+AWAY = "0"
+EXCUSED = "2"
 
 
 def get_attendee_key(row: SignUp | Presence) -> str:
@@ -93,7 +96,8 @@ def list_attendance_rows(activity: Activity, occasion: Occasion) -> list[Attenda
         line = found.setdefault(
             get_attendee_key(one), AttendanceRow(get_attendee_key(one), one.who, one.person or one.sign_up or one.name)
         )
-        line.mark, line.confirmed = THERE, bool(one.confirmer)
+        line.mark = THERE
+        line.confirmed = bool(one.confirmer)
     return list(found.values())
 
 

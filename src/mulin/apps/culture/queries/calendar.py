@@ -64,7 +64,8 @@ def list_occasions_between(
     first: datetime, last: datetime, *, now: datetime, within: str = ""
 ) -> list[CalendarOccasion]:
     """Return the occasions in a period; a regular activity appears once a month, on its next or last date."""
-    found, months = [], dict[str, list[CalendarOccasion]]()
+    found = []
+    months = dict[str, list[CalendarOccasion]]()
     for one in _load_calendar_occasions(
         _build_community_filter(within) & Q(activity__parent=None, starts_at__gte=first, starts_at__lt=last)
     ):
@@ -101,10 +102,8 @@ def _is_covered_by_festival_event(part: CalendarOccasion, wholes: list[CalendarO
 
 def list_calendar_feed_events(since: datetime, *, within: str = "") -> list[FeedEvent]:
     """Return a calendar event for each activity date from `since` on, except those a festival's event covers."""
-    found, dates = (
-        _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since)),
-        defaultdict[int | None, list[CalendarOccasion]](list),
-    )
+    found = _load_calendar_occasions(_build_community_filter(within) & Q(starts_at__gte=since))
+    dates = defaultdict[int | None, list[CalendarOccasion]](list)
     for one in found:
         dates[one.activity].append(one)
     return [

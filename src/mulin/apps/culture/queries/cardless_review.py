@@ -90,16 +90,20 @@ def match_sign_ups_to_residents(rows: Sequence[SignUp], within: str, viewer: Vie
         SignUpParty((row.who,), row.door, phone.extract_phone_digits(row.person.phone if row.person else ""))
         for row in rows
     ]
-    proposals, seen = [], set()
+    proposals = []
+    seen = set()
     for row, party, match in zip(rows, typed, match_signups_to_residents(typed, within, viewer), strict=True):
-        clear, remark = match.resident, match.question
+        clear = match.resident
+        remark = match.question
         if row.person and row.is_resident:  # merged on her record meanwhile
             proposals.append(ResidentMatch(row, row.person, (row.person,), ""))
             continue
         if clear and not clear.phone:
-            clear, remark = None, _("姓名和门牌对得上，档案里没有电话。")
+            clear = None
+            remark = _("姓名和门牌对得上，档案里没有电话。")
         elif clear and phone.extract_phone_digits(clear.phone) != party.phone:
-            clear, remark = None, _("电话和档案里的不一样。")
+            clear = None
+            remark = _("电话和档案里的不一样。")
         elif not match.candidates:
             remark = _("居民档案里没有这个人。")
         if not clear and (row.occasion_id, party.phone) in seen:

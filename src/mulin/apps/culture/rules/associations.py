@@ -15,7 +15,11 @@ from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal, require
 
-IDEA, FILED, REGISTERED, ASLEEP, CLOSED = "idea", "filed", "registered", "asleep", "closed"
+IDEA = "idea"
+FILED = "filed"
+REGISTERED = "registered"
+ASLEEP = "asleep"
+CLOSED = "closed"
 ACTIVE = (FILED, REGISTERED)
 STEPS: dict[str, dict[str, str]] = {
     "association_begun": {"": IDEA},

@@ -46,7 +46,9 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.engines import sample
 from mulin.engines.sample.lottery import SCRIPT
 
-ROWS, MOST_DATES, MOST_CODES = 20, 60, 300
+ROWS = 20
+MOST_DATES = 60
+MOST_CODES = 300
 SIGN_UP_FORMS: dict[str, FormSpec] = {
     "come": (gettext_lazy("报名参加"), SignUpForm, sign_ups.sign_up_party),
     "help": (gettext_lazy("报名帮忙"), ShiftSignUpForm, sign_ups.sign_up_helpers),
@@ -55,7 +57,8 @@ SIGN_UP_FORMS: dict[str, FormSpec] = {
 
 def _build_list_context(request: Request) -> dict[str, Any]:
     """Return the context for one page of activities, with its filters."""
-    asked, places = request.GET, list(list_communities())
+    asked = request.GET
+    places = list(list_communities())
     rows = activities.list_visible_activities(request.viewer, timezone.now(), over=bool(asked.get("over")))
     place = next((one for one in places if one.path == asked.get("place")), None)
     kind = asked.get("kind", "") if asked.get("kind") in kinds.KINDS else ""
@@ -69,7 +72,8 @@ def _build_list_context(request: Request) -> dict[str, Any]:
 @declare_page_access(everybody=True)
 def list_activities(request: Request) -> HttpResponse:
     """List the activities; a signed-in resident also sees their own sign-ups and a link to those they run."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     context = _build_list_context(request)
     if viewer.person:
         context["hers"] = sign_up_lists.list_own_upcoming_sign_ups(viewer, now)[:ROWS]
@@ -83,7 +87,9 @@ def list_activities(request: Request) -> HttpResponse:
 
 def _handle_activity_page_button(request: Request, file: ActivityDetails) -> HttpResponse:
     """Handle a button that accepts an offered seat, cancels a sign-up or requests a certificate."""
-    viewer, do, code = request.viewer, request.POST["do"], parse_sign_up_code(request.POST.get("code", ""))
+    viewer = request.viewer
+    do = request.POST["do"]
+    code = parse_sign_up_code(request.POST.get("code", ""))
     how: dict[str, Any] = {"number": file.row.number, "by": viewer, "now": file.now}
     with refusal_as_message(request):
         if do == "accept":
@@ -139,15 +145,15 @@ def _can_request_certificate(file: ActivityDetails, viewer: Viewer) -> bool:
 @declare_page_access(everybody=True, post=True)
 def show_activity(request: Request, number: str) -> HttpResponse:
     """Show an activity's public page: dates, sign-up forms, the draw, helpers wanted, money and outcome."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     file = activities.get_activity_or_404(number, viewer, now)
     if request.POST.get("do") in ("accept", "give_back", "certify"):
         return _handle_activity_page_button(request, file)
-    row, runs = file.row, policies.may_run_activity(viewer, file.row, to_local_date(now))
-    steps, writes = (
-        ActivityPageForms(request, file, SIGN_UP_FORMS, runs=runs),
-        runs or viewer.can_somewhere(policies.RUN_PERMISSION),
-    )
+    row = file.row
+    runs = policies.may_run_activity(viewer, file.row, to_local_date(now))
+    steps = ActivityPageForms(request, file, SIGN_UP_FORMS, runs=runs)
+    writes = runs or viewer.can_somewhere(policies.RUN_PERMISSION)
     if request.method == "POST" and not (writes or viewer.person):
         raise Http404
     if steps.handle_submission() and steps.bound:

@@ -24,7 +24,9 @@ from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
-ROWS, UPCOMING_SHOWN, LINES = 20, 5, 20
+ROWS = 20
+UPCOMING_SHOWN = 5
+LINES = 20
 
 
 def parse_association_filters(request: Request) -> dict[str, str]:
@@ -56,10 +58,8 @@ def _get_contact_phone(row: Association) -> str:
 @declare_page_access(everybody=True)
 def show_association(request: Request, number: str) -> HttpResponse:
     """Show an association's public page: contact, meeting times, who may join and posted accounts."""
-    row, now = (
-        gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number),
-        timezone.now(),
-    )
+    row = gate.get_visible_or_404(queries.get_association_queryset(), request.viewer, "read", thread__number=number)
+    now = timezone.now()
     accounts = list(row.accounts.order_by("-year"))
     account = next((one for one in accounts if str(one.year) == request.GET.get("year")), next(iter(accounts), None))
     ahead = Occasion.objects.filter(activity__group=row.group, ends_at__gt=now, cancelled=False)
@@ -86,7 +86,8 @@ def download_annual_account(request: Request, number: str, year: int) -> HttpRes
     account = YearAccount.objects.filter(association=row, year=year).first() if year <= 9999 else None
     if account is None:
         raise Http404
-    place, sealed = row.group.place, find_latest_day_with_checksum()
+    place = row.group.place
+    sealed = find_latest_day_with_checksum()
     part = _("这一年还没过完，算到公示的这一天。") if not account.whole else ""
     poster = Poster(
         community=place.title,

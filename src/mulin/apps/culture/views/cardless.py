@@ -28,10 +28,13 @@ from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-COOKIE, COOKIE_LIFETIME, MAX_RECEIPTS = "sign_up_receipts", timedelta(days=180), 8
+COOKIE = "sign_up_receipts"
+COOKIE_LIFETIME = timedelta(days=180)
+MAX_RECEIPTS = 8
 HOUR = timedelta(hours=1)
 SIGN_UPS_AN_HOUR = 60  # from one network address; a hall full of neighbours shares one
-TRIES, TRIES_PER_ADDRESS = 10, 100  # wrong secrets in an hour: for one code from one address, and from one address
+TRIES = 10  # wrong secrets in an hour, for one code from one address
+TRIES_PER_ADDRESS = 100  # wrong secrets in an hour, from one address
 
 
 def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
@@ -41,7 +44,8 @@ def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
 
 
 def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
-    response, name = redirect("culture:receipt", number), f"{COOKIE}_{number}"
+    response = redirect("culture:receipt", number)
+    name = f"{COOKIE}_{number}"
     path = reverse("culture:activities")  # the shift of a part is taken on the page of its festival
     if value := "_".join(".".join(one) for one in list(dict.fromkeys(receipts))[:MAX_RECEIPTS]):
         flags: dict[str, Any] = {"httponly": True, "samesite": "Lax", "secure": request.is_secure()}
@@ -67,7 +71,8 @@ def build_cardless_form_context(request: Request, file: ActivityDetails, *data: 
 
 
 def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> HttpResponse:
-    file, sent = activities.get_activity_or_404(number, request.viewer, timezone.now()), request.method == "POST"
+    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    sent = request.method == "POST"
     if not sent and not (file.gaps if helping else file.row.traits.signs_up and file.open):
         return redirect("culture:activity", number)
     offer = build_cardless_form_context(request, file, *([request.POST] if sent else []), helping=helping)
@@ -102,7 +107,8 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
 
     Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
     """
-    number, address = file.row.number, rate_limits.get_client_ip(request)
+    number = file.row.number
+    address = rate_limits.get_client_ip(request)
     secret = canon.normalize_typed_code(typed["secret"])
     receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
     buckets = {f"receipt:{address} {number} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
@@ -120,7 +126,8 @@ def _authenticate_receipt(request: Request, file: ActivityDetails, typed: dict[s
 
 
 def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[SignUpReceipt]) -> HttpResponse:
-    do, number = request.POST["do"], file.row.number
+    do = request.POST["do"]
+    number = file.row.number
     if do == "forget":
         return _redirect_setting_receipt_cookie(request, number, [])
     chosen = next((one for one in kept if one.code == request.POST.get("code")), None)
@@ -136,10 +143,8 @@ def _handle_receipt_button(request: Request, file: ActivityDetails, kept: list[S
 @declare_page_access(everybody=True, post=True)
 def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     """Show the receipts that this browser keeps, and open another by its code and secret."""
-    file, kept = (
-        activities.get_activity_or_404(number, request.viewer, timezone.now()),
-        read_receipt_cookie(request, number),
-    )
+    file = activities.get_activity_or_404(number, request.viewer, timezone.now())
+    kept = read_receipt_cookie(request, number)
     if request.POST.get("do"):
         return _handle_receipt_button(request, file, kept)
     form = ReceiptForm(request.POST if request.method == "POST" else None)

@@ -94,10 +94,8 @@ def _close_stream_and_release_semaphore(stream: IO[bytes]) -> None:
 
 
 def _serve_recording(request: Request, recording: str, kind: str) -> HttpResponse:
-    size, name = (
-        recording_storage.get_recording_size(recording),
-        recording_storage.get_recording_storage_name(recording),
-    )
+    size = recording_storage.get_recording_size(recording)
+    name = recording_storage.get_recording_storage_name(recording)
     if not size:
         raise Http404
     asked = parse_range_header(size, request.headers.get("Range", ""))

@@ -45,7 +45,8 @@ class ActivityPageForms:
 
     def handle_submission(self) -> bool:
         """Run the action of the posted form, if any, and return whether it succeeded."""
-        request, do = self.request, self.request.POST.get("do", "")
+        request = self.request
+        do = self.request.POST.get("do", "")
         if request.method != "POST":
             return False
         if do not in self.offers:

@@ -21,7 +21,8 @@ from mulin.core.refusals import Refusal
 
 def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> None:
     """Refuse a duty's appraisal if appraiser or recorder belongs to the responsible unit or reported it done."""
-    lines, owner = load_thread_entries(duty.resolution.thread), str(duty.owner.uuid)
+    lines = load_thread_entries(duty.resolution.thread)
+    owner = str(duty.owner.uuid)
     writers = {line.actor for line in lines if line.verb == "duty_done" and line.payload["duty"] == str(duty.uuid)}
     if owner in by.groups or by.ref in writers:
         raise Refusal(_("办这件事的单位不能评，也不能替人记评议。"))

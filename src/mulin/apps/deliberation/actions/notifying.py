@@ -38,7 +38,9 @@ from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.publications.news import format_chinese_date
 
 APP = "deliberation"
-POSTED, DUE = "resolution.posted", "resolution.due"  # kinds of message that later steps overtake
+# kinds of message that later steps overtake
+POSTED = "resolution.posted"
+DUE = "resolution.due"
 MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
 _ITEMS = AgendaItem.objects.values_list(
     "meeting__thread__number", "order", "meeting", Exists(Attendance.objects.filter(meeting=OuterRef("meeting")))
@@ -158,12 +160,11 @@ def _cancel_pending_resolution_notices(held: ResolutionTransaction, *kinds: str)
 def notify_corrected_objection_period(held: ResolutionTransaction, last: date) -> None:
     """Tell the people concerned the last day for objections after the day of posting was corrected."""
     _cancel_pending_resolution_notices(held, POSTED)
-    where, ends = format_for_quoting(held.state.posted_where), end_of_day(last)
+    where = format_for_quoting(held.state.posted_where)
+    ends = end_of_day(last)
     if ends <= held.writer.now:
-        news, short = (
-            f"公示到{format_chinese_date(last)}，已经满了。",
-            ShortMessage(f"决议公示到{format_chinese_date(last)}，已经满了"),
-        )
+        news = f"公示到{format_chinese_date(last)}，已经满了。"
+        short = ShortMessage(f"决议公示到{format_chinese_date(last)}，已经满了")
     else:
         news = f"贴在{where}，公示到{format_chinese_date(last)}。有异议可以到窗口说、写条子，或者在网上提。"
         short = ShortMessage(
@@ -209,7 +210,8 @@ def notify_resolution_in_force(held: ResolutionTransaction) -> None:
 
 def notify_duty_done(held: ResolutionTransaction, name: str, how: str = "") -> None:
     """Notify the people concerned that a duty of a resolution is done."""
-    duty, today = held.state.duties[name], to_local_date(held.writer.now)
+    duty = held.state.duties[name]
+    today = to_local_date(held.writer.now)
     if not any(one.due <= today for one in held.state.left):
         _cancel_pending_resolution_notices(held, DUE)
     short = ShortMessage(
@@ -263,7 +265,8 @@ def send_due_duty_reminders(*, now: datetime) -> None:
 def notify_opinion_answered(row: Opinion, now: datetime) -> None:
     """Notify the author of an opinion whether it was adopted, and why."""
     with override("zh-hans"):
-        title, reason = shorten_title(row.meeting.title), format_for_quoting(row.reason)
+        title = shorten_title(row.meeting.title)
+        reason = format_for_quoting(row.reason)
         text = f"您在“{title}”上提的意见，{row.get_answer_display()}：{reason}。"
     audience.notify_recipients(
         _list_recipients_for_attendee(row.seat, row.meeting.place_path),

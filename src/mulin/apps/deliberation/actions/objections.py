@@ -55,10 +55,8 @@ def object_to_resolution(
         if held.earlier_result is not None:
             return _get_already_submitted_objection(held.row, held.earlier_result)
         words, sealed = store_sealed_text(said)
-        order, due = (
-            len(held.state.objections) + 1,
-            load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS),
-        )
+        order = len(held.state.objections) + 1
+        due = load_working_calendar().add_working_days(to_local_date(now), ANSWER_DAYS)
         held.apply_entry(
             "objection_raised", {"order": order, "text": sealed, "channel": channel, "due": due.isoformat()}
         )

@@ -67,7 +67,8 @@ def record_option_ballots(
     *, number: str, item: int, text: str, by: Viewer, now: datetime, act: UUID | None = None, at: datetime | None = None
 ) -> OptionPoll:
     """Record ballots on spending options, one per line, all or none."""
-    held, lines = room_transaction(number, by=by, now=now, act=act, at=at), filter(str.strip, text.splitlines())
+    held = room_transaction(number, by=by, now=now, act=act, at=at)
+    lines = filter(str.strip, text.splitlines())
     return _apply_ballot_event(
         held, item, "slips_typed", lambda room: {"slips": [_parse_ballot_line(room, item, line) for line in lines]}
     )

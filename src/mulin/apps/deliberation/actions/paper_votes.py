@@ -84,12 +84,14 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
     with meetings.batch_meeting_actions(**how) as held:
         if (earlier := idempotency.claim_form_token(key, now=now)) is not None:
             return Resolution.objects.filter(thread__number=earlier).first()
-        state, item = held.state, held.state.items.get(vote.item)
+        state = held.state
+        item = held.state.items.get(vote.item)
         draft = drafts.find_undecided_draft(state.kind, item.about) if item else None
         if draft is None or state.procedure is None:
             raise Refusal(_("这个议题没有等待表决的草案。"))
         require(state.starts_at and state.starts_at <= now, _("会还没有开。"))
-        at, made = _estimate_vote_time(state), None
+        at = _estimate_vote_time(state)
+        made = None
         motion = _enter_paper_vote_steps(vote, draft.motion, at, how)
         passed = motion.state == Motion.State.PASSED
         meetings.record_agenda_item_result(

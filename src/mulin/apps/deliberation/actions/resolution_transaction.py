@@ -65,7 +65,9 @@ COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_for
 
 def save_resolution_rows(held: ResolutionTransaction) -> None:
     """Write a resolution's state to its rows and to the summary columns of its thread."""
-    row, state, writer = held.row, held.state, held.writer
+    row = held.row
+    state = held.state
+    writer = held.writer
     for name in COLUMNS:
         setattr(row, name, getattr(state, name))
     row.revoked_why = state.why

@@ -37,7 +37,8 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import EntryData, load_thread_entries
 from mulin.core.refusals import Refusal
 
-LONGEST_WHAT, LONGEST_WHERE = 300, 200
+LONGEST_WHAT = 300
+LONGEST_WHERE = 200
 MAX_BUDGET = 10**13  # 分
 
 
@@ -251,7 +252,8 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
         for name, duty in held.state.duties.items():
             if duty.number and name not in promised:
                 held.apply_entry("duty_detached", {"duty": name, "what": duty.what})
-        state, item = held.state, room.motions[held.state.motion].item
+        state = held.state
+        item = room.motions[held.state.motion].item
         publish_event(
             ResolutionTookEffect(number, state.meeting, item, tuple(state.matters), state.passed_at, now, state.text)
         )

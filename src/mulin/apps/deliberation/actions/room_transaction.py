@@ -21,7 +21,8 @@ from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.transaction import FoldedTransaction
 from mulin.core.records.writing import EntryData
 
-LONGEST_GIST, LONGEST_TEXT = 4000, 2000
+LONGEST_GIST = 4000
+LONGEST_TEXT = 2000
 Row = TypeVar("Row", bound=Model)
 
 

@@ -47,8 +47,10 @@ HEADINGS: dict[str, Heading] = {
 
 
 def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
-    number, version = held.meeting.thread.number, held.minutes.version if held.minutes else 0
-    group, unconfirmed = _("会议纪要"), held.minutes is not None and not held.confirmed
+    number = held.meeting.thread.number
+    version = held.minutes.version if held.minutes else 0
+    group = _("会议纪要")
+    unconfirmed = held.minutes is not None and not held.confirmed
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
         return MinutesForm(data, files, initial={"text": held.text() if data is None else "", "based_on": version})
@@ -123,7 +125,8 @@ def _build_minutes_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Actio
 
 
 def _build_post_meeting_actions(held: MeetingFollowUp, by: Viewer) -> dict[str, Action]:
-    meeting, number = held.meeting, held.meeting.thread.number
+    meeting = held.meeting
+    number = held.meeting.thread.number
 
     def create_resolution_from_form(form: CreateResolutionForm) -> str:
         data = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
@@ -238,7 +241,8 @@ def serve_legacy_minutes_page(request: Request, number: str, what: str = "") -> 
     held = load_meeting_follow_up(get_managed_meeting_or_404(request, number), now=timezone.now())
     if not held.over:
         raise Http404
-    subject, action = build_meeting_subject(held.meeting), _build_post_meeting_actions(held, request.viewer).get(what)
+    subject = build_meeting_subject(held.meeting)
+    action = _build_post_meeting_actions(held, request.viewer).get(what)
     if request.method != "POST":
         return redirect(f"{subject.url}?do={what}" if action else subject.url)
     if action is None:

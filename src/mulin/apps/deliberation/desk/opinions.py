@@ -30,7 +30,9 @@ def _build_opinion_answer_url(request: Request, row: Opinion) -> str:
 
 def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[Opinion]) -> Action:
     def save_answer(form: OpinionAnswerForm) -> str:
-        number, by, now = meeting.thread.number, request.viewer, timezone.now()
+        number = meeting.thread.number
+        by = request.viewer
+        now = timezone.now()
         data = {name: form.cleaned_data[name] for name in ("answer", "reason")}
         with batch_meeting_actions(number, by=by, now=now):
             for row in rows:

@@ -71,7 +71,8 @@ def _build_responsible_units_cell(row: Resolution) -> Cell:
 @declare_page_access(verb="meeting.call")
 def list_resolutions(request: Request) -> HttpResponse:
     """List the resolutions of the places where the viewer runs meetings."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = queries.list_visible_resolutions(viewer, now=now).filter(viewer.build_scope_filter("meeting.call"))
     late = queries.list_visible_resolutions(viewer, now=now, state=queries.LATE).values("pk")
 

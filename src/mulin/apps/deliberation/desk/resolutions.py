@@ -79,13 +79,12 @@ def _is_posting_period_over(row: Resolution) -> bool:
 
 
 def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Action]:
-    row, waiting, reportable = (
-        held.resolution,
-        _list_unanswered_objections(held),
-        _list_open_duties_without_matter(held),
-    )
+    row = held.resolution
+    waiting = _list_unanswered_objections(held)
+    reportable = _list_open_duties_without_matter(held)
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
-    duties, unposted = [one.duty for one in held.duties], row.state == State.PASSED
+    duties = [one.duty for one in held.duties]
+    unposted = row.state == State.PASSED
     written = [
         (str(duty.uuid), f"{duty.what} · {duty.owner.title} · {format_short_date(duty.due_on)}") for duty in duties
     ]
@@ -166,7 +165,8 @@ def _build_resolution_actions(held: ResolutionPage, by: Viewer) -> dict[str, Act
 
 
 def _list_resolution_links(row: Resolution) -> dict[str, Link]:
-    number, meeting = row.thread.number, row.meeting.thread.number
+    number = row.thread.number
+    meeting = row.meeting.thread.number
     links = {
         "print": Link(_("打印结果"), reverse("deliberation:paper_pdf", args=[meeting, "result"]), "printer", _("其他")),
         "public": Link(_("预览公开页面"), reverse("deliberation:resolution", args=[number]), "eye", _("其他")),
@@ -206,7 +206,8 @@ def _find_next_resolution_step(
 
 
 def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None) -> dict[str, Any]:
-    row, today = held.resolution, timezone.localdate()
+    row = held.resolution
+    today = timezone.localdate()
     names = (_("通过"), _("公示"), _("办理"), pgettext("history", "办结"), _("评议"))
     return {
         "page": held,
@@ -222,13 +223,13 @@ def _build_resolution_context(held: ResolutionPage, turn: MeetingNextStep | None
 @declare_page_access(verb="meeting.call", post=True)
 def manage_resolution(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a resolution's staff page and run its actions; `what` names an action in the page's former URL."""
-    viewer, row = request.viewer, get_resolution_or_404(request, number)
+    viewer = request.viewer
+    row = get_resolution_or_404(request, number)
     gate.require_permission(viewer, "keep", row)
-    held, url = (
-        queries.build_resolution_page(row, viewer, now=timezone.now()),
-        reverse("deliberation:resolution_desk", args=[number]),
-    )
-    found, links = _build_resolution_actions(held, viewer), _list_resolution_links(row)
+    held = queries.build_resolution_page(row, viewer, now=timezone.now())
+    url = reverse("deliberation:resolution_desk", args=[number])
+    found = _build_resolution_actions(held, viewer)
+    links = _list_resolution_links(row)
     # Links to an action's former URL lead to the record; forms posted there are still accepted.
     if what and request.method != "POST":
         return redirect(f"{url}?do={what}" if what in found else url)

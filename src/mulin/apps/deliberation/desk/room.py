@@ -88,7 +88,8 @@ def _render_meeting_room_page(
     request: Request, meeting: Meeting, viewer: Viewer, item: int, refused_input: dict[str, Any] | None = None
 ) -> HttpResponse:
     """Render the meeting room page; `refused_input` holds the refused input, by form."""
-    now, refused_input = timezone.now(), refused_input or {}
+    now = timezone.now()
+    refused_input = refused_input or {}
     room = build_meeting_room_page(meeting, viewer, now, item=item)
     agenda_numbers = [
         agenda_item.about
@@ -147,7 +148,8 @@ def _run_meeting_room_form_handler(
 ) -> RoomActionResult | dict[str, Any]:
     """Validate a live meeting's form and run its handler; return the result, or a dict explaining the refusal."""
     form_class, handler = ROOM_HANDLERS[action_name]
-    form, now = form_class(request.POST, request.FILES), timezone.now()
+    form = form_class(request.POST, request.FILES)
+    now = timezone.now()
     if not form.is_valid():
         return {"error": _join_form_errors(form)}
     data = form.cleaned_data

@@ -56,7 +56,8 @@ def _handle_break_off_meeting(submission: RoomSubmission) -> RoomActionResult:
 
 def _handle_speech_opinion_or_remark(submission: RoomSubmission) -> RoomActionResult:
     """Record an attendee's words as a speech, opinion or remark; without text, as a request to speak."""
-    data, item = submission.data, submission.item
+    data = submission.data
+    item = submission.item
     kind = data["how"] or (data["usual"] or "speech" if data["words"] else "hand")
     side = data["side"] or Side.ASK
     if kind == "remark":

@@ -29,7 +29,9 @@ from mulin.core.records.qr_reading import read_qr_codes
 from mulin.core.refusals import Refusal
 
 NAME = "name"  # nobody of the register: signed in by what was typed
-ADULT, GUEST = "adult", "guest"  # answers about a registered person who may have no vote
+# answers about a registered person who may have no vote
+ADULT = "adult"
+GUEST = "guest"
 ANOTHER = "+"  # ends an answer: this is not the namesake who is already signed in
 CAPACITY_PRIORITY = (
     Capacity.RESIDENT,
@@ -208,7 +210,8 @@ def handle_sign_in_sheet(submission: RoomSubmission) -> RoomActionResult:
     seats = iter(
         actions.record_sign_in_sheet(number=submission.number, lines=lines, by=submission.by, now=submission.now)
     )
-    signed_in, failed = 0, []
+    signed_in = 0
+    failed = []
     for typed, one in resolved:
         outcome = next(seats) if isinstance(one, SignInLine) else one
         if isinstance(outcome, Attendance):

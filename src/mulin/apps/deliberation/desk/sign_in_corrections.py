@@ -23,7 +23,8 @@ from mulin.core.workbench.action_pages import get_requested_action
 @declare_page_access(verb="meeting.call", post=True)
 def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     """Move a sign-in from a namesake to the right person, or delete the sign-in of somebody who never came."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = Attendance.objects.select_related("meeting", "person__place")
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=seat, meeting__thread__number=number)
     if "strike" in request.POST or get_requested_action(request) == "strike":

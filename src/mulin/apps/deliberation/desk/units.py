@@ -26,11 +26,13 @@ from mulin.core.workbench import Action, ActionSubject, Link, Record, serve_acti
 @declare_page_access(signed_in=True, post=True)
 def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
     """Record whether an invitee attends a meeting, sends somebody else or declines."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(
         Invitation.objects.select_related("meeting__thread", "unit", "office"), by, "answer", uuid=uuid
     )
-    meeting, number = row.meeting, row.meeting.thread.number
+    meeting = row.meeting
+    number = row.meeting.thread.number
     when = meeting.starts_at.isoformat() if meeting.starts_at else ""
 
     def save_answer(form: InvitationAnswerForm) -> None:
@@ -62,7 +64,8 @@ def answer_meeting_invitation(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def report_duty_done(request: Request, uuid: UUID) -> HttpResponse:
     """Report a duty that belongs to no matter as done; a duty that cannot be reported now is only shown."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(
         Duty.objects.select_related("resolution__thread", "owner"), by, "report", uuid=uuid, number=""
     )

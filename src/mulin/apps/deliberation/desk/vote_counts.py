@@ -53,7 +53,9 @@ def _build_count_correction_action(request: Request, record: MeetingRecord, moti
     initial |= {name: sum(getattr(count, name) for count in counts) for name in ("area", "area_yes")}
 
     def save_correction(form: CountCorrectionForm) -> None:
-        data, by, now = form.cleaned_data, request.viewer, timezone.now()
+        data = form.cleaned_data
+        by = request.viewer
+        now = timezone.now()
         fields = {name: data[name] for name in ("counts", "reason", "based_on", "act")}
         try:
             # One transaction around both calls: asking about missing votes raises, which rolls the correction back.

@@ -11,7 +11,8 @@ from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choice
 from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.core.forms.fields import PhoneField, TokenForm
 
-Channel, Answer = ResolutionObjection.Channel, ResolutionObjection.Answer
+Channel = ResolutionObjection.Channel
+Answer = ResolutionObjection.Answer
 
 
 class OwnObjectionForm(TokenForm):

@@ -16,7 +16,8 @@ from mulin.core.groups.models import Group
 from mulin.core.meetings.rules import ChannelCount, Procedure
 from mulin.core.meetings.rules.procedure_text import CHANNEL
 
-CHOOSE, MOST = ("", _("请选择")), 100_000
+CHOOSE = ("", _("请选择"))
+MOST = 100_000
 
 
 class PaperVoteForm(TokenForm):
@@ -75,7 +76,8 @@ class PaperVoteForm(TokenForm):
     def build_vote(self) -> PaperVote:
         """Build a `PaperVote` from the validated form."""
         said = self.cleaned_data
-        ticked, absent = set(said.get("people", ())), said.get("ticks") == "absent"
+        ticked = set(said.get("people", ()))
+        absent = said.get("ticks") == "absent"
         figures = {name: said.get(name) or 0 for name in ("yes", "no", "abstain", "invalid", "area", "area_yes")}
         return PaperVote(
             item=said["item"],

@@ -12,7 +12,9 @@ from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
 from mulin.engines import typeset
 
-LONGEST_TITLE, LONGEST_FACT = 120, 2000  # what is longer was written as a paragraph, and is printed as one
+# what is longer was written as a paragraph, and is printed as one
+LONGEST_TITLE = 120
+LONGEST_FACT = 2000
 
 
 def build_minutes_printout(

@@ -15,7 +15,9 @@ from mulin.core.meetings.rules import AgendaItemState, Procedure
 from mulin.core.meetings.rules.procedure_text import format_speaking_time
 from mulin.engines import typeset
 
-FIRST_PAGE, PAGE, SPARE = 17, 20, 4  # rows to sign on: on a page, and left for whoever is not on the list
+FIRST_PAGE = 17  # rows to sign on
+PAGE = 20
+SPARE = 4  # rows left for whoever is not on the list
 
 
 def describe_who_may_attend(procedure: Procedure | None) -> str:
@@ -62,7 +64,8 @@ def build_meeting_notice(
     shown: MeetingPage, frame: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
 ) -> typeset.Poster:
     """Build the poster that announces a meeting."""
-    meeting, procedure = shown.meeting, shown.state.procedure
+    meeting = shown.meeting
+    procedure = shown.state.procedure
     facts = [(_("谁可以来"), describe_who_may_attend(procedure))]
     if shown.state.part:
         facts.insert(0, (_("哪里的会"), shown.state.part_name))
@@ -108,7 +111,8 @@ def _build_reading_material_blocks(shown: MeetingPage) -> Iterator[typeset.Block
 
 def build_agenda_printout(shown: MeetingPage, frame: MeetingLetterhead) -> typeset.Record:
     """Build the printed agenda with its reading material, for the people who vote."""
-    meeting, state = shown.meeting, shown.state
+    meeting = shown.meeting
+    state = shown.state
     facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
     if state.procedure is not None:
         facts.append((_("按什么规矩"), describe_voting_rules(state.procedure)))

@@ -18,7 +18,8 @@ def build_speaking_request_forms(
     shown: MeetingPage, frame: MeetingLetterhead, *, count: int
 ) -> list[typeset.SmallForm]:
     """Build numbered paper forms on which attendees ask for the floor."""
-    meeting, procedure = shown.meeting, shown.state.procedure
+    meeting = shown.meeting
+    procedure = shown.state.procedure
     fields: list[typeset.Blank | typeset.Choice] = [
         typeset.Blank(_("姓名")),
         typeset.Blank(_("第几个议题")),

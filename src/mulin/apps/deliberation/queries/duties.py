@@ -35,22 +35,29 @@ def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     stands = duty.resolution.state
     matter, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
     if stands == Resolution.State.REVOKED:
-        standing, label = "closed", _("决议撤销了")
+        standing = "closed"
+        label = _("决议撤销了")
     elif matter == "reopened":
-        standing, label = "again", _("没有解决，重新办")
+        standing = "again"
+        label = _("没有解决，重新办")
     elif duty.done_at:
         late = (to_local_date(duty.done_at) - duty.due_on).days
-        standing, label = "done", _("办完了")
+        standing = "done"
+        label = _("办完了")
         if late > 0:
             label = ngettext("办完了，晚了 %(n)s 天", "办完了，晚了 %(n)s 天", late) % {"n": late}
     elif matter == "explained":
-        standing, label = "closed", _("办不了，已经说明原因")
+        standing = "closed"
+        label = _("办不了，已经说明原因")
     elif stands in {Resolution.State.PASSED, Resolution.State.POSTED}:
-        standing, label = "waiting", _("公示以后开始办")
+        standing = "waiting"
+        label = _("公示以后开始办")
     elif duty.due_on < today:
-        standing, label = "late", _("晚了")
+        standing = "late"
+        label = _("晚了")
     else:
-        standing, label = "now", _("正在办")
+        standing = "now"
+        label = _("正在办")
     return DutyProgress(duty, standing, label, judged, solved)
 
 

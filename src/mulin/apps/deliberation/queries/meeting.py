@@ -206,7 +206,8 @@ def _list_agenda_item_votes(meeting: rules.MeetingState, said: Room, order: int)
 
 
 def _list_agenda_item_opinions(said: Room, order: int, texts: Mapping[str, str]) -> list[AnsweredOpinion]:
-    sides, answers = dict(Side.choices), dict(Opinion.Answer.choices)
+    sides = dict(Side.choices)
+    answers = dict(Opinion.Answer.choices)
     return [
         AnsweredOpinion(
             str(sides[one.side]), texts.get(one.text, ""), one.answer, str(answers.get(one.answer, "")), one.reason
@@ -236,7 +237,8 @@ def _list_official_attendees(held: rules.MeetingState, texts: Mapping[str, str])
     guests = list(held.invited.values())
     seats = [seat for seat in held.sitting_seats.values() if seat.office or seat.unit]
     names, unit_of = _load_office_and_unit_names([*guests, *seats])
-    found, known = [], set()
+    found = []
+    known = set()
     for guest in guests:
         there = {
             number
@@ -261,10 +263,12 @@ def _load_office_and_unit_names(
     those: Collection[rules.InvitationState | rules.Seat],
 ) -> tuple[dict[str, str], dict[str, str]]:
     """Return the names of these offices and units by uuid, and each office's unit, in one query."""
-    offices, units = {one.office for one in those if one.office}, {one.unit for one in those if one.unit}
+    offices = {one.office for one in those if one.office}
+    units = {one.unit for one in those if one.unit}
     if not offices and not units:
         return {}, {}
-    names, unit_of = {}, {}
+    names = {}
+    unit_of = {}
     rows = Group.objects.filter(Q(uuid__in=units) | Q(offices__uuid__in=offices))
     fields = ("uuid", "name", "name_en", "offices__uuid", "offices__title", "offices__holder_name")
     for unit, name, name_en, office, title, holder in rows.values_list(*fields):
@@ -288,7 +292,9 @@ def _summarize_delegates(meeting: Meeting, held: rules.MeetingState, *, alone: b
 
 def build_meeting_page(record: MeetingRecord, viewer: Viewer, *, now: datetime, alone: bool = False) -> MeetingPage:
     """Build a meeting's public page in a fixed number of queries; `alone` omits linked records, as on paper."""
-    meeting, meeting_state, room_state = record.meeting, record.meeting_state, record.room_state
+    meeting = record.meeting
+    meeting_state = record.meeting_state
+    room_state = record.room_state
     today = to_local_date(now)
     texts = _load_visible_texts(record, viewer)
     judged = {one.duty for one in room_state.appraisals.values()}

@@ -51,7 +51,8 @@ def _format_minute_taker_names(record: MeetingRecord) -> str:
 
 
 def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
-    meeting, state = page.meeting, page.state
+    meeting = page.meeting
+    state = page.state
     yield _("时间"), format_meeting_time(state.opened_at or meeting.starts_at, state.closed_at)
     yield _("地点"), meeting.room
     if meeting.convenor:

@@ -120,7 +120,8 @@ def describe_resolution_vote(row: Resolution) -> str:
 def build_resolution_page(row: Resolution, viewer: Viewer, *, now: datetime) -> ResolutionPage:
     """Build the contents of a resolution's page for a viewer."""
     lines = load_thread_entries(row.thread)
-    state, answers = rules.compute_resolution_state(lines), dict(ResolutionObjection.Answer.choices)
+    state = rules.compute_resolution_state(lines)
+    answers = dict(ResolutionObjection.Answer.choices)
     known = get_public_actor_names({line.actor for line in lines})
     # Objections have their own section on the page, so they are left out of the history.
     story = [

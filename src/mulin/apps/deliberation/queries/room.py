@@ -28,7 +28,9 @@ from mulin.core.records.models import Sealed
 from mulin.core.records.writing import load_thread_entries
 
 MAX_NOTES_SHOWN = 20  # notes of an item; all of them stand in the minutes
-SIDES, STATES, ANSWERS = dict(Side.choices), dict(Motion.State.choices), dict(Opinion.Answer.choices)
+SIDES = dict(Side.choices)
+STATES = dict(Motion.State.choices)
+ANSWERS = dict(Opinion.Answer.choices)
 
 
 @dataclass(frozen=True)
@@ -257,7 +259,11 @@ class _RoomItemBuilder:
         words: Mapping[str, str],
         now: datetime,
     ) -> None:
-        self.state, self.room, self.people, self.words, self.at = state, room, people, words, now
+        self.state = state
+        self.room = room
+        self.people = people
+        self.words = words
+        self.at = now
 
     def format_attendee(self, seat: str) -> str:
         """Return an attendee's display text, or "" if the attendee is unknown."""
@@ -332,13 +338,15 @@ class _RoomItemBuilder:
         """Yield a display row for each speech, opinion and remark made on an agenda item."""
         for speech in self.room.speeches.values():
             if speech.item == order and speech.state == "spoken" and speech.spoke_at:
-                words, side = self.words.get(speech.gist, ""), str(SIDES[speech.side])
+                words = self.words.get(speech.gist, "")
+                side = str(SIDES[speech.side])
                 yield ContributionRow(
                     speech.spoke_at, self.format_attendee(speech.seat), words, side, seconds=speech.seconds
                 )
         for opinion in self.room.opinions.values():
             if opinion.item == order:
-                words, side = self.words.get(opinion.text, ""), str(SIDES[opinion.side])
+                words = self.words.get(opinion.text, "")
+                side = str(SIDES[opinion.side])
                 answer = str(ANSWERS.get(opinion.answer, ""))
                 yield ContributionRow(opinion.at, self.format_attendee(opinion.seat), words, side, answer=answer)
         for remark in self.room.remarks.values():

@@ -51,7 +51,8 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
 
 def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Add an attendee's appraisal of a duty; units, office holders and workers may not appraise."""
-    payload, at = entry.payload, get_meeting_action_time(entry)
+    payload = entry.payload
+    at = get_meeting_action_time(entry)
     require_agenda_item(meeting, payload["item"])
     require_attendee_present(meeting, payload["seat"], at)
     require(

@@ -92,7 +92,8 @@ def _store_spending_option_poll(room: Room, meeting: MeetingState, entry: Meetin
 
 def apply_spending_options_listed(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Start a poll with a budget and options; replacing a poll that has ballots requires `anew`."""
-    payload, item = entry.payload, _require_open_agenda_item(meeting, entry)
+    payload = entry.payload
+    item = _require_open_agenda_item(meeting, entry)
     options = [(name, cost) for name, cost in payload["options"]]
     amounts.validate_costed_options(options, payload["money"])
     require(0 <= payload["most"] <= len(options), _("最多选几个，不能比选项还多。"))
@@ -117,7 +118,8 @@ def apply_option_ballots_entered(room: Room, meeting: MeetingState, entry: Meeti
 
 def apply_option_ballot_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Correct or delete one ballot of a poll; the other ballots keep their numbers."""
-    ticking, number = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry)), entry.payload["slip"]
+    ticking = get_spending_option_poll(room, _require_open_agenda_item(meeting, entry))
+    number = entry.payload["slip"]
     require(1 <= number <= len(ticking.slips), _("没有第 %(n)s 张。") % {"n": number})
     slips = (
         *ticking.slips[: number - 1],

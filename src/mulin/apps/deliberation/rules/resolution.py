@@ -108,7 +108,8 @@ def _apply_duty_deleted(state: Resolution, said: MeetingEntry) -> Resolution:
 
 def _apply_duty_postponed(state: Resolution, said: MeetingEntry) -> Resolution:
     """Postpone a duty whose deadline falls before the resolution takes effect, since nobody could meet it."""
-    name, due = said.payload["duty"], date.fromisoformat(said.payload["due"])
+    name = said.payload["duty"]
+    due = date.fromisoformat(said.payload["due"])
     require(name in state.duties, _("这一项已经办完了，或者没有这一项。"))
     owed_from = to_local_date(state.in_force_at) if state.in_force_at else state.posted_until
     require(owed_from and state.duties[name].due < owed_from <= due, _("决议张贴以后，不能再改谁来办、哪天办完。"))

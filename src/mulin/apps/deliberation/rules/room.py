@@ -34,7 +34,8 @@ __all__ = [
 
 
 def _apply_attendee_remark_recorded(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
-    payload, at = entry.payload, get_meeting_action_time(entry)
+    payload = entry.payload
+    at = get_meeting_action_time(entry)
     if payload["item"]:
         require_agenda_item(meeting, payload["item"])
     if payload["seat"]:

@@ -33,7 +33,9 @@ def order_speaking_queue(room: Room, item: int, procedure: Procedure | None) -> 
     Each position is chosen as if the speakers before it had already spoken.
     """
     motion = room.find_pending_motion(item)
-    spoken, waiting, found = count_speeches_by_attendee(room, item, motion), room.list_floor_requests(item), []
+    spoken = count_speeches_by_attendee(room, item, motion)
+    waiting = room.list_floor_requests(item)
+    found = []
     last = _find_last_speaker_side(room, item, motion)
     alternate = procedure is None or procedure.alternate
     while waiting:
@@ -103,7 +105,8 @@ def apply_floor_requested(room: Room, meeting: MeetingState, entry: MeetingEntry
 
 def apply_speech_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Record a speech; a speaker who was not in the queue counts as having asked at the same time."""
-    payload, at = entry.payload, get_meeting_action_time(entry)
+    payload = entry.payload
+    at = get_meeting_action_time(entry)
     require(payload["side"] in SIDES, _("请选赞成、反对，或者问一问。"))
     require(0 <= payload["seconds"] <= MAX_SPEECH_SECONDS, _("说话的时间不对。"))
     require_attendee_may_debate(meeting, payload["seat"], at)

@@ -10,7 +10,8 @@ from mulin.core.meetings.rules.tally import ChannelCount
 
 OPEN = frozenset({"moved", "closed"})  # undecided motions: in debate, or debate closed and awaiting the vote
 DECIDED = frozenset({"passed", "failed"})
-VOID, STRUCK = "void", "struck"
+VOID = "void"
+STRUCK = "struck"
 OptionBallot = tuple[int, ...] | str  # the numbers ticked on it; or void; or struck, because it was typed twice
 
 

@@ -34,7 +34,8 @@ def get_meeting_or_404(request: Request, number: str) -> Meeting:
 @declare_page_access(everybody=True)
 def list_public_meetings(request: Request) -> HttpResponse:
     """List all meetings, upcoming ones first."""
-    state, within = request.GET.get("state", ""), request.GET.get("place", "")
+    state = request.GET.get("state", "")
+    within = request.GET.get("place", "")
     places = list(list_communities())
     rows = queries.list_visible_meetings(
         request.viewer,
@@ -54,7 +55,8 @@ def list_public_meetings(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True, post=True)
 def show_public_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's public summary and the ways to take part in it."""
-    row, now = get_meeting_or_404(request, number), timezone.now()
+    row = get_meeting_or_404(request, number)
+    now = timezone.now()
     to_come = row.state == Meeting.State.NOTICED and row.starts_at is not None and row.starts_at > now
     follow = handle_follow_form(request, row.thread, going_on=to_come)
     if follow.done:

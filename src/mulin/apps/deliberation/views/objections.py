@@ -31,12 +31,15 @@ MAX_OBJECTIONS_PER_DAY = 30  # from one sender; the Wi-Fi of a hall gives many n
 @declare_page_access(everybody=True, post=True)
 def submit_resolution_objection(request: Request, number: str) -> HttpResponse:
     """Show and process the form for objecting to a resolution; a local worker fills it in for somebody else."""
-    row, by, now = get_resolution_or_404(request, number), request.viewer, timezone.now()
+    row = get_resolution_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
     worker = by.can("voice.record", row.place_path)
     kind = CounterObjectionForm if worker else OwnObjectionForm if by.person else VisitorObjectionForm
 
     def save_objection(form: OwnObjectionForm) -> None:
-        data, sender = form.cleaned_data, by.ref or rate_limits.get_client_ip(request)
+        data = form.cleaned_data
+        sender = by.ref or rate_limits.get_client_ip(request)
         if not worker and not rate_limits.consume_rate_limit_attempt(
             f"object:{sender}", limit=MAX_OBJECTIONS_PER_DAY, window=timedelta(days=1), now=now
         ):

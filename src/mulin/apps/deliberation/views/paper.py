@@ -175,7 +175,8 @@ def _prepare_printout(
     request: Request, number: str, name: str, now: datetime
 ) -> tuple[MeetingPrintoutType, PrintoutPieces, str, Disclosure]:
     """Return a printout's type, content, place path and the people it names, checking the viewer's access."""
-    paper, row = PAPERS.get(name), get_meeting_or_404(request, number)
+    paper = PAPERS.get(name)
+    row = get_meeting_or_404(request, number)
     if paper is None:
         raise Http404
     viewer = request.viewer

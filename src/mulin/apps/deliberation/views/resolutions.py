@@ -25,8 +25,10 @@ def get_resolution_or_404(request: Request, number: str) -> Resolution:
 @declare_page_access(everybody=True)
 def list_public_resolutions(request: Request) -> HttpResponse:
     """List all resolutions, latest first."""
-    now, places = timezone.now(), list(list_communities())
-    state, within = request.GET.get("state", ""), request.GET.get("place", "")
+    now = timezone.now()
+    places = list(list_communities())
+    state = request.GET.get("state", "")
+    within = request.GET.get("place", "")
     rows = queries.list_visible_resolutions(
         request.viewer,
         now=now,
@@ -47,7 +49,8 @@ def list_public_resolutions(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_public_resolution(request: Request, number: str) -> HttpResponse:
     """Show a resolution's public page."""
-    row, viewer = get_resolution_or_404(request, number), request.viewer
+    row = get_resolution_or_404(request, number)
+    viewer = request.viewer
     context = {
         "page": queries.build_resolution_page(row, viewer, now=timezone.now()),
         "may_keep": gate.has_permission(viewer, "keep", row),

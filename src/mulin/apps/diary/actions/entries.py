@@ -145,15 +145,15 @@ def _create_diary_issue_resolution(entry: DiaryEntry, settled: Resolution, now: 
 
 def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, now: datetime) -> DiaryEntry:
     entry = lock_own_diary_entry(note.uuid, by=by)
-    known, mine = (
-        entry.versions.split() or [rules.format_diary_version_id(entry.written_at)],
-        _list_diary_entry_version_ids(note),
-    )
+    known = entry.versions.split() or [rules.format_diary_version_id(entry.written_at)]
+    mine = _list_diary_entry_version_ids(note)
     if mine[-1] in known:
         return entry
     if known[-1] in mine and rules.can_edit_entry_text(entry.received_at, now):
-        entry.text, (entry.door, entry.place) = text, _resolve_diary_entry_address(note.community, note.door, text)
-        entry.heard_at, entry.written_at = note.heard_at, min(note.written_at, now)
+        entry.text = text
+        (entry.door, entry.place) = _resolve_diary_entry_address(note.community, note.door, text)
+        entry.heard_at = note.heard_at
+        entry.written_at = min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*known, *mine]))
     else:
         if text != entry.text and not entry.additions.filter(text=text).exists():
@@ -198,7 +198,9 @@ def update_diary_entry(
         before = entry.written_at
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
-        entry.text, entry.heard_at, entry.written_at = kept, heard_at, now
+        entry.text = kept
+        entry.heard_at = heard_at
+        entry.written_at = now
         entry.versions = " ".join(
             [*(entry.versions.split() or [rules.format_diary_version_id(before)]), rules.format_diary_version_id(now)]
         )
@@ -262,7 +264,8 @@ def set_follow_up_date(*, uuid: UUID, on: date | None, by: Viewer, now: datetime
     """Set or clear the day on which to follow a diary entry up. Writes no register entry."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        entry.follow_on, entry.followed_at = on, None
+        entry.follow_on = on
+        entry.followed_at = None
         entry.save(update_fields=["follow_on", "followed_at"])
 
 

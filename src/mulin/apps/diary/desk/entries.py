@@ -114,7 +114,8 @@ def _list_diary_tabs(open_count: int) -> list[ListTab]:
 @declare_page_access(verb="voice.record", post=True)
 def list_diary_entries(request: Request) -> HttpResponse:
     """List the viewer's diary below the form for a new entry; a diary can be printed but never exported."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     first = {
         "community": get_default_community_path(viewer),
         "heard_at": timezone.localtime(now),
@@ -128,7 +129,8 @@ def list_diary_entries(request: Request) -> HttpResponse:
             if warning := describe_unreported_danger(form.cleaned_data["text"], form.cleaned_data["community"].path):
                 messages.warning(request, warning)
             return redirect("diary:diary")
-    today, bound = to_local_date(now), list_diary_volumes(viewer)
+    today = to_local_date(now)
+    bound = list_diary_volumes(viewer)
     years = sorted({today.year, *(book.year for book in bound)}, reverse=True)
     open_count, late = queries.count_open_diary_items(viewer, today=today)
     listing = Listing(
@@ -155,7 +157,8 @@ def list_diary_entries(request: Request) -> HttpResponse:
 @declare_page_access(verb="voice.record")
 def list_diary_follow_ups(request: Request) -> HttpResponse:
     """List the viewer's diary issues with a deadline and planned follow-ups, overdue ones first."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     rows = queries.select_open_diary_items(viewer)
 
     def build_done_button(row: queries.DueDiaryItem) -> Cell:

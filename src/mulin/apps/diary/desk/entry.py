@@ -48,7 +48,9 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, build_due_c
 def _submit_voice_from_diary_entry(
     request: Request, entry: DiaryEntry, people: list[Person], now: datetime, form: VoiceFromEntryForm
 ) -> None:
-    data, by, place = form.cleaned_data, request.viewer, entry.place
+    data = form.cleaned_data
+    by = request.viewer
+    place = entry.place
     if data["door"].strip():
         community = Place.objects.get(path=get_community_path(entry.place.path))
         place = get_or_create_door(community=community, text=data["door"], by=by, now=now)
@@ -96,7 +98,8 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         )
 
     def tag_people(form: TagPeopleForm) -> None:
-        chosen, household = form.cleaned_data["person"], form.cleaned_data["household"]
+        chosen = form.cleaned_data["person"]
+        household = form.cleaned_data["household"]
         actions.tag_diary_entry(
             people=map(_parse_uuid_or_404, chosen or ()), household=household and _parse_uuid_or_404(household), **own
         )
@@ -165,24 +168,24 @@ def _list_diary_entry_history(parts: dict[str, Any]) -> Iterator[TimelineItem]:
             yield TimelineItem(thing.done_at, _("已办好"), thing.whom, thing.what)
     for drawn in parts["drawn"]:
         number = drawn.voice.thread.number
-        title, href = _("已转诉求 %(number)s") % {"number": number}, reverse("voice:voice_desk", args=[number])
+        title = _("已转诉求 %(number)s") % {"number": number}
+        href = reverse("voice:voice_desk", args=[number])
         yield TimelineItem(drawn.at, title, quote=drawn.voice.words.text, href=href, icon="send")
 
 
 @declare_page_access(verb="voice.record", post=True)
 def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpResponse:
     """Show a diary entry with its photos and history, or serve one of its actions at that action's URL."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     entry = gate.get_visible_or_404(DiaryEntry.objects.select_related("place", "household"), viewer, "read", uuid=uuid)
     own = gate.has_permission(viewer, "own", entry)
 
     def build_context() -> dict[str, Any]:
-        parts, today = (
-            queries.select_diary_entry_related_rows(
-                entry, None if own else queries.get_diary_handover_time(viewer, entry.author)
-            ),
-            to_local_date(now),
+        parts = queries.select_diary_entry_related_rows(
+            entry, None if own else queries.get_diary_handover_time(viewer, entry.author)
         )
+        today = to_local_date(now)
         return {
             "entry": entry,
             "own": own,

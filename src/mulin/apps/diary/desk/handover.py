@@ -37,8 +37,10 @@ from mulin.core.workbench import (
 @declare_page_access(verb="voice.record", post=True)
 def list_diary_handovers(request: Request) -> HttpResponse:
     """List the diary handovers from and to the viewer, with a form for a new one."""
-    viewer, now = request.viewer, timezone.now()
-    title, parent = _("日记交接"), Link(_("民情日记"), reverse("diary:diary"))
+    viewer = request.viewer
+    now = timezone.now()
+    title = _("日记交接")
+    parent = Link(_("民情日记"), reverse("diary:diary"))
     action = Action(
         _("交接给同事"),
         lambda form: hand_over_diary(successor=form.cleaned_data["successor"].uuid, by=viewer, now=now),
@@ -91,7 +93,8 @@ def withdraw_diary_handover(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb="voice.record")
 def show_handed_over_diary(request: Request, uuid: UUID) -> HttpResponse:
     """Show, read-only, a colleague's diary that was handed over to the viewer."""
-    viewer, author = request.viewer, f"login:{uuid}"
+    viewer = request.viewer
+    author = f"login:{uuid}"
     until = queries.get_diary_handover_time(viewer, author)
     listing = Listing(
         title=_("%(name)s 的日记") % {"name": get_public_actor_names([author]).get(author, "")},

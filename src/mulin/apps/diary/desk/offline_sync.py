@@ -71,7 +71,8 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
 @declare_page_access(verb="voice.record", get=False, post=True)
 def receive_diary_entry(request: Request) -> HttpResponse:
     """Accept an entry from a phone: 200 when saved, 422 with the reason, 409 if it is another worker's."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if request.POST.get("owner") != get_offline_draft_owner_id(viewer):
         return JsonResponse({"error": _("这条是另一位同事的，没有送。")}, status=409)
     form = DiaryForm(request.POST, communities=list_communities_allowed_for_intake(viewer))

@@ -42,7 +42,8 @@ def download_diary_volume(request: Request, year: int, part: int = 0, uuid: UUID
 @declare_page_access(verb="voice.record", post=True)
 def list_diary_entries_about_person(request: Request, uuid: UUID) -> HttpResponse:
     """List the viewer's entries about one person, to select and print for that person; each access is logged."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person, rows = queries.get_person_and_diary_mentions(viewer, uuid)
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     if not shown.paginator.count:

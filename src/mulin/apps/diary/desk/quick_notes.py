@@ -70,7 +70,8 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
 @declare_page_access(verb="voice.record", post=True)
 def take_quick_note(request: Request) -> HttpResponse:
     """Serve the quick-note form; its script stores a note on the phone first, else the form posts here."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     asked = {name: request.GET[name] for name in ("door", "community") if name in request.GET}
     initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **asked}
     form = QuickNoteForm(

@@ -31,9 +31,11 @@ def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | 
 
 def prefetch_diary_entry_relations(rows: QuerySet[DiaryEntry], until: datetime | None = None) -> QuerySet[DiaryEntry]:
     """Prefetch diary entries' people, issues and voices, the last two only as written up to `until`."""
-    drawn, things = DiaryVoice.objects.select_related("voice__thread"), DiaryThing.objects.all()
+    drawn = DiaryVoice.objects.select_related("voice__thread")
+    things = DiaryThing.objects.all()
     if until:
-        drawn, things = drawn.filter(at__lte=until), things.filter(at__lte=until)
+        drawn = drawn.filter(at__lte=until)
+        things = things.filter(at__lte=until)
     parts = [Prefetch("drawn", drawn.order_by("pk")), Prefetch("things", things.order_by("pk"))]
     return rows.select_related("place").prefetch_related("people", *parts)
 

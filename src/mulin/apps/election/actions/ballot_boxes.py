@@ -30,10 +30,8 @@ def add_ballot_box(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        boxes, said = (
-            held.row.boxes.filter(order__in=held.state.boxes),
-            clean_required_line(name, 40, _("请写票箱的名称。")),
-        )
+        boxes = held.row.boxes.filter(order__in=held.state.boxes)
+        said = clean_required_line(name, 40, _("请写票箱的名称。"))
         require(not held.state.rules.in_hall, _("这种选举只在会场里投票。"))
         require(not boxes.filter(name=said).exists(), _("已经有一个票箱叫这个名称了。"))
         first = all(held.state.boxes.values())
@@ -93,14 +91,16 @@ def record_ballot_box_custody(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        vote, names = voting.get_running_vote(held.state, "voting"), ballot_marks.split_typed_names(keepers)
+        vote = voting.get_running_vote(held.state, "voting")
+        names = ballot_marks.split_typed_names(keepers)
         require(box in held.state.boxes and _normalize_seal_number(seal), _("请选票箱，写上封条号。"))
         require(
             len(set(map(build_name_key, names))) == len(names) >= 2, _("请写至少两位看管的人，名字之间用顿号隔开。")
         )
         for name in names:
             held.require_no_conflict(name)
-        before, moment = held.boxes[box].custody.filter(vote=vote.number).last(), at or now
+        before = held.boxes[box].custody.filter(vote=vote.number).last()
+        moment = at or now
         require(moment <= now + timedelta(minutes=5), _("这个时间还没有到。"))
         require(before is None or before.at.replace(second=0, microsecond=0) <= moment, _("这个时间比上一次交接还早。"))
         row = Custody(

@@ -86,7 +86,8 @@ def _cancel_conflicted_eligibility_checks(held: ElectionTransaction, row: Candid
 
 def _enforce_candidate_conflict_rules(held: ElectionTransaction, row: Candidate) -> None:
     """Refuse a new candidate who holds a proxy, and bar the candidate's household from running the election."""
-    by, election = held.writer.by, held.row
+    by = held.writer.by
+    election = held.row
     hers = election.voters.filter(person=row.person) if row.person else election.voters.filter(name=row.name)
     holds = hers.filter(held__isnull=False)
     require(not holds.exists(), _("%(name)s 接受了别人的委托。候选人不能接受委托，请先撤回。") % {"name": row.name})
@@ -114,7 +115,8 @@ def nominate_candidate(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        (person, name), rules = get_person_record_and_name(who), held.state.rules
+        (person, name) = get_person_record_and_name(who)
+        rules = held.state.rules
         require(proposer in list_allowed_nominator_types(rules), _("请选是谁提名的。"))
         if person:
             why = describe_voter_ineligibility(person, held.state.day, of_age=of_age)
@@ -214,7 +216,8 @@ def update_candidate_profile(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        row, state = _get_candidate_or_404(held, order), held.state
+        row = _get_candidate_or_404(held, order)
+        state = held.state
         before = (row.speech, [(one.text, one.due_on) for one in row.pledges.all()])
         said = [(clean_required_line(text, 120, _("请写承诺的内容。")), day) for text, day in pledges[:MAX_PLEDGES]]
         last = state.day + timedelta(days=366 * state.rules.term_years)
@@ -222,7 +225,8 @@ def update_candidate_profile(
             all(day is None or state.day < day <= last for _text, day in said),
             _("承诺的日子要在选举日以后、任期以内。"),
         )
-        row.note, row.speech = collapse_whitespace(note)[:30], clean_long_text(speech, 1000)
+        row.note = collapse_whitespace(note)[:30]
+        row.speech = clean_long_text(speech, 1000)
         row.save(update_fields=["note", "speech"])
         row.pledges.all().delete()
         rows = Pledge.objects.bulk_create(Pledge(candidate=row, text=text, due_on=day) for text, day in said)

@@ -170,14 +170,13 @@ def record_typed_ballots(*, seat: Seat, readings: Mapping[int, tally.Reading], n
     """
     with _lock_election_for_counting_seat(seat, TYPISTS, now) as held:
         _require_table_types_each_ballot(held, seat)
-        vote, last = voting.get_running_vote(held.state, "counting"), get_last_typed_ballot_number(seat)
+        vote = voting.get_running_vote(held.state, "counting")
+        last = get_last_typed_ballot_number(seat)
         there = {one.number: one for one in seat.table.sheets.filter(number__in=readings)}
         typed = []
         for number, reading in sorted(readings.items()):
-            text, facts = (
-                _validate_and_serialize_ballot_marks(vote.ballot, reading),
-                {"n": number, "next": last + 1, "all": vote.papers.returned},
-            )
+            text = _validate_and_serialize_ballot_marks(vote.ballot, reading)
+            facts = {"n": number, "next": last + 1, "all": vote.papers.returned}
             sheet = there.get(number) or Sheet(table=seat.table, number=number)
             if getattr(sheet, seat.role) == text:
                 continue

@@ -95,7 +95,8 @@ class ElectionTransaction(ElectionFile, FoldedTransaction[ElectionState]):
     def notify_people(self, people: list[Person | None], text: str) -> None:
         """Send a notification about the election to these people, skipping those without a record."""
         with translation.override("zh-hans"):
-            said, short = f"{self.row}：{text}", ShortMessage(text, title=str(self.row))
+            said = f"{self.row}：{text}"
+            short = ShortMessage(text, title=str(self.row))
         recipients = [audience.Recipient(direct_recipients.build_person_addressee(one)) for one in people if one]
         audience.notify_recipients(
             recipients, about=self.number, text=said, now=self.writer.now, details=MessageDetails(short=short)

@@ -41,7 +41,8 @@ def object_to_result(
     with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
         if held.is_replay:
             return
-        words, day = clean_long_text(text, 1000), on or to_local_date(now)
+        words = clean_long_text(text, 1000)
+        day = on or to_local_date(now)
         require(words, _("请写哪里不对。"))
         if person and herself:
             require(may_object_to_result(held.row, person), _("这次选举不在您的社区。有线索，请向街道（乡镇）反映。"))
@@ -65,10 +66,8 @@ def rule_on_result_objection(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        objection, said = (
-            held.row.objections.filter(order=order).first(),
-            clean_required_line(reason, 200, _("请写为什么。")),
-        )
+        objection = held.row.objections.filter(order=order).first()
+        said = clean_required_line(reason, 200, _("请写为什么。"))
         if objection is None:
             raise Http404
         objection.ruling, sealed = store_sealed_text(said)
@@ -113,7 +112,8 @@ def _list_replaced_terms_of_office(
     begun = next(
         one for one in reversed(held.writer.list_thread_entries(held.row.thread)) if one.verb == "offices_begun"
     )
-    rows, ended = held.row.group.offices.select_related("person").order_by("pk"), begun.payload.get("ended")
+    rows = held.row.group.offices.select_related("person").order_by("pk")
+    ended = begun.payload.get("ended")
     if ended is None:
         return [(one, "") for one in rows.filter(ends_on=begun_on - ONE_DAY).exclude(pk__in=new)]
     return [(one, ended[str(one.uuid)]) for one in rows.filter(uuid__in=list(ended))]
@@ -121,7 +121,8 @@ def _list_replaced_terms_of_office(
 
 def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date) -> None:
     """Reinstate the previous office holders until a new body takes office, except those no longer eligible."""
-    group, today = held.row.group, to_local_date(held.writer.now)
+    group = held.row.group
+    today = to_local_date(held.writer.now)
     lock_row(Group, pk=group.pk)
     later = Election.objects.filter(group=group, pk__gt=held.row.pk).exclude(phase=Election.Phase.CANCELLED)
     require(not later.exists(), _("这个组织后来又办了选举，这一次的结果不能再撤销。"))
@@ -143,7 +144,8 @@ def _reinstate_previous_office_holders(held: ElectionTransaction, begun_on: date
 
 
 def _invalidate_election_result(held: ElectionTransaction, verb: str, reason: str, news: str, **fact: int) -> None:
-    said, begun_on = clean_required_line(reason, 200, _("请写为什么。")), held.state.begun_on
+    said = clean_required_line(reason, 200, _("请写为什么。"))
+    begun_on = held.state.begun_on
     held.apply_entry(verb, {"reason": said, "body": _get_viewer_election_authority(held), **fact})
     elected = {key for vote in held.state.votes if vote.result for keys in vote.result.seated.values() for key in keys}
     told = [one.person for key, one in held.candidates.items() if one.stands or key in elected]

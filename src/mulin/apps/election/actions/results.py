@@ -75,7 +75,8 @@ def _clean_write_in_spelling_merges(
     held: ElectionTransaction, vote: Vote, joins: Sequence[tuple[str, str]]
 ) -> dict[str, str]:
     """Check that each write-in spelling merges into one like-sounding name that is not itself merged away."""
-    joined, key_of = dict(joins), held.build_write_in_resolver(vote)
+    joined = dict(joins)
+    key_of = held.build_write_in_resolver(vote)
     alike = {
         (one.name, one.target) for one in suggest_write_in_spelling_merges(held, count.compute_vote_totals(held, vote))
     }
@@ -87,7 +88,8 @@ def _clean_write_in_spelling_merges(
 
 def _store_tally_sheet_photos(held: ElectionTransaction, vote: Vote, photos: Mapping[int, bytes]) -> dict[str, str]:
     """Store the tally sheets' photos; a very small table's is for staff only, as it nearly reveals single ballots."""
-    kept, alone = {}, {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
+    kept = {}
+    alone = {tables[0] for tables in voting.pool_small_counting_tables(vote) if len(tables) == 1}
     for table in sorted(vote.on_paper & photos.keys()):
         audience = Attachment.PUBLIC if table in alone else Attachment.STAFF
         kept[str(table)] = create_attachment(
@@ -204,7 +206,9 @@ def install_elected_officers(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        today, group, rules = to_local_date(now), held.row.group, held.state.rules
+        today = to_local_date(now)
+        group = held.row.group
+        rules = held.state.rules
         record_posted_notice(held, "result", today, where, photo)
         # The terms that end now are written down, so that they can go on if the result is set aside.
         fact: dict[str, Any] = {
@@ -243,7 +247,8 @@ def install_elected_officers(
                 held.notify_people([row.person], f"您当选{title}，任期到 {term['ends_on']}。")
                 for one in held.pledges.get(row.pk, []):
                     if one.due_on and not one.number:
-                        holder, due = f"{title}{office.holder_name}", max(one.due_on, today)
+                        holder = f"{title}{office.holder_name}"
+                        due = max(one.due_on, today)
                         publish_event(
                             PledgeMade(number, str(one.uuid), str(group.uuid), holder, one.text, due, by.ref, now)
                         )

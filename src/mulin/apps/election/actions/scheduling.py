@@ -54,7 +54,8 @@ def _clean_election_date_and_venue(starts_at: datetime, room: str, place_path: s
 
 def _convene_representatives(held: ElectionTransaction, now: datetime) -> None:
     """Call the representatives' meeting, inviting those of this election's last meeting, else their group."""
-    row, before = held.row, held.row.meeting
+    row = held.row
+    before = held.row.meeting
     how: dict[str, Any] = {"by": held.convenor, "now": now}
     meeting = meetings.create_meeting(
         title=row.thread.title, place=row.place, procedure="delegates", convenor=row.group, **how
@@ -221,7 +222,8 @@ def cancel_election(*, number: str, reason: str, by: Viewer, now: datetime, key:
 
 def record_posted_notice(held: ElectionTransaction, kind: str, on: date, where: str, photo: bytes | None) -> None:
     """Write the entry for one posted notice of a locked election, storing its photo if given."""
-    said, sha256 = clean_required_line(where, 200, _("请写贴在哪里。")), ""
+    said = clean_required_line(where, 200, _("请写贴在哪里。"))
+    sha256 = ""
     if photo:
         # The photo of a notice that names people is kept off the public web.
         audience = Attachment.STAFF if kind in preparation.NOTICES_NAMING_VOTERS else Attachment.PUBLIC

@@ -40,10 +40,8 @@ GROUNDS = {
     "villagers": (Voter.Ground.HUKOU, Voter.Ground.AWAY, Voter.Ground.ADMITTED),
     "party": (Voter.Ground.MEMBER,),
 }
-MOBILE_BOX_NOTICE, MOBILE_BOX_CANCELLED_NOTICE = (
-    "选举那天流动票箱上门，您不用去投票站。",
-    "流动票箱不上门了，请您到投票站投票。",
-)
+MOBILE_BOX_NOTICE = "选举那天流动票箱上门，您不用去投票站。"
+MOBILE_BOX_CANCELLED_NOTICE = "流动票箱不上门了，请您到投票站投票。"
 SAME_ROUND = timedelta(days=366)  # neighbouring communities vote on different days of one round of elections
 
 
@@ -66,7 +64,8 @@ def describe_voter_ineligibility(person: Person, day: date, *, of_age: bool) -> 
 
 def find_already_registered_voters(held: ElectionTransaction, people: Sequence[Person]) -> dict[int | None, str]:
     """Return a refusal text, by person id, for voters already in this election or one for a like body."""
-    row, keys = held.row, [one.pk for one in people]
+    row = held.row
+    keys = [one.pk for one in people]
     # Lock the people, in key order, so that two elections cannot register the same person at once.
     list(Person.objects.select_for_update().filter(pk__in=keys).order_by("pk").values_list("pk"))
     others = Election.objects.filter(
@@ -104,13 +103,15 @@ def register_voters(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return []
-        code, voters = held.state.rules.code, held.row.voters
+        code = held.state.rules.code
+        voters = held.row.voters
         require(ground in GROUNDS[code], _("请选凭什么参加这里的选举。"))
         taken = find_already_registered_voters(held, [one for one in people if isinstance(one, Person)])
         doors: dict[int | None, str] = {}
         if code == "households":
             doors = dict(voters.filter(person__place__kind=Kind.DOOR).values_list("person__place", "name"))
-        rows, left_out = [], []
+        rows = []
+        left_out = []
         for person, name in map(get_person_record_and_name, dict.fromkeys(people)):
             if person is None:
                 there = voters.filter(name=name, person=None).exists()
@@ -161,11 +162,11 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        rules, giver, taker = held.state.rules, _get_registered_voter(held, voter), _get_registered_voter(held, holder)
-        rule, facts = (
-            rules_text.format_rule_citation(rules, "proxies"),
-            {"giver": giver.name, "name": taker.name, "n": taker.held.count()},
-        )
+        rules = held.state.rules
+        giver = _get_registered_voter(held, voter)
+        taker = _get_registered_voter(held, holder)
+        rule = rules_text.format_rule_citation(rules, "proxies")
+        facts = {"giver": giver.name, "name": taker.name, "n": taker.held.count()}
         require(rules.proxies, rule)
         require(giver != taker, _("不能委托自己。"))
         require(giver.holder_id is None, _("%(giver)s 已经委托过了；要换人，请先撤回。") % facts)
@@ -178,7 +179,8 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         require(not stands, _("%(name)s 是候选人，不能接受委托。") % facts + rule)
         require(taker.held.count() < rules.proxies, _("%(name)s 已经接受了 %(n)s 位的委托。") % facts + rule)
         held.apply_entry("proxy_changed", {"by": 1, "on": on.isoformat()})
-        giver.holder, giver.box = taker, None
+        giver.holder = taker
+        giver.box = None
         giver.save(update_fields=["holder", "box"])
         held.notify_people([giver.person], f"记下了您委托{taker.name}代您投票。不是您的意思，请马上告诉选举委员会。")
         held.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您自己的投票站一起领票。")
@@ -221,7 +223,8 @@ def object_to_voter_list(
     with election_transaction(number, by=by, now=now, key=key, check_permission=not herself) as held:
         if held.is_replay:
             return
-        words, day = clean_long_text(text, 1000), on or to_local_date(now)
+        words = clean_long_text(text, 1000)
+        day = on or to_local_date(now)
         require(words, _("请写哪里不对。"))
         if herself:
             waiting = held.row.objections.filter(person=person, ruling=None, order__in=held.state.list_objections)
@@ -241,7 +244,8 @@ def rule_on_voter_list_objection(
     with election_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        objection, words = held.row.objections.filter(order=order).first(), clean_long_text(text, 1000)
+        objection = held.row.objections.filter(order=order).first()
+        words = clean_long_text(text, 1000)
         if objection is None:
             raise Http404
         require(words, _("请写内容。"))

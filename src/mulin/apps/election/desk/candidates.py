@@ -55,7 +55,8 @@ def _build_candidate_state_cell(one: schedule.CandidateRow) -> Cell:
 def list_election_candidates(request: Request, number: str) -> HttpResponse:
     """List an election's candidates, with the actions to nominate and confirm them."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    desk, state = ElectionDesk(request, file), file.state
+    desk = ElectionDesk(request, file)
+    state = file.state
     wanted = not state.over and not state.running and state.open_seats > 0
     note = _("姓名和参选职务公开。候选人及同住的人须回避本次选举的工作。") + rules_text.describe_eligibility_criteria(
         state.rules
@@ -140,7 +141,8 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
     one = next((one for one in schedule.list_candidate_rows(file) if one.row.order == order), None)
     if one is None:
         raise Http404
-    desk, state = ElectionDesk(request, file), file.state
+    desk = ElectionDesk(request, file)
+    state = file.state
     live = not state.over and not one.withdrawn
     actions = {
         "check": desk.build_action(

@@ -20,7 +20,8 @@ from mulin.core.web.pages import Request, declare_page_access
 
 
 def _build_ballot_boxes_context(file: ElectionFile) -> dict[str, Any]:
-    state, vote = file.state, file.state.running
+    state = file.state
+    vote = file.state.running
     custody = list(Custody.objects.filter(box__election=file.row, vote=vote.number)) if vote and vote.custody else []
     sizes = (
         voter_register.StationAssigner(file).count_ballots_by_box(file.row.voters.all())

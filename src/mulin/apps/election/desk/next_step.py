@@ -23,7 +23,8 @@ class NextStep:
 
 
 def _find_next_voter_list_step(desk: ElectionDesk) -> NextStep:
-    file, state = desk.file, desk.file.state
+    file = desk.file
+    state = desk.file.state
     if any(one.upheld is None for one in state.list_objections.values()):
         return NextStep(
             _("处理对选民名单的申诉。"), Link(_("处理申诉"), desk.build_page_url("register", do="ruling"), "scale")
@@ -67,7 +68,8 @@ def _find_next_ballot_box_step(state: ElectionState, vote: Vote) -> NextStep:
 def _find_next_vote_counting_step(desk: ElectionDesk, vote: Vote, section: str) -> NextStep:
     if vote.tables and all(vote.tables.values()):
         return NextStep(_("还有票没有计：再设一桌，或者请监票人重新打开计错的那一桌。"), "table")
-    said, at_tables = _("唱票、计票，每桌计完由监票人确认。"), Link(_("投屏"), desk.build_page_url("wall"), "monitor")
+    said = _("唱票、计票，每桌计完由监票人确认。")
+    at_tables = Link(_("投屏"), desk.build_page_url("wall"), "monitor")
     if any(vote.tables[order] is None for order in vote.on_paper):
         said = _("唱票、画正字，计票单签字。两位计票人各凭口令，在自己的手机上录入合计。")
         at_tables = Link(_("每人一张口令纸"), desk.build_page_url("paper", "seats"), "printer")

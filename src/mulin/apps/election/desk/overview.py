@@ -57,7 +57,8 @@ def _build_election_cell(row: Election, hers: set[int]) -> Cell:
 
 
 def _build_committee_terms_listing(request: Request, hers: set[int], **common: Any) -> Listing:
-    by, today = request.viewer, timezone.localdate()
+    by = request.viewer
+    today = timezone.localdate()
     held = Q(offices__starts_on__lte=today, offices__ends_on__gte=today)
     groups = Group.objects.filter(by.build_scope_filter(RUN_PERMISSION), kind=GroupKind.COMMITTEE, ended_on=None)
     latest = {

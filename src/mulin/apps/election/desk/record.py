@@ -53,8 +53,11 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
 
 
 def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
-    state, group, keep = desk.file.state, _("选举安排"), desk.build_page_url("keep")
-    live, seated = not state.over, any(state.seated.values())
+    state = desk.file.state
+    group = _("选举安排")
+    keep = desk.build_page_url("keep")
+    live = not state.over
+    seated = any(state.seated.values())
     return {
         "notice": desk.build_notice_action(group=group),
         "move": desk.build_action(
@@ -110,8 +113,11 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
 
 
 def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
-    state, day, tables = desk.file.state, desk.build_page_url("day"), desk.build_page_url("tables")
-    vote, stations = state.running, not state.rules.in_hall
+    state = desk.file.state
+    day = desk.build_page_url("day")
+    tables = desk.build_page_url("tables")
+    vote = state.running
+    stations = not state.rules.in_hall
     collecting = vote is not None and vote.phase == "voting"
     all_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
     arranging = stations and (not vote.boxes if vote else not state.over and state.open_seats > 0)
@@ -211,7 +217,9 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
 
 
 def _list_election_step_obstacles(file: ElectionFile, ahead: schedule.ElectionPlan) -> list[str]:
-    state, vote, found = file.state, file.state.running, list(ahead.against)
+    state = file.state
+    vote = file.state.running
+    found = list(ahead.against)
     if vote is None:
         due = not state.over and (not state.open_seats or state.may_leave_vacant)
         return [*found, *(list_obstacles_to_taking_office(file, timezone.localdate()) if due else ())]
@@ -229,8 +237,11 @@ def serve_election_staff_page_section(
     desk: ElectionDesk, section: str, template: str, context: Callable[[list[Seat]], dict[str, Any]]
 ) -> HttpResponse:
     """Serve one section of an election's staff page, or any of the election's actions."""
-    file, ahead, seats = desk.file, schedule.build_election_plan(desk.file), list_counting_seats(desk.file)
-    next_step, group = find_election_next_step(desk, ahead.step, section), _("查看")
+    file = desk.file
+    ahead = schedule.build_election_plan(desk.file)
+    seats = list_counting_seats(desk.file)
+    next_step = find_election_next_step(desk, ahead.step, section)
+    group = _("查看")
 
     contest_actions = build_result_challenge_actions(desk)
 

@@ -14,7 +14,9 @@ from mulin.core.workbench import Action
 
 def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     """Return the staff actions on an election result: object, rule, recount and, for the higher body, annul."""
-    state, group, higher = desk.file.state, _("异议和纠正"), may_oversee_election(desk.request.viewer, desk.file.row)
+    state = desk.file.state
+    group = _("异议和纠正")
+    higher = may_oversee_election(desk.request.viewer, desk.file.row)
     hers = higher or not state.begun_on
     resting = not state.running and not state.cancelled
     offices = (

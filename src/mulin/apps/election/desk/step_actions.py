@@ -47,7 +47,8 @@ class ElectionDesk:
 
         The step may return why some people were left out, shown as a warning. `then` is the page that follows.
         """
-        request, file = self.request, self.file
+        request = self.request
+        file = self.file
 
         def run_election_step(sent: StepForm) -> str:
             undone = step(number=file.number, by=request.viewer, now=timezone.now(), **sent.build_action_arguments())

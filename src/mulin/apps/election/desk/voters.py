@@ -60,7 +60,8 @@ def _is_voter_register_open(file: ElectionFile) -> bool:
 
 
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
-    state, objections = desk.file.state, desk.build_page_url("register", view="objections")
+    state = desk.file.state
+    objections = desk.build_page_url("register", view="objections")
     return {
         "objection": desk.build_action(
             _("登记申诉"),
@@ -104,7 +105,8 @@ def _filter_by_voting_method(rows: QuerySet[Voter], ticked: list[str]) -> QueryS
 
 
 def _build_voters_listing(desk: ElectionDesk, **common: Any) -> Listing:
-    file, base = desk.file, desk.build_page_url("register")
+    file = desk.file
+    base = desk.build_page_url("register")
     rows = file.row.voters.select_related("person__place", "holder", "box").only(*VOTER_LIST_COLUMNS).order_by("-pk")
 
     def build_name_cell(row: Voter) -> Cell:
@@ -177,7 +179,8 @@ def _build_objections_listing(desk: ElectionDesk, **common: Any) -> Listing:
 def list_election_voters(request: Request, number: str) -> HttpResponse:
     """List the voters or, with `?view=objections`, objections to the list; representatives are listed elsewhere."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    desk, state = ElectionDesk(request, file), file.state
+    desk = ElectionDesk(request, file)
+    state = file.state
     actions = _build_voter_register_actions(desk)
     links: list[Link] = []
     against = [] if state.over else list(ballots.list_voter_list_obstacles(state, file.headcount[0]))
@@ -228,10 +231,8 @@ class UnregisteredPlaceRow:
 def register_voters_by_place(request: Request, number: str) -> HttpResponse:
     """List the buildings and hamlets or, with `?place=`, register the residents of one as voters."""
     file = get_election_file_or_404(number, request.viewer, "run")
-    desk, parts = (
-        ElectionDesk(request, file),
-        [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)],
-    )
+    desk = ElectionDesk(request, file)
+    parts = [(file.row.place, file.row.place.title), *voter_register.list_community_subplaces(file)]
     place, title = next((pair for pair in parts if pair[0].path == request.GET.get("place")), (None, ""))
     parent = Link(_("选民名单"), desk.build_page_url("register"))
     if place or request.method == "POST":
@@ -277,7 +278,9 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     row = gate.get_visible_or_404(
         file.row.voters.select_related("person__place", "holder", "box"), request.viewer, "run", uuid=uuid
     )
-    desk, state, live = ElectionDesk(request, file), file.state, _is_voter_register_open(file)
+    desk = ElectionDesk(request, file)
+    state = file.state
+    live = _is_voter_register_open(file)
     actions = {
         "proxy": desk.build_action(
             _("登记委托"),

@@ -187,7 +187,8 @@ class BallotEntryForm(BallotNumberForm):
 
     def __init__(self, *args: Any, file: ElectionFile, vote: Vote, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.file, self.vote = file, vote
+        self.file = file
+        self.vote = vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             self.fields[f"m{n}"] = forms.ChoiceField(
                 label=file.get_candidate_name(key),
@@ -229,7 +230,8 @@ class BallotEntryForm(BallotNumberForm):
 
     def clean(self) -> None:
         """Require a blank ballot to be marked as such, so that a double tap on the button does not enter one."""
-        reading, whole = self.build_reading(), self.cleaned_data.get("whole")
+        reading = self.build_reading()
+        whole = self.cleaned_data.get("whole")
         empty = not reading.marks.strip(tally.BLANK) and not reading.written
         if empty and not whole:
             raise forms.ValidationError(ballot_marks.NOTHING)

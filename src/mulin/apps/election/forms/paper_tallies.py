@@ -55,7 +55,8 @@ class PaperTotalsForm(forms.Form):
         self, *args: Any, file: ElectionFile, vote: Vote, entered: PaperSums | None = None, **kwargs: Any
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.file, self.vote = file, vote
+        self.file = file
+        self.vote = vote
         for n, (_post, key) in enumerate(vote.ballot.lines):
             if key not in vote.ballot.struck:
                 self.fields[f"yes{n}"] = _build_vote_count_field(
@@ -97,7 +98,8 @@ class PaperTotalsForm(forms.Form):
 
     def build_paper_sums(self) -> PaperSums:
         """Return the typed figures as `PaperSums`, reading an empty field as zero."""
-        data, lines = self.cleaned_data, range(len(self.vote.ballot.lines))
+        data = self.cleaned_data
+        lines = range(len(self.vote.ballot.lines))
         return PaperSums(
             papers=data["papers"],
             void=data["void"] or 0,

@@ -68,7 +68,8 @@ class RegisterPlaceVotersForm(RegistrationGroundForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the action's arguments, with the ticked residents as `people`."""
         data = dict(self.cleaned_data)
-        chosen, everybody = data.pop("chosen", []), data.pop("everybody")
+        chosen = data.pop("chosen", [])
+        everybody = data.pop("everybody")
         return {"people": [one for one in self.rows if everybody or str(one.uuid) in chosen], **data}
 
 
@@ -209,7 +210,8 @@ class NominationsForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Add a name field and a sex field for each line."""
-        state, sexes = self.file.state, [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
+        state = self.file.state
+        sexes = [("", _("请选择")), ("yes", _("女")), ("no", _("男"))]
         self.set_choices("proposer", [(one.value, one.label) for one in list_allowed_nominator_types(state.rules)])
         if state.rules.recommends:
             del self.fields["checker"], self.fields["proposers"]
@@ -290,7 +292,9 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
     def adapt_fields(self) -> None:
         """Add fields for the candidate's pledges so far and up to two more."""
         super().adapt_fields()
-        row, state, key = self.about, self.file.state, str(self.about.order)
+        row = self.about
+        state = self.file.state
+        key = str(self.about.order)
         pledges = self.file.pledges.get(row.pk, [])
         self.room = range(min(MAX_PLEDGES, len(pledges) + 2))
         for n in self.room:

@@ -22,7 +22,8 @@ class ResultObjectionForm(ObjectionForm):
 
     def adapt_fields(self) -> None:
         """Relabel the fields, and show no deadline, since objections to a result have none."""
-        self.fields["person"].label, self.fields["text"].label = _("异议人"), _("异议内容")
+        self.fields["person"].label = _("异议人")
+        self.fields["text"].label = _("异议内容")
 
 
 class ResultRulingForm(StepForm):

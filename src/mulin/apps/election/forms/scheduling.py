@@ -101,7 +101,8 @@ class AnnounceResultForm(StepForm):
 
     def adapt_fields(self) -> None:
         """Add fields for write-ins with a tenth of the ballots or similar spellings, and for tally sheet photos."""
-        vote, names = self.file.state.running, set()
+        vote = self.file.state.running
+        names = set()
         joins = []
         if vote:
             sums = count.compute_vote_totals(self.file, vote)

@@ -35,7 +35,9 @@ class StepForm(TokenForm):
 
     def __init__(self, *args: Any, file: ElectionFile, viewer: Viewer, about: Any = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.file, self.viewer, self.about = file, viewer, about
+        self.file = file
+        self.viewer = viewer
+        self.about = about
         self.adapt_fields()
 
     def adapt_fields(self) -> None:

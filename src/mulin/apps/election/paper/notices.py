@@ -85,7 +85,8 @@ def _summarize_candidate_platform(one: schedule.CandidateRow) -> str:
 def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the candidates with proposers and pledges; all names head the first page."""
     standing = [one for one in schedule.list_candidate_rows(frame.file) if not one.withdrawn]
-    names, rows = defaultdict(list), []
+    names = defaultdict(list)
+    rows = []
     for one in standing:
         names[one.posts].append(str(one.row))
         checked = _("%(who)s审查") % {"who": one.row.checker} if one.checked else _("还没有审查")
@@ -102,7 +103,8 @@ def build_candidates_notice(frame: ElectionLetterhead) -> list[Poster]:
 
 def build_voting_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice on where and how to vote, and on what the count does and does not prove."""
-    file, blocks = frame.file, list[Block]([_build_election_summary_block(frame)])
+    file = frame.file
+    blocks = list[Block]([_build_election_summary_block(frame)])
     if not file.state.rules.in_hall and file.state.boxes:
         rows = []
         for box in file.row.boxes.filter(order__in=file.state.boxes).prefetch_related("places"):
@@ -179,7 +181,8 @@ def _build_vote_report_blocks(report: count.VoteReport, rules: ElectionRules) ->
 
 def build_election_result_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the result notice: the winners, and every vote with its figures and rules."""
-    file, state = frame.file, frame.file.state
+    file = frame.file
+    state = frame.file.state
     blocks: list[Block] = []
     if won := schedule.list_winners_by_office(file):
         heading = _("当选的人")
@@ -226,7 +229,8 @@ def _list_voters_with_buildings(file: ElectionFile) -> list[tuple[str, str]]:
 
 def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build the voter list for posting, several neighbours to a line so that thousands fit a notice board."""
-    file, rules = frame.file, frame.file.state.rules
+    file = frame.file
+    rules = frame.file.state.rules
     if file.row.meeting:
         listed = [
             ("", one.name) for one in file.row.meeting.roll.filter(capacity=Capacity.REPRESENTATIVE).order_by("pk")
@@ -243,7 +247,8 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
         ]
     columns = [Column(_("住处"), 7), *[Column(_("姓名"), 4)] * NAMES_PER_LINE]
     if file.row.meeting:
-        columns, rows = columns[1:], [row[1:] for row in rows]
+        columns = columns[1:]
+        rows = [row[1:] for row in rows]
     intro = [_("%(when)s 投票，共 %(n)s 位。") % {"when": frame.when, "n": len(listed)}]
     if rules.objection_days:
         last = file.state.objections_until or frame.day + timedelta(days=rules.objection_days)

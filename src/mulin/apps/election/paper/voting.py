@@ -36,7 +36,8 @@ BALLOTS_PER_FILE = 200  # ballots
 
 def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[ElectionBallot]:
     """Build the running vote's ballots from a given stub number on; withdrawn names stay, so all look alike."""
-    file, vote = frame.file, frame.file.state.running
+    file = frame.file
+    vote = frame.file.state.running
     if vote is None or first < 1:
         return []
     heading = _("%(post)s（推荐 %(n)s 名）") if vote.recommending else _("%(post)s（选 %(n)s 名）")
@@ -70,7 +71,8 @@ def build_election_ballots(frame: ElectionLetterhead, first: int) -> list[Electi
 
 def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
     """Build each box's sheet on which voters sign for ballots; a proxy is listed right below its holder."""
-    stations, voters = voter_register.StationAssigner(frame.file), voter_register.list_voters_by_door(frame.file)
+    stations = voter_register.StationAssigner(frame.file)
+    voters = voter_register.list_voters_by_door(frame.file)
     givers: dict[int | None, list[Voter]] = defaultdict(list)
     for one in voters:
         givers[one.holder_id].append(one)
@@ -95,12 +97,14 @@ def build_voter_signature_sheets(frame: ElectionLetterhead) -> list[ListSheet]:
 
 def build_ballot_box_custody_forms(frame: ElectionLetterhead) -> list[Record]:
     """Build the sheet that travels with each ballot box, recording its custodians and ballot figures."""
-    file, made = frame.file, []
+    file = frame.file
+    made = []
     vote = get_running_vote(file.state, "voting", "counting")
     columns = [Column(_("时间"), 2), Column(_("封条号"), 2), Column(_("看管的人签名"), 5)]
     names = (_("发给选民多少张"), _("写坏换回多少张"), _("没用剩下多少张"), _("箱里收回多少张"))
     for order in file.state.boxes:
-        box, papers = file.boxes[order], vote.boxes.get(order)
+        box = file.boxes[order]
+        papers = vote.boxes.get(order)
         rows = [
             [f"{timezone.localtime(one.at):%m-%d %H:%M}", one.seal, one.keepers]
             for one in box.custody.filter(vote=vote.number)
@@ -120,7 +124,8 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
     """Build a tally sheet per counting table, for counting by hand alongside the devices or in a power cut."""
     file = frame.file
     vote = get_running_vote(file.state, "voting", "counting")
-    rows, numbers = [], {line: n for n, line in enumerate(vote.ballot.lines, 1)}
+    rows = []
+    numbers = {line: n for n, line in enumerate(vote.ballot.lines, 1)}
     for post in vote.posts:
         title = rules_text.get_elected_office_title(file.state.rules, post.key)
         for key in post.names:
@@ -144,7 +149,8 @@ def build_counting_table_tally_sheets(frame: ElectionLetterhead) -> list[Record]
         Facts([(_("这一桌一共多少张"), ""), (_("整张无效"), ""), *spoiled]),
         Signing([str(one) for one in Seat.Role.labels]),
     ]
-    title, name = _("%(vote)s计票单 第 %(n)s 桌"), result_text.format_vote_title(file.state, vote)
+    title = _("%(vote)s计票单 第 %(n)s 桌")
+    name = result_text.format_vote_title(file.state, vote)
     return [frame.build_record_sheet(title % {"vote": name, "n": order}, blocks) for order in vote.tables or [1]]
 
 

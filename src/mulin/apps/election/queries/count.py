@@ -20,7 +20,8 @@ from mulin.engines import tally
 
 BOTH_TYPED = ~Q(first="") & ~Q(second="")
 STROKES = ((3, 3, "h14"), (10, 3, "v14"), (10, 10, "h6"), (5, 8, "v9"), (2, 17, "h16"))  # of 正, as it is written
-GLYPH, ACROSS = 20, 20  # the side of one 正, and how many fill a line of the wall at full size
+GLYPH = 20  # the side of one 正
+ACROSS = 20  # how many fill a line of the wall at full size
 
 
 def compute_vote_totals(file: ElectionFile, vote: Vote, tables: Iterable[int] | None = None) -> tally.Sums:
@@ -92,7 +93,8 @@ class TableProgress:
 def list_counting_table_progress(file: ElectionFile, vote: Vote, order: int | None = None) -> list[TableProgress]:
     """Return the progress of every counting table of a vote, or of one."""
     rows = Table.objects.filter(election=file.row, vote=vote.number, **({"order": order} if order else {}))
-    first, second = Q(sheets__first__gt=""), Q(sheets__second__gt="")
+    first = Q(sheets__first__gt="")
+    second = Q(sheets__second__gt="")
     figures = rows.annotate(
         one=Max("sheets__number", filter=first, default=0),
         other=Max("sheets__number", filter=second, default=0),
@@ -113,7 +115,9 @@ def list_typist_differences_on_ballot(file: ElectionFile, vote: Vote, sheet: She
     found = tally.differences(
         vote.ballot, ballot_marks.parse_ballot_reading(sheet.first), ballot_marks.parse_ballot_reading(sheet.second)
     )
-    rules, printed, rows = file.state.rules, set(vote.ballot.lines), []
+    rules = file.state.rules
+    printed = set(vote.ballot.lines)
+    rows = []
     for one in found:
         if one.post:
             name = file.get_candidate_name(one.name) if (one.post, one.name) in printed else one.name
@@ -211,14 +215,16 @@ def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.S
     """Group a vote's totals by post, in ballot order or, once there is a result, by votes."""
     outcomes = {(one.post, one.name): one for one in vote.result.outcomes} if vote.result else {}
     most = max((line.yes for line in total.lines), default=0)
-    found, stacked = [], isqrt(max(0, most - 1) // (5 * ACROSS)) + 1
+    found = []
+    stacked = isqrt(max(0, most - 1) // (5 * ACROSS)) + 1
     for post in vote.posts:
         rows = []
         for line in (one for one in total.lines if one.post == post.key):
             one = outcomes.get((line.post, line.name))
             piles = [_get_candidate_table_group_totals(pile.sums, line) for pile in vote.piles]
             said = result_text.describe_candidate_outcome(file.state, one, file.get_candidate_name) if one else ""
-            elected, struck = bool(one and one.elected and not vote.set_aside), line.name in vote.ballot.struck
+            elected = bool(one and one.elected and not vote.set_aside)
+            struck = line.name in vote.ballot.struck
             if said and vote.set_aside:
                 said = _("原结果：%(outcome)s") % {"outcome": said}
             rows.append(
@@ -239,7 +245,9 @@ def build_vote_results_per_office(file: ElectionFile, vote: Vote, total: tally.S
 
 def list_vote_reports(file: ElectionFile) -> list[VoteReport]:
     """Return a report on each of an election's finished votes, in order."""
-    found, state, photos = [], file.state, list_tally_sheet_photos(file)
+    found = []
+    state = file.state
+    photos = list_tally_sheet_photos(file)
     for vote in state.votes:
         boxes = (
             [(file.boxes[order].name, one) for order, one in sorted(vote.boxes.items())] if len(vote.boxes) > 1 else []

@@ -24,7 +24,11 @@ STEPS = {
     "result": gettext_lazy("出结果"),
     "offices": gettext_lazy("上任"),
 }
-COMMITTEE_DAYS, EARLIER, CANDIDATES_DAYS, VOTING_DAYS = 15, 10, 5, 3  # customs: no national law sets these days
+# customs: no national law sets these days
+COMMITTEE_DAYS = 15
+EARLIER = 10
+CANDIDATES_DAYS = 5
+VOTING_DAYS = 3
 
 
 @dataclass(frozen=True)
@@ -114,7 +118,8 @@ class ElectionCalendarRow:
 
 def list_election_dates(state: ElectionState) -> list[ElectionCalendarRow]:
     """Return an election's deadlines and notice dates, in order."""
-    rules, day = state.rules, state.day
+    rules = state.rules
+    day = state.day
     listed = day - timedelta(days=rules.list_days or VOTING_DAYS)
     last = state.objections_until or listed + timedelta(days=rules.objection_days)
     notices = {
@@ -188,7 +193,8 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
 
     A write-in is included only if elected or standing again, or if the election has a recommendation round.
     """
-    state, found = file.state, []
+    state = file.state
+    found = []
     won = {
         key: rules_text.get_elected_office_title(state.rules, post)
         for post, keys in state.seated.items()
@@ -200,7 +206,8 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
         file.sort_by_stroke_order(state.runners),
         key=lambda key: min(map(rules_text.POSTS.index, state.runners[key].posts)),
     ):
-        one, row = state.runners[key], file.candidates[key]
+        one = state.runners[key]
+        row = file.candidates[key]
         if not one.written or key in won or key in later or state.rules.recommends:
             posts = _("、").join(rules_text.get_elected_office_title(state.rules, post) for post in one.posts)
             pledges = file.pledges.get(row.pk, [])
@@ -212,7 +219,8 @@ def list_candidate_rows(file: ElectionFile) -> list[CandidateRow]:
 
 def list_winners_by_office(file: ElectionFile) -> list[tuple[str, str]]:
     """Return each filled post with the names of those elected to it."""
-    seated, rules = file.state.seated, file.state.rules
+    seated = file.state.seated
+    rules = file.state.rules
     return [
         (rules_text.get_elected_office_title(rules, post), _("、").join(map(file.get_candidate_name, keys)))
         for post, keys in seated.items()

@@ -53,7 +53,8 @@ def _select_runoff_candidates(state: ElectionState, last: Vote, post: str, seats
 
 def build_next_ballot(state: ElectionState) -> tally.Ballot:
     """Build the ballot that would be printed now, with its names in no particular order."""
-    decided, posts = state.decided, []
+    decided = state.decided
+    posts = []
     for post, held in state.seated.items():
         seats = state.seats[post] - len(held)
         names = (
@@ -71,14 +72,16 @@ def describe_candidate_shortages(state: ElectionState, ballot: tally.Ballot) -> 
     """Yield the reasons why a ballot's remaining candidates are too few."""
     if (state.recommending and state.blank_lines) or (state.rules.nomination == "self" and ballot.vote == 1):
         return
-    rules, seats = state.rules, sum(post.seats for post in ballot.posts)
+    rules = state.rules
+    seats = sum(post.seats for post in ballot.posts)
     standing = {key for _post, key in ballot.lines} - ballot.struck
     least = tally.fewest_standing(seats, rules.surplus if ballot.vote == 1 else None)
     if len(standing) < least:
         facts = {"seats": seats, "least": least, "have": len(standing)}
         yield _("选 %(seats)s 位，候选人至少要 %(least)s 位，现在有 %(have)s 位。") % facts
     for post in ballot.posts:
-        least, have = post.seats + (rules.margin == "each"), len(standing.intersection(post.names))
+        least = post.seats + (rules.margin == "each")
+        have = len(standing.intersection(post.names))
         if post.seats and have < least:
             said = _("%(post)s的候选人至少要 %(least)s 位，现在有 %(have)s 位。")
             yield said % {"post": rules_text.get_elected_office_title(rules, post.key), "least": least, "have": have}
@@ -108,7 +111,8 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
 
 def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str]:
     """Yield the problems with the voter list that prevent a vote; `listed` is its current length."""
-    rules, hung = state.rules, state.find_first_posting_date("list")
+    rules = state.rules
+    hung = state.find_first_posting_date("list")
     if not listed:
         yield _("会议的名单上还没有居民代表。") if rules.by_meeting else _("还没有登记选民。")
     elif hung is None:

@@ -67,11 +67,14 @@ def convert_tally_sheet_to_sums(
             yes[post, key_of(name)] += votes
     void = {post.key: sums.void + sums.spoiled.get(post.key, 0) for post in ballot.posts}
     require(max(void.values()) <= sums.papers, _("无效票比这一桌的票还多，请核对。"))
-    lines, by_post, by_name = [], Counter[str](), Counter[str]()
+    lines = []
+    by_post = Counter[str]()
+    by_name = Counter[str]()
     for (post, key), votes in yes.items():
         if key in ballot.struck:
             continue
-        valid, against = sums.papers - void[post], no[post, key]
+        valid = sums.papers - void[post]
+        against = no[post, key]
         by_post[post] += votes
         by_name[key] += votes
         said = _("%(name)s的票数比有效票 %(valid)s 张还多，请核对。") % {"name": name_of(key), "valid": valid}

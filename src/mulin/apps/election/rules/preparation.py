@@ -15,7 +15,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.refusals import Refusal, require
 
-MAX_CANDIDATES, MAX_BOXES = 30, 40
+MAX_CANDIDATES = 30
+MAX_BOXES = 40
 NOTICES = {
     "committee": gettext_lazy("选举委员会名单"),
     "audit": gettext_lazy("离任审计结果"),
@@ -111,7 +112,9 @@ def apply_proxy_changed(state: ElectionState, fact: Fact, at: datetime) -> Elect
 
 def apply_voter_list_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to the voter list, refusing one made outside the objection period."""
-    day, hung_on, last = _parse_past_date(fact, at), state.find_first_posting_date("list"), state.objections_until
+    day = _parse_past_date(fact, at)
+    hung_on = state.find_first_posting_date("list")
+    last = state.objections_until
     if hung_on is None or last is None or day < hung_on:
         raise Refusal(_("名单公布以后才能申诉。"))
     if day > last:
@@ -204,7 +207,8 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
-    one, vote = state.runners[fact["key"]], state.running
+    one = state.runners[fact["key"]]
+    vote = state.running
     require(not one.withdrawn, _("这一位已经退出了。"))
     after = _replace_candidate(state, fact["key"], replace(one, withdrawn=fact["reason"]))
     if vote is None:

@@ -11,13 +11,16 @@ from mulin.apps.election.rules.state import ElectionState, Fact, Objection, SetA
 from mulin.core.dates import to_local_date
 from mulin.core.refusals import Refusal, require
 
-COMMITTEE, HIGHER = "committee", "higher"  # who decided
+# who decided
+COMMITTEE = "committee"
+HIGHER = "higher"
 
 
 def apply_election_result_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to an election result; the national laws set no deadline for one."""
     require(state.counted, _("还没有选举结果。"))
-    day, published = date.fromisoformat(fact["on"]), to_local_date(state.counted[0].ended_at or at)
+    day = date.fromisoformat(fact["on"])
+    published = to_local_date(state.counted[0].ended_at or at)
     require(published <= day <= to_local_date(at), _("收到异议的日子要在公布票数以后，不能晚于今天。"))
     objection = Objection(day, vote=state.counted[-1].number, changes=state.changes)
     return replace(state, objections=(*state.objections, objection))

@@ -159,7 +159,8 @@ def list_election_rule_descriptions(rules: ElectionRules) -> Iterator[ProcedureF
     for name, title in LABELS.items():
         if words.get(name):
             source = rules.sources.get(name, "")
-            cited, checked = parse_citation(source), source != UNVERIFIED
+            cited = parse_citation(source)
+            checked = source != UNVERIFIED
             said = str(cited) if cited else source if checked else ""
             law = parse_citation(SHIPPED[rules.code].get_legal_source(name))
             if law and not cited:  # a stricter local figure

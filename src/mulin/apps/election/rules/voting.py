@@ -68,7 +68,8 @@ def _require_matching_ballot_box_seal(vote: Vote, box: int, seal: str) -> None:
 
 def apply_ballot_box_custody_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Record that a ballot box was sealed empty, or changed hands under the same seal."""
-    vote, box = get_running_vote(state, "voting"), fact["box"]
+    vote = get_running_vote(state, "voting")
+    box = fact["box"]
     require(box in state.boxes and box not in vote.boxes, _("这个票箱已经开了。"))
     if box in vote.seals:
         _require_matching_ballot_box_seal(vote, box, fact["seal"])
@@ -95,7 +96,8 @@ def _require_ballots_accounted_for(vote: Vote) -> None:
 
 def apply_ballot_box_opened(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record how many ballots an opened box holds, before they are read; correctable until there is a result."""
-    vote, box = get_running_vote(state, "voting", "counting"), fact["box"]
+    vote = get_running_vote(state, "voting", "counting")
+    box = fact["box"]
     require(box in (vote.boxes if vote.recounts else state.boxes), _("没有这个票箱。"))
     require(vote.recommending or to_local_date(at) >= state.day, _("还没到选举日。"))
     if not state.rules.in_hall:
@@ -117,7 +119,8 @@ def compute_turnout_and_faults(state: ElectionState, vote: Vote, due: int, prese
     issued = vote.papers.issued
     open_to_all = vote.recommending and state.rules.party
     if open_to_all:  # residents take part too, and they are on no list
-        due, present = issued, issued
+        due = issued
+        present = issued
     vote = replace(vote, due=due, present=issued if present is None else present)
     rules = replace(state.rules.counting, turnout=None) if open_to_all else state.rules.counting
     return replace(vote, faults=tally.faults(rules, vote.turnout))

@@ -36,9 +36,11 @@ from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-SEATS, TYPED = "election.seats", "election.typed"  # in the session: open seats, and the typist's seat at each table
+SEATS = "election.seats"  # in the session: open seats
+TYPED = "election.typed"  # in the session: the typist's seat at each table
 DEVICE_KEY = "election.device"
-TRIES, WINDOW = 30, timedelta(minutes=10)
+TRIES = 30
+WINDOW = timedelta(minutes=10)
 SHOWN = 5
 SHELL = offline.OfflineShell(
     "count",
@@ -151,7 +153,8 @@ def _build_counting_page_refresh_context(seat: Seat, file: ElectionFile, vote: V
 
 def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
     """Run the scrutineer's action: pick a reading, delete a ballot, close or reopen the table, free a device."""
-    now, form = timezone.now(), BallotNumberForm(request.POST)
+    now = timezone.now()
+    form = BallotNumberForm(request.POST)
     number = form.cleaned_data["number"] if form.is_valid() else 0
     if seat.role != Seat.Role.SCRUTINEER:
         raise Http404
@@ -174,7 +177,8 @@ def _handle_scrutineer_button(request: Request, seat: Seat, what: str) -> None:
 def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
     if form.is_valid():
         with refusal_as_form_error(form):
-            number, now = form.cleaned_data["number"], timezone.now()
+            number = form.cleaned_data["number"]
+            now = timezone.now()
             if seat.role == Seat.Role.SCRUTINEER:
                 counting.rule_on_ballot(seat=seat, number=number, reading=form.build_reading(), now=now)
             else:
@@ -187,7 +191,8 @@ def _save_ballot_form(seat: Seat, form: BallotEntryForm) -> bool:
 @never_cache
 def show_ballot_counting_page(request: Request, uuid: UUID) -> HttpResponse:  # noqa: PLR0911 - one address, so that a device keeps one page
     """Serve a counting seat's page: the ballot form for a typist, the disputed ballots for the scrutineer."""
-    row, what = _find_counting_seat_on_device(request, uuid), request.POST.get("do", "")
+    row = _find_counting_seat_on_device(request, uuid)
+    what = request.POST.get("do", "")
     if row is None:
         if request.method == "POST" or "live" in request.GET:
             raise Http404

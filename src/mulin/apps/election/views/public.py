@@ -51,7 +51,8 @@ def list_public_elections(request: Request) -> HttpResponse:
 
 def _render_public_election_content(row: Election, *, runs: bool) -> SafeString:
     file = load_election_with_state(row)
-    state, photos = file.state, {}
+    state = file.state
+    photos = {}
     if any(one.photo for one in state.notices):
         rows = file.row.thread.attachments.filter(audience=Attachment.PUBLIC)
         photos = {one.sha256: one for one in rows}
@@ -127,7 +128,8 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
     """Show the count for a projector; running totals reveal single ballots, so only the hall's staff see them."""
     by = request.viewer
     file = get_election_file_or_404(number, by)
-    state, vote = file.state, file.state.running
+    state = file.state
+    vote = file.state.running
     context: dict[str, object] = {"file": file, "vote": vote, "tabs": ""}
     if vote is None:
         context |= {"reports": count.list_vote_reports(file)[-1:], "elected": schedule.list_winners_by_office(file)}
@@ -154,10 +156,12 @@ def show_ballot_count_on_projector(request: Request, number: str) -> HttpRespons
 @declare_page_access(signed_in=True, post=True)
 def show_my_voter_status(request: Request, number: str) -> HttpResponse:
     """Show a resident's registration, polling station and objections, and the posted list to those on it."""
-    by, words = request.viewer, collapse_whitespace(request.GET.get("q", ""))[:60]
+    by = request.viewer
+    words = collapse_whitespace(request.GET.get("q", ""))[:60]
     file = get_election_file_or_404(number, by)
     rows = Person.objects.filter(uuid=by.person) if by.person else Person.objects.none()
-    person, state = rows.first(), file.state
+    person = rows.first()
+    state = file.state
     if request.method == "POST" and person is None:
         raise Http404
     contests = request.POST.get("do") == "contest"

@@ -43,7 +43,8 @@ def record_committee_ratings(
         recorder = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first() if by.person else None
         review.ratings.all().delete()
         for line, (fit, fair, unfit) in votes.items():
-            member, facts = ServingMember(line.person, line.name), {"name": line.name, "n": review.present}
+            member = ServingMember(line.person, line.name)
+            facts = {"name": line.name, "n": review.present}
             require(not member.is_same_person(recorder, by.name), _("被评议的人不能记票，请街道或者另一位同事来记。"))
             require(
                 0 < fit + fair + unfit <= review.present,
@@ -65,7 +66,8 @@ def record_committee_ratings(
 
 def _get_or_create_editable_appraisal(held: MeetingTransaction, day: date) -> Review:
     """Return a meeting's committee appraisal, creating it if needed, and refuse if it can no longer be changed."""
-    meeting, state = held.meeting, held.state
+    meeting = held.meeting
+    state = held.state
     if state.procedure is None or not state.procedure.supervisor_chairs or state.opened_at is None:
         raise Refusal(_("民主评议的会开起来以后，才能记票。"))
     later = Review.objects.filter(place=meeting.place, meeting__starts_at__gt=meeting.starts_at)

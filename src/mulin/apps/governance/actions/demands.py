@@ -107,7 +107,8 @@ def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) 
         demand.reason = clean_required_line(reason, 200, _("请写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
         _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道停止了联名：{demand.reason}", now)
-        demand.state, demand.topic = Demand.State.CLOSED, ""
+        demand.state = Demand.State.CLOSED
+        demand.topic = ""
         save_governance_record(writer, demand, "demand_stopped", demand.state)
 
 
@@ -164,9 +165,12 @@ def _recount_demand_signatures(writer: RegisterWriter, demand: Demand, verb: str
     demand.counts = [asdict(one) for one in queries.count_valid_demand_signatures(demand, day)]
     # A demand that has lost its last signature is closed, and its topic erased.
     if not demand.signatures.exists():
-        demand.state, demand.topic = Demand.State.CLOSED, ""
+        demand.state = Demand.State.CLOSED
+        demand.topic = ""
     elif any(not one.missing for one in demand.support):
-        demand.state, demand.due_on, verb = Demand.State.REACHED, day + rules.CALL_WITHIN, "demand_reached"
+        demand.state = Demand.State.REACHED
+        demand.due_on = day + rules.CALL_WITHIN
+        verb = "demand_reached"
     save_governance_record(writer, demand, verb, demand.state)
     if demand.state == Demand.State.REACHED:
         convene_demanded_meeting(number=demand.thread.number, by=SYSTEM, now=writer.now)

@@ -35,7 +35,8 @@ def _list_committee_members(request: Request, meeting: Meeting) -> list[Listed]:
 
 def _read_recorded_votes(meeting: Meeting, members: list[Listed]) -> dict[str, int]:
     """Return a meeting's recorded appraisal votes by form field; namesakes are matched in list order."""
-    ratings, votes = list(Rating.objects.filter(review__meeting=meeting)), {}
+    ratings = list(Rating.objects.filter(review__meeting=meeting))
+    votes = {}
     for line in members:
         member = ServingMember(line.person, line.name)
         if hers := next((one for one in ratings if member.is_same_person(one.person_id, one.name)), None):
@@ -55,7 +56,8 @@ def edit_committee_ratings(request: Request, number: str) -> HttpResponse:
         return redirect("meetings:roll", number)
 
     def save_ratings(form: CommitteeVotesForm) -> str:
-        data, by = form.cleaned_data, request.viewer
+        data = form.cleaned_data
+        by = request.viewer
         try:
             appraisals.record_committee_ratings(
                 number=number,

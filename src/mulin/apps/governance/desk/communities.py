@@ -197,7 +197,8 @@ def _build_start_demand_link(place: Place) -> Link:
 
 def serve_community_staff_page(request: Request, place: Place, context: Mapping[str, Any]) -> HttpResponse:
     """Show a community's regular meetings, demands, mandates and appraisals to staff, using the public `context`."""
-    viewer, links = request.viewer, [build_public_page_link(request)]
+    viewer = request.viewer
+    links = [build_public_page_link(request)]
     may_call = viewer.can("meeting.call", place.path)
     if may_call:
         links.append(Link(_("登记授权"), reverse("governance:grant", args=[place.code]), "scale"))

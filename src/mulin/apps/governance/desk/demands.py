@@ -55,7 +55,8 @@ def get_viewer_person_or_404(viewer: Viewer) -> Person:
 
 def _parse_signature_sheet(text: str, viewer: Viewer) -> list[Person]:
     """Return the people on a typed signature sheet, or refuse the whole sheet, naming every unclear line."""
-    people, doubts = [], []
+    people = []
+    doubts = []
     for line in filter(
         None,
         (
@@ -76,7 +77,8 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
     if not by.person:
         return {}
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
-    is_open, note = row.state == Demand.State.OPEN, _("议题和联名人数会公开，姓名只有工作人员可以查看。")
+    is_open = row.state == Demand.State.OPEN
+    note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def add_own_signature(form: SignForm) -> None:
         with reveal_checkbox_if_age_unclear(form):
@@ -97,7 +99,8 @@ def build_own_signature_actions(row: Demand, by: Viewer, *, signed: bool) -> dic
 
 
 def _build_meeting_demand_staff_actions(request: Request, row: Demand) -> dict[str, Action]:
-    by, is_open = request.viewer, row.state == Demand.State.OPEN
+    by = request.viewer
+    is_open = row.state == Demand.State.OPEN
     how: dict[str, Any] = {"number": row.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
@@ -151,7 +154,8 @@ def serve_demand_staff_page(
     request: Request, row: Demand, own: Mapping[str, Action], context: Mapping[str, Any]
 ) -> HttpResponse:
     """Show a demand to staff, or serve the requested action; `context` is that of the public page."""
-    found, links = {**_build_meeting_demand_staff_actions(request, row), **own}, [build_public_page_link(request)]
+    found = {**_build_meeting_demand_staff_actions(request, row), **own}
+    links = [build_public_page_link(request)]
     meeting = context["meeting"]
     waits = row.state == Demand.State.REACHED and (meeting is None or meeting.state in {"wanted", "inquorate"})
     step: str | Link = "convene" if waits else "sheet"

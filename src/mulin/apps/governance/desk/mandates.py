@@ -41,7 +41,8 @@ def submit_new_mandate(request: Request, code: str) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def edit_agenda_item_topic_category(request: Request, number: str, order: int) -> HttpResponse:
     """Show and process the form for an agenda item's subject and prior party discussion."""
-    meeting, by = get_managed_meeting_or_404(request, number), request.viewer
+    meeting = get_managed_meeting_or_404(request, number)
+    by = request.viewer
     state = queries.load_meeting_state(meeting)
     if order not in state.items or state.procedure is None:
         raise Http404

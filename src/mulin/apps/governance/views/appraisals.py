@@ -45,9 +45,7 @@ def show_appraisal_result(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
-    review, link = (
-        _get_committee_appraisal_or_404(request, number),
-        request.build_absolute_uri(reverse("governance:rating", args=[number])),
-    )
+    review = _get_committee_appraisal_or_404(request, number)
+    link = request.build_absolute_uri(reverse("governance:rating", args=[number]))
     made = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)
     return render_pdf_response("record", made, file=number, place_path=review.place.path, discloses=NOBODY)

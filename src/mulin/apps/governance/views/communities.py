@@ -38,7 +38,9 @@ def show_governance_overview(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_community_governance(request: Request, code: str) -> HttpResponse:
     """Show one community's demands, regular meetings, mandates and appraisals."""
-    place, viewer, today = get_community_or_404(request, code), request.viewer, to_local_date(timezone.now())
+    place = get_community_or_404(request, code)
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     demands, mandates, reviews = (
         gate.filter_visible(model.objects.filter(place=place), viewer, "list").select_related("thread").order_by("-pk")
         for model in (Demand, Mandate, Review)

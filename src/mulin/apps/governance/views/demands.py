@@ -45,7 +45,8 @@ def _get_demand_or_404(request: Request, number: str) -> Demand:
 @declare_page_access(signed_in=True, post=True)
 def submit_new_demand(request: Request, code: str) -> HttpResponse:
     """Show and process the form that starts a demand for a meeting."""
-    place, by = get_community_or_404(request, code), request.viewer
+    place = get_community_or_404(request, code)
+    by = request.viewer
     worker = by.can("voice.record", place.path)
     herself = None if worker else get_viewer_person_or_404(by)
     build_form = partial(DemandForm, place=place, worker=worker)
@@ -76,7 +77,9 @@ def submit_new_demand(request: Request, code: str) -> HttpResponse:
 @declare_page_access(everybody=True, post=True)
 def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     """Show how many have signed a demand and how many more are needed, and let a resident sign or withdraw."""
-    row, by, what = _get_demand_or_404(request, number), request.viewer, request.POST.get("do", "")
+    row = _get_demand_or_404(request, number)
+    by = request.viewer
+    what = request.POST.get("do", "")
     signatures = gate.filter_visible(row.signatures.all(), by, "list").select_related("person__place").order_by("pk")
     people = list(dict.fromkeys(one.person for one in signatures if one.person))
     procedure = get_procedure_in_force(row.procedure, to_local_date(row.thread.changed_at), row.place.path)
@@ -106,10 +109,8 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_signature_sheet(request: Request, number: str) -> HttpResponse:
     """Return a demand's blank signature sheet as PDF."""
-    row, link = (
-        _get_demand_or_404(request, number),
-        request.build_absolute_uri(reverse("governance:demand", args=[number])),
-    )
+    row = _get_demand_or_404(request, number)
+    link = request.build_absolute_uri(reverse("governance:demand", args=[number]))
     return render_pdf_response(
         "record",
         paper.build_signature_sheet(row, to_local_date(timezone.now()), link),

@@ -71,7 +71,8 @@ def _build_parties_cell(case: Case) -> Cell:
 
 def serve_staff_case_list(request: Request) -> HttpResponse:
     """List the mediation cases that the viewer may read. The export names no party."""
-    rows, today = queries.list_visible_cases(request.viewer), timezone.localdate()
+    rows = queries.list_visible_cases(request.viewer)
+    today = timezone.localdate()
     narrow = partial(_filter_cases_by_deadline, today=today)
     listing = Listing(
         title=TITLE,

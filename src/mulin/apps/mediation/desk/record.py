@@ -161,7 +161,8 @@ def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:
 @declare_page_access(verb=WORKER_PERMISSION, post=True)
 def create_mediation_case(request: Request) -> HttpResponse:
     """Serve the form to register a dispute, optionally for a meeting that needs the parties' consent."""
-    by, meeting = request.viewer, None
+    by = request.viewer
+    meeting = None
     places = list_permitted_places(by, WORKER_PERMISSION)
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         meeting = get_managed_meeting_or_404(request, number)
@@ -184,7 +185,8 @@ def create_mediation_case(request: Request) -> HttpResponse:
 
 
 def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
-    state, number = file.state, file.case.thread.number
+    state = file.state
+    number = file.case.thread.number
     offered = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
     if not state.session_on:
         offered.discard("agreement_drafted")
@@ -225,7 +227,8 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
     texts = {str(note.text.uuid): note.text.text or str(_("有人的原话删除了")) for note in file.notes}
     items = []
     for line, (day, sentence, parties) in zip(file.lines, file.history(), strict=True):
-        step, fact = STEPS.get(line.verb), line.payload
+        step = STEPS.get(line.verb)
+        fact = line.payload
         title = _("登记纠纷") if line.verb == "mediation_opened" else step.label if step else sentence
         answer = _("%(line)s：%(why)s") % {"line": parties, "why": sentence} if "answer" in fact else parties
         at: date = line.at if day == to_local_date(line.at) else day
@@ -238,7 +241,9 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
 
 def serve_staff_case_page(request: Request, file: CaseFile) -> HttpResponse:
     """Show a mediation case to one of its workers, or serve the action that the request names."""
-    case, state, number = file.case, file.state, file.case.thread.number
+    case = file.case
+    state = file.state
+    number = file.case.thread.number
     step, turn = (
         FIRST_SESSION
         if state.phase == "talking" and not state.session_on

@@ -59,7 +59,8 @@ def _apply_facility_details(said: FacilityDetails, facility: Facility) -> Facili
     for name in EDITABLE_FIELDS:
         setattr(facility, name, getattr(said, name))
     hours = parse_opening_hours(said.hours)
-    facility.name, facility.hours = clean_place_name(said.name), hours.text if hours else ""
+    facility.name = clean_place_name(said.name)
+    facility.hours = hours.text if hours else ""
     return facility
 
 
@@ -84,7 +85,8 @@ def update_facility(
     require_permission_at(by, MAP_EDIT_PERMISSION, said.place_path)
     with map_transaction(facility.place_path, by=by, now=now) as acts:
         row = Facility.objects.select_for_update(no_key=True).get(pk=facility.pk)
-        before, hours = compute_facility_version(row), row.hours
+        before = compute_facility_version(row)
+        hours = row.hours
         if based_on and before != based_on:
             raise Changed(_("您打开以后，有人改过这个地方。您写的还在，请对照新的内容再保存一次。"))
         if compute_facility_version(_apply_facility_details(said, row)) != before:

@@ -40,7 +40,8 @@ def add_home_service(
 ) -> HomeService:
     """Add a service that comes to people's homes anywhere within a place."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    who, read = clean_place_name(name), parse_opening_hours(hours)
+    who = clean_place_name(name)
+    read = parse_opening_hours(hours)
     if not does.strip():
         raise Refusal(_("请填写服务内容。"))
     if not source.strip():

@@ -39,9 +39,11 @@ from mulin.engines.reach.extract import (
     unpack_osm_extract,
 )
 
-JOB, SET_RULES_PERMISSION = "nearby.map", "rules.set"
+JOB = "nearby.map"
+SET_RULES_PERMISSION = "rules.set"
 CREDIT = "© OpenStreetMap contributors"
-MEGABYTES, STEPS = 200, 4
+MEGABYTES = 200
+STEPS = 4
 TOO_LARGE = gettext_lazy("文件太大了，最多 200 MB。请只下载街道附近的一块。")
 EXPIRED = gettext_lazy("上传的文件只保留一天，已经删除。请重新上传。")
 FILE_ERROR_MESSAGES: dict[str, Text] = {
@@ -61,7 +63,10 @@ def build_map_job_key(row: MapFile) -> str:
 
 
 def _enqueue_map_file_parsing(row: MapFile, by: Viewer, now: datetime) -> None:
-    row.state, row.problem, row.data, row.readings = MapFile.READING, "", b"", row.readings + 1
+    row.state = MapFile.READING
+    row.problem = ""
+    row.data = b""
+    row.readings = row.readings + 1
     row.save()
     jobs.enqueue_job(
         JOB, by=by, now=now, key=build_map_job_key(row), facts={"file": str(row.uuid), "reading": row.readings}
@@ -96,7 +101,8 @@ def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now
     with transaction.atomic():
         held = lock_row_or_404(MapFile, pk=row.pk)
         require(held.survey_id is None, _("这份地图已经启用。要改范围，请先撤销。"))
-        held.where, held.radius_km = where, radius_km
+        held.where = where
+        held.radius_km = radius_km
         _enqueue_map_file_parsing(held, by, now)
     return held
 

@@ -31,7 +31,8 @@ from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
 
 JOB = "nearby.siting"
-MAP_EDIT_PERMISSION, PUBLISH_PERMISSION = "map.edit", "meeting.call"
+MAP_EDIT_PERMISSION = "map.edit"
+PUBLISH_PERMISSION = "meeting.call"
 
 
 def request_siting_study(
@@ -112,7 +113,10 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
         if study.thread.state != rules.ASKED:
             return study
         _apply_siting_study_transition(writer, study, rules.FOUND, **facts, proven=answer["proven"], code=code)
-        study.answer, study.proof, study.code, study.found_at = canon.to_canonical_json(answer), data, code, now
+        study.answer = canon.to_canonical_json(answer)
+        study.proof = data
+        study.code = code
+        study.found_at = now
         study.save(update_fields=["answer", "proof", "code", "found_at"])
     return study
 

@@ -47,8 +47,10 @@ def list_facility_category_choices() -> list[tuple[str, str]]:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def serve_clickable_map(request: Request) -> HttpResponse:
     """Serve a section of the map as the SVG image that forms use as a button."""
-    known, at = load_walking_map(timezone.now()), parse_map_points(request.GET.get("at", ""))
-    half, points = request.GET.get("half", ""), parse_map_points(request.GET.get("points", ""))
+    known = load_walking_map(timezone.now())
+    at = parse_map_points(request.GET.get("at", ""))
+    half = request.GET.get("half", "")
+    points = parse_map_points(request.GET.get("points", ""))
     if not at or points is None or not half.isdecimal() or not 0 < int(half) <= 3000:
         raise Http404
     if known is None:
@@ -66,8 +68,11 @@ def build_coverage_overview_link() -> Link:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_staff_facilities(request: Request) -> HttpResponse:
     """List the facilities that are open, reported as wrong, or closed."""
-    viewer, today, known = request.viewer, to_local_date(timezone.now()), dict(list_facility_category_choices())
-    mine, view = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION)), request.GET.get("view")
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
+    known = dict(list_facility_category_choices())
+    mine = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
+    view = request.GET.get("view")
     mine = mine.annotate(reported=Exists(Report.objects.filter(facility=OuterRef("pk"), looked_at=None)))
     reported = mine.filter(reported=True)
     rows = {"reported": reported, "closed": mine.filter(ends_on__lt=today)}.get(
@@ -179,7 +184,8 @@ def handle_map_click(request: Request, form: Any, shown: MapPicker | None) -> bo
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def show_new_facility_form(request: Request) -> HttpResponse:
     """Show the form for a new facility, with a map to click its position, and save it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     asked = request.POST.get("community") or request.GET.get("community", "")
     near = mine.filter(code=asked.replace("\x00", "")).first() or mine.first()

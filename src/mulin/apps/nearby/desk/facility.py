@@ -114,7 +114,8 @@ def _build_facility_actions(request: Request, row: Facility) -> dict[str, Action
 
 
 def _edit_facility(request: Request, row: Facility, record: Record) -> HttpResponse:
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     home = Place.objects.filter(path=get_community_path(row.place_path)).first()
     shown = build_facility_map_picker(request, load_walking_map(now), home, row)
     first = {name: getattr(row, name) for name in facilities.EDITABLE_FIELDS}
@@ -133,7 +134,8 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
     if not handle_map_click(request, form, shown) and request.method == "POST":
         status = INVALID_FORM_STATUS
         if form.is_valid():
-            based_on, facts = form.cleaned_data["based_on"], parse_facility_form(form.cleaned_data)
+            based_on = form.cleaned_data["based_on"]
+            facts = parse_facility_form(form.cleaned_data)
             with refusal_as_form_error(form):
                 facilities.update_facility(facility=row, said=facts, by=viewer, now=now, based_on=based_on)
                 messages.success(request, _("已保存。"))
@@ -155,10 +157,12 @@ def _edit_facility(request: Request, row: Facility, record: Record) -> HttpRespo
 def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's staff page; a submitted form that names no action edits the facility."""
     row = get_editable_facility_or_404(request, uuid)
-    record, name = _build_facility_staff_page(row), get_requested_action(request)
+    record = _build_facility_staff_page(row)
+    name = get_requested_action(request)
     if name == "edit" or (request.method == "POST" and not name):
         return _edit_facility(request, row, record)
-    actions, edit = _build_facility_actions(request, row), Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
+    actions = _build_facility_actions(request, row)
+    edit = Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
     links = [edit, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
     next_step = next((name for name in ("looked", "reopen") if actions[name].offered), edit)
     return serve_record(request, record, actions, next_step=next_step, links=links)

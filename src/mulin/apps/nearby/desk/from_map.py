@@ -62,7 +62,8 @@ def _redirect_with_message(request: Request, why: str) -> HttpResponse:
 @declare_page_access(verb=MAP_PERMISSION, post=True)
 def import_map_facilities(request: Request) -> HttpResponse:
     """Register the ticked map facilities for one community, as an import that can be undone."""
-    by, found = request.viewer, load_current_map_features()
+    by = request.viewer
+    found = load_current_map_features()
     offered = map_matching.list_unregistered_facilities(found.facilities) if found else []
     homes = {home.code: home for home in list_permitted_communities(by, MAP_PERMISSION)}
     if not (offered and homes):
@@ -71,7 +72,8 @@ def import_map_facilities(request: Request) -> HttpResponse:
     def import_ticked_facilities(form: MapSelectionForm) -> str:
         chosen = [one for one in offered if one.facility.key in form.cleaned_data["ticked"]]
         require(chosen, _("勾的这些已经登记过了。"))
-        sheet, now = map_matching.build_facilities_sheet(chosen, homes[form.cleaned_data["community"]]), timezone.now()
+        sheet = map_matching.build_facilities_sheet(chosen, homes[form.cleaned_data["community"]])
+        now = timezone.now()
         mapped = {code: n for n, code in enumerate(sheet.head)}
         with transaction.atomic():
             if idempotency.claim_form_token(form.cleaned_data["key"], now=now) is not None:
@@ -103,7 +105,8 @@ def import_map_facilities(request: Request) -> HttpResponse:
 @declare_page_access(verb=MAP_PERMISSION, post=True)
 def import_building_positions(request: Request) -> HttpResponse:
     """Set the positions of registered buildings that match a named building on the map."""
-    by, found = request.viewer, load_current_map_features()
+    by = request.viewer
+    found = load_current_map_features()
     pairs = map_matching.match_map_buildings(found.buildings) if found else []
     own = {str(row.uuid): (row, drawn) for row, drawn in pairs if by.can(MAP_PERMISSION, row.path)}
     if not own:

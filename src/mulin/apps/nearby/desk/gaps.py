@@ -75,16 +75,18 @@ def _list_map_data_problems(known: WalkingMap, viewer: Viewer) -> list[map_quali
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def show_coverage_overview(request: Request) -> HttpResponse:
     """Show how many residents lack each service, the open error reports and the map's missing data."""
-    viewer, now = request.viewer, timezone.now()
-    known, today = _find_walking_times(request, now), to_local_date(now)
+    viewer = request.viewer
+    now = timezone.now()
+    known = _find_walking_times(request, now)
+    today = to_local_date(now)
     waiting = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
-    want, found = (
-        parse_walk_options(request),
+    want = parse_walk_options(request)
+    found = (
         count_unserved_people_per_service(
             known, population.count_residents_by_building(known.ground, now), list_editable_place_paths(viewer)
         )
         if known
-        else [],
+        else []
     )
     context = {
         "uncounted": NO_POSITIONS_MESSAGE,
@@ -130,15 +132,15 @@ def _build_walking_pace_tabs() -> list[ListTab]:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_service_gaps(request: Request, need: str) -> HttpResponse:
     """List the compounds that have no facility of one kind within a ten-minute walk."""
-    viewer, now, query = request.viewer, timezone.now(), parse_walk_options(request).query
+    viewer = request.viewer
+    now = timezone.now()
+    query = parse_walk_options(request).query
     if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
     wanted = _get_facility_category_or_404(known, need)
     residents = population.count_residents_by_building(known.ground, now)
-    found, counted = (
-        find_service_gaps(known, residents, list_editable_place_paths(viewer), need),
-        residents[select_buildings_within(known, list_editable_place_paths(viewer))].any(),
-    )
+    found = find_service_gaps(known, residents, list_editable_place_paths(viewer), need)
+    counted = residents[select_buildings_within(known, list_editable_place_paths(viewer))].any()
     parts = {row.path: row for row in Place.objects.filter(path__in=[gap.part for gap in found])}
 
     def build_compound_cell(gap: ServiceGap) -> Cell:
@@ -188,7 +190,8 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
     """Show one underserved compound: its buildings, the nearest facility, and the effect of a new gate."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     if (known := _find_walking_times(request, now)) is None:
         return render(request, "nearby/no_ways.html")
     wanted = _get_facility_category_or_404(known, need)
@@ -245,17 +248,15 @@ def _build_missing_details_cell(row: Facility) -> Cell:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def show_map_quality(request: Request) -> HttpResponse:
     """List the map's missing or doubtful data in four tabs."""
-    viewer, known, today = request.viewer, load_walking_map(timezone.now()), to_local_date(timezone.now())
+    viewer = request.viewer
+    known = load_walking_map(timezone.now())
+    today = to_local_date(timezone.now())
     if paged := next((name for name in ("ask", "nowhere") if name in request.GET), ""):  # an address of the old page
         return redirect(f"{request.path}?{urlencode({'view': paged, 'page': request.GET[paged]})}")
-    faults, unplaced = (
-        _list_map_data_problems(known, viewer) if known else [],
-        map_quality.list_facilities_without_coordinates(viewer, today),
-    )
-    nowhere, to_ask = (
-        map_quality.list_buildings_without_coordinates(viewer),
-        map_quality.list_facilities_to_check(viewer, today),
-    )
+    faults = _list_map_data_problems(known, viewer) if known else []
+    unplaced = map_quality.list_facilities_without_coordinates(viewer, today)
+    nowhere = map_quality.list_buildings_without_coordinates(viewer)
+    to_ask = map_quality.list_facilities_to_check(viewer, today)
     places = {row.path: row for row in Place.objects.filter(path__in=[fault.path for fault in faults if fault.path])}
 
     def build_place_cell(place: Place) -> Cell:

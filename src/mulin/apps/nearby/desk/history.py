@@ -41,13 +41,12 @@ def list_facility_history(facility: Facility) -> list[TimelineItem]:
     """Return a facility's timeline, newest first; an imported facility's begins with its source."""
     rows = Entry.objects.filter(thread__kind=KIND, verb__in=STEPS, payload__contains=str(facility.uuid))
     entries = list(rows.order_by("-seq")[:MAX_ENTRIES])
-    names, items = actor_names.get_public_actor_names(entry.actor for entry in entries), []
+    names = actor_names.get_public_actor_names(entry.actor for entry in entries)
+    items = []
     for entry in entries:
         title, icon, fact = STEPS[entry.verb]
-        text, tone = (
-            _describe_facility_history_detail(fact, json.loads(entry.shown_payload)),
-            "gold" if fact == "what" else "",
-        )
+        text = _describe_facility_history_detail(fact, json.loads(entry.shown_payload))
+        tone = "gold" if fact == "what" else ""
         items.append(TimelineItem(entry.at, title, names.get(entry.actor, ""), text, icon=icon, tone=tone))
     # An imported facility has no opening entry of its own, so one is made from its source.
     if len(entries) < MAX_ENTRIES and not (entries and entries[-1].verb == "place_opened"):

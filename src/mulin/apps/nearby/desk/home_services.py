@@ -41,7 +41,9 @@ from mulin.core.workbench import (
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def list_staff_home_services(request: Request) -> HttpResponse:
     """List the current home services; a submitted form adds one."""
-    viewer, now, known = request.viewer, timezone.now(), list_facility_category_choices()
+    viewer = request.viewer
+    now = timezone.now()
+    known = list_facility_category_choices()
     add = Action(
         _("新增上门服务"),
         lambda form: actions.add_home_service(

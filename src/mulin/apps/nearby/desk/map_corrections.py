@@ -95,8 +95,10 @@ def list_map_corrections(request: Request) -> HttpResponse:
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def start_map_correction(request: Request, kind: str) -> HttpResponse:
     """Show the form for a map correction, preview its effect on walking times, and save it."""
-    viewer, now = request.viewer, timezone.now()
-    known, mine = load_walking_map(now), list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
+    viewer = request.viewer
+    now = timezone.now()
+    known = load_walking_map(now)
+    mine = list_permitted_communities(viewer, MAP_EDIT_PERMISSION)
     if kind not in EditKind.values:
         raise Http404
     if known is None:
@@ -108,7 +110,8 @@ def start_map_correction(request: Request, kind: str) -> HttpResponse:
     form = MapCorrectionForm(request.POST or None, communities=mine, initial={"community": near.code if near else ""})
     for name in {"hours", "steps"} - {KIND_SPECIFIC_FIELDS.get(kind)}:
         del form.fields[name]
-    status, effect = 200, None
+    status = 200
+    effect = None
     only_the_map = handle_map_click(request, form, shown)
     # The button carries what was previewed, so a point or hour changed afterwards is previewed again.
     seen = "|".join(form.data.get(name, "") for name in ("points", "hours", "steps"))

@@ -50,7 +50,8 @@ def _refuse_large_file(request: Request) -> HttpResponse:
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def show_maps(request: Request) -> HttpResponse:
     """Show the map in use and the uploaded map files."""
-    viewer, whole = request.viewer, find_subdistrict()
+    viewer = request.viewer
+    whole = find_subdistrict()
     current = Survey.objects.defer("data").order_by("-pk").first()
     files = gate.filter_visible(
         MapFile.objects.defer("data", "settlements", "features").order_by("-pk"), viewer, "list"
@@ -92,7 +93,8 @@ def show_maps(request: Request) -> HttpResponse:
 @declare_page_access(verb=SET_RULES_PERMISSION, post=True)
 def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     """Show the preview of an uploaded map, or what is wrong with it."""
-    viewer, listed = request.viewer, reverse("nearby:maps")
+    viewer = request.viewer
+    listed = reverse("nearby:maps")
     row = gate.get_visible_or_404(MapFile.objects.all(), viewer, "read", uuid=uuid)
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     unused = row.survey_id is None

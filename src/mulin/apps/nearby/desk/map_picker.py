@@ -24,7 +24,10 @@ from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
 
 IMAGE_WIDTHS = (280, 560)  # pixels of the picture on a phone and on a desk: the browser sends pixels
-MIN_HALF_WIDTH, MAX_HALF_WIDTH, DEFAULT_HALF_WIDTH = 60, 3000, 250  # metres from the middle to the edge
+# metres from the middle to the edge
+MIN_HALF_WIDTH = 60
+MAX_HALF_WIDTH = 3000
+DEFAULT_HALF_WIDTH = 250
 DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")  # 3 12 is a door, though it could be read as degrees
 
 
@@ -69,7 +72,8 @@ class MapPicker:
             degrees = parse_map_points(part) if DEGREES.search(part) else None
             points += degrees or [geocode_address(within, part)]
         require(self.many or len(points) == 1, _("这里只写一处。"))
-        self.points, self.middle = points, points[-1]
+        self.points = points
+        self.middle = points[-1]
         return True
 
     def apply_map_input(self, data: Mapping[str, str]) -> bool:

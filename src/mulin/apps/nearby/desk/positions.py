@@ -80,10 +80,13 @@ def _save_building_or_facility_position(row: Row, point: Point | None, viewer: V
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def edit_map_position(request: Request) -> HttpResponse:
     """Show one building or facility on the map; saving leads to the next one without a position."""
-    viewer, now, sent = request.viewer, timezone.now(), request.POST
+    viewer = request.viewer
+    now = timezone.now()
+    sent = request.POST
     if (known := load_walking_map(now)) is None:
         return render(request, "nearby/no_ways.html")
-    rows, asked = _list_buildings_and_facilities(viewer, to_local_date(now)), request.GET.get("row", "")
+    rows = _list_buildings_and_facilities(viewer, to_local_date(now))
+    asked = request.GET.get("row", "")
     waiting = [one for one in rows if not _get_coordinates(one)]
     row = next((one for one in rows if str(one.uuid) == asked), None) if asked else next(iter(waiting or rows), None)
     if row is None and asked:
@@ -91,7 +94,8 @@ def edit_map_position(request: Request) -> HttpResponse:
     if row is None:
         messages.info(request, _("还没有登记楼栋和设施，登记以后再来定位。"))
         return redirect("nearby:overview")
-    point, at = _get_coordinates(row), rows.index(row)
+    point = _get_coordinates(row)
+    at = rows.index(row)
     following = next((one for one in (*rows[at + 1 :], *rows[:at]) if not _get_coordinates(one)), None)
     start = point or compute_map_centre(known, find_community_of_path(_get_community_path(row)))
     shown = build_map_picker(known, sent or request.GET, start=start, points=[point] if point else [])

@@ -49,8 +49,10 @@ def _prefill_wanted_rooms_from_poll(taking: PrioritySourceForm, viewer: Viewer) 
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def start_community_centre_room_plan(request: Request) -> HttpResponse:
     """Show the form for a centre's size, location and wanted rooms, and start the study."""
-    viewer, now = request.viewer, timezone.now()
-    known, places = load_walking_map(now), list_permitted_places(viewer, MAP_EDIT_PERMISSION)
+    viewer = request.viewer
+    now = timezone.now()
+    known = load_walking_map(now)
+    places = list_permitted_places(viewer, MAP_EDIT_PERMISSION)
     if known is None:
         return render(request, "nearby/no_ways.html")
     first = places.first()

@@ -62,7 +62,8 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.register_history import build_register_timeline
 
-OVERVIEW_HALF_WIDTH, MAX_MEETINGS = 1500, 20
+OVERVIEW_HALF_WIDTH = 1500
+MAX_MEETINGS = 20
 STEPS = {
     f"{kind}_{verb}": step
     for kind in ("siting", "rooms")
@@ -144,7 +145,8 @@ def build_wide_map_picker(request: Request, known: WalkingMap, first: Place | No
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def start_siting_study(request: Request) -> HttpResponse:
     """Show the form for a siting study (what, for whom, by which objective) and start it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     known = load_walking_map(now)
     if known is None:
         return render(request, "nearby/no_ways.html")
@@ -201,7 +203,8 @@ def _build_siting_study_staff_page(row: Study) -> Record:
 
 
 def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]:
-    number, now = row.thread.number, timezone.now()
+    number = row.thread.number
+    now = timezone.now()
     meetings = _list_meetings_to_discuss_siting(viewer, row) if row.thread.public else Meeting.objects.none()
     return {
         "show": Action(
@@ -234,7 +237,8 @@ def _build_siting_study_actions(viewer: Viewer, row: Study) -> dict[str, Action]
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def show_siting_study_staff_page(request: Request, number: str) -> HttpResponse:
     """Show a facility siting study's result and its actions to staff."""
-    viewer, row = request.viewer, _get_staff_siting_study_or_404(request, number)
+    viewer = request.viewer
+    row = _get_staff_siting_study_or_404(request, number)
     actions = _build_siting_study_actions(viewer, row) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if row.answer else []
     next_step = next((name for name, action in actions.items() if action.offered), links[0] if links else "")
@@ -266,15 +270,14 @@ def serve_siting_study_action(request: Request, number: str, name: str) -> HttpR
 @declare_page_access(verb=MAP_EDIT_PERMISSION, get=False, post=True)
 def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpResponse:
     """Start a new study of the same question with a site required or excluded, or a facility removed."""
-    viewer, row, form = (
-        request.viewer,
-        _get_staff_siting_study_or_404(request, number),
-        StudyConstraintForm(request.POST),
-    )
+    viewer = request.viewer
+    row = _get_staff_siting_study_or_404(request, number)
+    form = StudyConstraintForm(request.POST)
     if not form.is_valid():
         messages.error(request, _("没有看懂要改什么，请再按一次。"))
         return redirect("nearby:study", number)
-    asked, site = rules.parse_siting_study_input(json.loads(row.asked)), form.cleaned_data["site"]
+    asked = rules.parse_siting_study_input(json.loads(row.asked))
+    site = form.cleaned_data["site"]
     # Remove the site from every constraint first, so that the new one cannot contradict an old one.
     rest: dict[str, Any] = {
         name: tuple(one for one in getattr(asked, name) if one != site) for name in ("must", "never", "gone")
@@ -292,8 +295,10 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def try_alternative_site(request: Request, number: str, site: int) -> HttpResponse:
     """Show how walking times change when one of a study's sites is moved by hand."""
-    row, now = _get_staff_siting_study_or_404(request, number), timezone.now()
-    known, found = load_walking_map(now), json.loads(row.answer or '{"sites":[]}')
+    row = _get_staff_siting_study_or_404(request, number)
+    now = timezone.now()
+    known = load_walking_map(now)
+    found = json.loads(row.answer or '{"sites":[]}')
     if not 1 <= site <= len(found["sites"]):
         raise Http404
     if known is None:

@@ -32,7 +32,8 @@ class MapAreaForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         """Parse coordinates in either order and convert them from their source map's system to WGS-84."""
         data: dict[str, Any] = super().clean() or {}
-        text, source = normalize_input(data.get("where", "")), data.pop("coordinates", "")
+        text = normalize_input(data.get("where", ""))
+        source = data.pop("coordinates", "")
         if not re.fullmatch(r"[-\d.,\s]+", text):
             return data
         points = parse_map_points(text) or parse_map_points(",".join(reversed(re.split(r"[,\s]+", text))))

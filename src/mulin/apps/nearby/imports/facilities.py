@@ -76,7 +76,10 @@ class FacilitiesImport:
         community: Place | None = None,
         coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
-        self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
+        self._by = by
+        self._now = now
+        self._community = community
+        self._coordinates = coordinates
         self._atlas = PlaceIndex()
         self._needs: dict[str, str] = {}
         known = list(Need.objects.order_by("starts_on"))
@@ -97,7 +100,10 @@ class FacilitiesImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._new, self._changed, self._closing, self._seen = [], [], [], set()
+        self._new = []
+        self._changed = []
+        self._closing = []
+        self._seen = set()
         return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:

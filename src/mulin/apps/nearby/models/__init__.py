@@ -145,7 +145,10 @@ class MapFile(models.Model):
     `where` is the sub-district's location as entered: a name or a point in WGS-84.
     """
 
-    READING, ASKING, BROKEN, READY = "reading", "asking", "broken", "ready"
+    READING = "reading"
+    ASKING = "asking"
+    BROKEN = "broken"
+    READY = "ready"
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     place_path = models.CharField(max_length=120)

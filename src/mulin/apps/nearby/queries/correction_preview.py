@@ -36,7 +36,8 @@ def preview_map_correction(known: WalkingMap, mark: WayEdit, *, now: datetime) -
     # Walking times without a moment ignore opening hours, so a gate with hours is previewed as shut.
     if isinstance(edit, reach.Gate) and edit.hours:
         after = preview_walking_map_edit(known, reach.Gate(edit.at, shut=True))
-    people, pace = count_residents_by_building(known, now), "wheelchair" if ramp else "old"
+    people = count_residents_by_building(known, now)
+    pace = "wheelchair" if ramp else "old"
     pairs = zip(
         *(
             count_unserved_people_per_service(compute_walking_times(ground, pace), people, [""])

@@ -74,7 +74,8 @@ def compute_quarterly_coverage(
     today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
 ) -> list[CoverageSnapshot]:
     """Compute coverage at an older pace for each quarter of the past year, blank before the first facility."""
-    found, first = [], Facility.objects.aggregate(day=Min("starts_on"))["day"]
+    found = []
+    first = Facility.objects.aggregate(day=Min("starts_on"))["day"]
     for quarters in range(4, -1, -1):
         day = today.ground.day - quarters * QUARTER
         then = load_walking_map(now, day=day) if quarters else today.ground
@@ -95,5 +96,6 @@ def compute_quarterly_coverage(
 
 def list_facility_changes(since: date, until: date) -> QuerySet[Facility]:
     """Return the facilities added or closed between two days, newest first; imports do not count."""
-    came, went = Q(starts_on__gt=since, starts_on__lte=until, key=""), Q(ends_on__gt=since, ends_on__lt=until)
+    came = Q(starts_on__gt=since, starts_on__lte=until, key="")
+    went = Q(ends_on__gt=since, ends_on__lt=until)
     return Facility.objects.filter(came | went).exclude(LISTED_AS_CLOSED).order_by("-starts_on", "-pk")

@@ -19,7 +19,8 @@ from mulin.engines.reach.extract import Settlement
 from mulin.engines.reach.osm import Box
 
 UNITS_PER_KM = 90_000  # 1e-7 degree of latitude
-MARGIN_KM, WIDEST_KM = 1, 20
+MARGIN_KM = 1
+WIDEST_KM = 20
 MOST_WAYS = 60_000  # of a file that is taken whole
 NAMES_SHOWN = 8
 

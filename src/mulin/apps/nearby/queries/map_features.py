@@ -54,7 +54,8 @@ def _get_map_feature_name(one: Feature) -> str:
 
 def _find_enclosing_housing_estate(house: Feature, estates: list[tuple[Box, Feature]]) -> str:
     """Return the name of the smallest residential area that contains a building."""
-    x, y = house.lon7, house.lat7
+    x = house.lon7
+    y = house.lat7
     near = (area for (west, south, east, north), area in estates if west <= x <= east and south <= y <= north)
     return next(
         (_get_map_feature_name(area) for area in near if geometry.is_point_in_polygons([[list(area.outline)]], (x, y))),
@@ -65,7 +66,9 @@ def _find_enclosing_housing_estate(house: Feature, estates: list[tuple[Box, Feat
 def extract_map_features(path: Path, box: Box) -> str:
     """Return a map file's facilities and buildings within a box, as JSON for `MapFile.features`."""
     west, south, east, north = box
-    facilities, houses, estates = [], [], list[tuple[Box, Feature]]()
+    facilities = []
+    houses = []
+    estates = list[tuple[Box, Feature]]()
     for one in reach.read_features(path, (*osm_tags.KEYS, "name", "name:zh", "addr:housename")):
         if not (west <= one.lon7 <= east and south <= one.lat7 <= north):
             continue

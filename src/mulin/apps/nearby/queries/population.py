@@ -16,7 +16,8 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
 from mulin.core.places.walking_network import WalkingMap
 
-CACHE_KEY, CACHE_SECONDS = "mulin.people-by-building", 600
+CACHE_KEY = "mulin.people-by-building"
+CACHE_SECONDS = 600
 
 
 def _query_resident_counts(today: date) -> dict[str, list[int]]:

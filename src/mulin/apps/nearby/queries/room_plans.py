@@ -18,7 +18,9 @@ from mulin.core.refusals import Refusal, require
 from mulin.engines import reach, siting
 
 Ints = NDArray[np.int64]
-SITE, CATCHMENT_SECONDS, SOLVER_TIME_LIMIT = "centre", 15 * 60, 20.0
+SITE = "centre"
+CATCHMENT_SECONDS = 15 * 60
+SOLVER_TIME_LIMIT = 20.0
 
 
 def _convert_wanted_rooms_for_solver(asked: RoomPlanQuestion) -> list[siting.Room]:
@@ -132,5 +134,6 @@ def is_room_plan_valid(data: bytes, told: str) -> bool:
         lower_bound=found["figures"][1],
         proven=found["figures"][2],
     )
-    rooms, wishes = [siting.Room(*row) for row in found["rooms"]], [siting.Wish(*row) for row in found["wishes"]]
+    rooms = [siting.Room(*row) for row in found["rooms"]]
+    wishes = [siting.Wish(*row) for row in found["wishes"]]
     return siting.check_programme(found["sites"], rooms, wishes, plan) == []

@@ -38,7 +38,8 @@ def evaluate_moved_site(
     there = _snap_points_to_walking_network(ground, [to])
     if there.edge[0] < 0 or there.island[0]:
         return None
-    asked, people = rules.parse_siting_study_input(json.loads(study.asked)), count_residents_by_building(ground, now)
+    asked = rules.parse_siting_study_input(json.loads(study.asked))
+    people = count_residents_by_building(ground, now)
     sites = [tuple(site["at"]) for site in json.loads(study.answer)["sites"]]
 
     def compute_walks_to_other_sites() -> tuple[SitingBaseline, Ints, Ints]:

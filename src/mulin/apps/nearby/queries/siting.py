@@ -66,7 +66,8 @@ def _build_candidate_sites(
     else:
         inside = tuple(asked.inside) or (place_path,)
         at = [number for number, path in enumerate(ground.buildings) if path.startswith(inside) and path not in never]
-        keys, snap = [ground.buildings[number] for number in at], ground.doors.take(np.array(at, np.int64))
+        keys = [ground.buildings[number] for number in at]
+        snap = ground.doors.take(np.array(at, np.int64))
     near = np.flatnonzero((snap.edge >= 0) & ~snap.island)
     require(len(near) >= asked.count, _("能放的地方不够：要接在路上才算。请多选几处。"))
     require(len(near) <= MOST_SITES, _("能放的地方太多了，请在图上点出合适的几处。"))
@@ -94,11 +95,9 @@ def list_facilities_kept_in_siting(known: walking_times.WalkingTimes, asked: Sit
 def compute_siting_baseline(ground: WalkingMap, people: Ints, place_path: str, asked: SitingQuestion) -> SitingBaseline:
     """Compute the walking times of a place's residents without any new facility."""
     known = walking_times.compute_walking_times(ground, asked.pace)
-    cost, there, stays = (
-        known.reach.cost,
-        known.numbers.get(asked.need, ()),
-        list_facilities_kept_in_siting(known, asked),
-    )
+    cost = known.reach.cost
+    there = known.numbers.get(asked.need, ())
+    stays = list_facilities_kept_in_siting(known, asked)
     today, kept = (
         compute_walking_seconds(ground, cost, ground.places.take(np.array(those, np.int64))).min(
             axis=1, initial=UNREACHABLE_SECONDS
@@ -114,7 +113,9 @@ def compute_best_sites(ground: WalkingMap, people: Ints, place_path: str, asked:
     """Compute the best sites for a place's residents, keeping existing facilities except removed ones."""
     now = compute_siting_baseline(ground, people, place_path, asked)
     sites = _build_candidate_sites(ground, now.cost, place_path, asked)
-    today, weight, mine = now.today, now.weight, now.mine
+    today = now.today
+    weight = now.weight
+    mine = now.mine
     walk = np.minimum(sites.seconds, now.kept[:, None])
     # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
     counted = (weight > 0) & (walk.min(axis=1) < UNREACHABLE_SECONDS)

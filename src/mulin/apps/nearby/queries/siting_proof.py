@@ -63,7 +63,8 @@ class SitingProblem:
             rest = tuple(column for column in chosen if column != gone)
             near = self.seconds[:, list(rest)].min(axis=1, initial=int(self.seconds.max()))
             time = np.minimum(near[:, None], self.seconds)
-            values, steps = self.compute_objective(time).tolist(), (self.weight @ time).tolist()
+            values = self.compute_objective(time).tolist()
+            steps = (self.weight @ time).tolist()
             found += [
                 SiteSwap(value, walked, gone, column, rest)
                 for column, (value, walked) in enumerate(zip(values, steps, strict=True))

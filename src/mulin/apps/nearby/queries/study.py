@@ -51,7 +51,8 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     if study.thread.kind == rules.ROOMS:
         return timetable.build_room_plan_context(study, now)
-    asked, found = rules.parse_siting_study_input(json.loads(study.asked)), json.loads(study.answer or "{}")
+    asked = rules.parse_siting_study_input(json.loads(study.asked))
+    found = json.loads(study.answer or "{}")
     wanted = Need.objects.filter(code=asked.need).order_by("-starts_on").first()
     context: dict[str, Any] = {
         "study": study,
@@ -71,7 +72,8 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
     for one in shown:
         one["title"] = _format_site_name(names.get(one["near"]))
     for number, one in enumerate(found["others"], len(found["sites"]) + 1):
-        one["number"], one["after"] = number, convert_walking_times_to_minutes(one["after"])
+        one["after"] = convert_walking_times_to_minutes(one["after"])
+        one["number"] = number
         one["instead"] = one["instead"] + 1
     least = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     known = load_walking_map(now)

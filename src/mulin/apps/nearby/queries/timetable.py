@@ -58,7 +58,8 @@ def _build_room_demand_rows(asked: rules.RoomPlanQuestion, found: Mapping[str, A
 
 def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
     """Build the template context of a room plan."""
-    asked, found = rules.parse_room_plan_input(json.loads(study.asked)), json.loads(study.answer or "{}")
+    asked = rules.parse_room_plan_input(json.loads(study.asked))
+    found = json.loads(study.answer or "{}")
     context = {
         "study": study,
         "asked": asked,

@@ -106,7 +106,8 @@ def compute_walking_times(ground: WalkingMap, pace: str, *, at: datetime | None 
     shut: tuple[int, ...] = ()
     if at is not None:
         local = timezone.localtime(at)
-        minute, free = minute_of_week(local), is_public_holiday(local)
+        minute = minute_of_week(local)
+        free = is_public_holiday(local)
         numbers = [number for number in numbers if is_facility_open(ground.facilities[number], local, holiday=free)]
         gates = reach.gates(ground.net).items()
         shut = tuple(node for node, hours in gates if hours and not any(a <= minute < b for a, b in hours))

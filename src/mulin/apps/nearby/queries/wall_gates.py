@@ -36,7 +36,8 @@ def simulate_new_wall_gate(known: WalkingTimes, people: Ints, gap: ServiceGap, n
     numbers = known.numbers[need]
     if not gap.walled or not numbers:
         return None
-    doors, places = ground.doors.take(gap.buildings), ground.places.take(np.array(numbers, np.int64))
+    doors = ground.doors.take(gap.buildings)
+    places = ground.places.take(np.array(numbers, np.int64))
     from_, to = (ground.net.project(points.lon7, points.lat7) for points in (doors, places))
     far = np.hypot(*(from_[:, None, :] - to[None, :, :]).transpose(2, 0, 1))
     # A passage needs both of its ends on the walking network.

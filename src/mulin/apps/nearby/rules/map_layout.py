@@ -13,7 +13,9 @@ from typing import NamedTuple
 SIZE = 1000  # of the drawing, to each side
 LABEL_FONT_SIZE = 26  # of street names
 RADIUS = 30  # of a mark
-LEAST_M, MOST_M = 220, 900  # how far from the door the edge of the drawing lies
+# how far from the door the edge of the drawing lies
+LEAST_M = 220
+MOST_M = 900
 _MARKER_OFFSETS = (0, 1, -1, 2, -2, 3, -3)
 
 Metres = tuple[float, float]
@@ -55,7 +57,8 @@ class Frame(NamedTuple):
     @staticmethod
     def around_points(points: Sequence[Metres]) -> Frame:
         """Return a frame wide enough for all the points."""
-        xs, ys = [x for x, _y in points], [y for _x, y in points]
+        xs = [x for x, _y in points]
+        ys = [y for _x, y in points]
         half = max(max(xs) - min(xs), max(ys) - min(ys), LEAST_M) * 0.6
         return Frame((max(xs) + min(xs)) / 2, (max(ys) + min(ys)) / 2, half)
 
@@ -102,7 +105,8 @@ def place_map_markers(
     found: list[MapMarker] = []
     busy = list(taken)
     step = 2 * RADIUS + 4
-    low, high = RADIUS + 2, SIZE - RADIUS - 2
+    low = RADIUS + 2
+    high = SIZE - RADIUS - 2
     for number, at in places:
         if not frame.contains_point(at):
             continue

@@ -12,9 +12,13 @@ from mulin.core.refusals import require
 
 SLOTS: tuple[str | Promise, ...] = (_("平日上午"), _("平日下午"), _("平日晚上"), _("周末"))
 USABLE_AREA_PERCENT = 70  # hundredths of the floor that are rooms; the rest is corridors, stairs, toilets
-LEAST_M2, MOST_M2 = 100, 30_000
+LEAST_M2 = 100
+MOST_M2 = 30_000
 MOST_PEOPLE = 1_000_000
-LEFT_OUT, MAY, WANTED, FIRST = 0, 1, 2, 3
+LEFT_OUT = 0
+MAY = 1
+WANTED = 2
+FIRST = 3
 PRIORITY_LABELS: dict[int, str | Promise] = {
     FIRST: _("最想要"),
     WANTED: _("想要"),

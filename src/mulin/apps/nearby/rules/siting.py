@@ -12,7 +12,9 @@ from mulin.apps.nearby.rules.ages import AGE_GROUPS, FIRST_OLD_AGE_GROUP, UNKNOW
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.core.refusals import require
 
-STEPS, FAR, WITHIN = "steps", "far", "within"
+STEPS = "steps"
+FAR = "far"
+WITHIN = "within"
 OBJECTIVES: dict[str, str | Promise] = {
     STEPS: _("大家加起来走的路最少"),
     WITHIN: _("十分钟走得到的人最多"),
@@ -28,8 +30,12 @@ MIN_PEOPLE_TO_PUBLISH = (
     10  # people: a study for fewer is shown to nobody, a community with fewer is not listed for everybody
 )
 
-SITING, ROOMS = "siting", "rooms"  # kinds of study: where it stands, and what goes into it (`rules.room_plans`)
-ASKED, FOUND, SHOWN = "asked", "found", "shown"
+# kinds of study: where it stands, and what goes into it (`rules.room_plans`)
+SITING = "siting"
+ROOMS = "rooms"
+ASKED = "asked"
+FOUND = "found"
+SHOWN = "shown"
 STATES: dict[str, str | Promise] = {ASKED: _("测算中"), FOUND: _("待公开"), SHOWN: _("已公开")}
 _PREVIOUS_STATE = {ASKED: "", FOUND: ASKED, SHOWN: FOUND}
 

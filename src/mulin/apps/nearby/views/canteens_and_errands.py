@@ -14,7 +14,8 @@ from mulin.core.web.pages import Request, declare_page_access
 @declare_page_access(everybody=True)
 def show_errands_or_canteens(request: Request) -> HttpResponse:
     """Show errands with their papers, or canteens with their hours, the resident's own community first."""
-    now, code = timezone.now(), request.GET.get("community")
+    now = timezone.now()
+    code = request.GET.get("community")
     home = next((one.path for one in list_cached_communities() if one.code == code), request.viewer.home)
     if request.GET.get("need") == queries.CANTEEN:
         return render(request, "nearby/canteens.html", {"canteens": queries.list_canteens(home, now)})

@@ -28,7 +28,8 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 @declare_page_access(everybody=True, post=True)
 def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
     """Show a facility's public details, and accept a report that they are wrong."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Facility.objects.all(), viewer, "read", uuid=uuid)
     form = ReportForm(request.POST or None)
     if form.is_valid():

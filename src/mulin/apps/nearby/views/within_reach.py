@@ -32,7 +32,8 @@ from mulin.core.places.walking_network import WalkingMap, has_walking_network, l
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_form_error
 
-HOUSES_PER_PAGE, MAX_STUDIES = 60, 5
+HOUSES_PER_PAGE = 60
+MAX_STUDIES = 5
 NO_MAP = gettext_lazy("街道还没有放上地图，走多久还不知道。街道办可以补上。")
 
 
@@ -62,9 +63,11 @@ def choose_home_building(request: Request) -> HttpResponse:
     if not known:
         form.fields["door"].help_text = _("比如 3幢")
     form.initial["community"] = request.viewer.home.strip("/").rpartition("/")[2]
-    houses, listed = None, dict[str, object]()
+    houses = None
+    listed = dict[str, object]()
     if form.is_valid():
-        home, door = form.cleaned_data["community"], form.cleaned_data["door"]
+        home = form.cleaned_data["community"]
+        door = form.cleaned_data["door"]
         if door:
             with refusal_as_form_error(form, "door"):
                 return redirect("nearby:building", resolve_address(home.path, door)[0].uuid)
@@ -74,7 +77,8 @@ def choose_home_building(request: Request) -> HttpResponse:
         )
         if not (known and houses):
             now = timezone.now()
-            houses, listed = None, {"home": home, "offers": list_community_facilities(home.path, now), "why": NO_MAP}
+            houses = None
+            listed = {"home": home, "offers": list_community_facilities(home.path, now), "why": NO_MAP}
             listed["coming"] = home_services.list_home_services(home.path, to_local_date(now))
     shown = Study.objects.filter(thread__public=True).select_related("thread", "place").defer("proof", "answer")
     context = {
@@ -98,7 +102,8 @@ def _find_viewer_building(request: Request) -> Place | None:
 
 def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
     """Return a building, and the map if walking times can be computed from that building."""
-    place, known = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING), load_walking_map(now)
+    place = get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING)
+    known = load_walking_map(now)
     return place, known if known and known.is_connected(place.path) else None
 
 
@@ -135,7 +140,8 @@ def _draw_ten_minute_walk_map(answer: WalkingTimes, number: int, found: list[Nea
 @declare_page_access(everybody=True)
 def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
-    now, want = timezone.now(), parse_walk_options(request)
+    now = timezone.now()
+    want = parse_walk_options(request)
     place, known = _get_building_and_map(uuid, now)
     if known is None:
         return render(request, "nearby/building_unmeasured.html", _build_no_walking_times_context(place, now))
@@ -164,7 +170,8 @@ def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     """Show directions from a building to the nearest facility of one need."""
-    now, want = timezone.now(), parse_walk_options(request)
+    now = timezone.now()
+    want = parse_walk_options(request)
     place, known = _get_building_and_map(uuid, now)
     if known is None:
         return redirect("nearby:building", uuid)

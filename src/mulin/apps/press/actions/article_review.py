@@ -45,7 +45,8 @@ def list_article_authors(article: Article) -> set[str]:
 
 
 def _clear_pending_review(article: Article) -> None:
-    article.unreviewed_at, article.unreviewed_by = None, ""
+    article.unreviewed_at = None
+    article.unreviewed_by = ""
     article.save(update_fields=["unreviewed_at", "unreviewed_by"])
 
 

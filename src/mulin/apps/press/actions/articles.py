@@ -39,9 +39,12 @@ from mulin.core.refusals import Changed, Refusal
 from mulin.core.takedowns.actions import keep_words_hidden
 from mulin.core.takedowns.masking import rewrite_value
 
-THREAD, WRITE, PUBLISH = "article", "press.write", "press.publish"
+THREAD = "article"
+WRITE = "press.write"
+PUBLISH = "press.publish"
 MAX_ARTICLE_LENGTH = 30_000
-FIRST_YEAR, LAST_YEAR = 2000, 2100
+FIRST_YEAR = 2000
+LAST_YEAR = 2100
 
 
 @dataclass(frozen=True)
@@ -88,7 +91,8 @@ def _set_article_content(article: Article, said: ArticleContent) -> None:
         raise Refusal(_("到期的日子不对，请再看一看。"))
     if article.pk and (article.kind == Kind.PRAISE) != (said.kind == Kind.PRAISE):
         raise Refusal(_("好人好事要本人同意才能登，不能和别的文章互相改。"))
-    article.kind, article.blocks = said.kind, dump_article_blocks(said.blocks)
+    article.kind = said.kind
+    article.blocks = dump_article_blocks(said.blocks)
     article.expire_at = end_of_day(said.until) if said.until else None
 
 

@@ -57,8 +57,13 @@ def choose_logo(
                     _("%(name)s已经用了这个图案和差不多的颜色。请换一个图案，或者换一种颜色，大家才分得清。")
                     % {"name": other.name}
                 )
-        row.name, row.name_en, row.hue, row.motif = face.name, face.name_en, face.hue, face.motif
-        row.version, row.chosen_by, row.chosen_at = row.version + 1, by.ref, now
+        row.name = face.name
+        row.name_en = face.name_en
+        row.hue = face.hue
+        row.motif = face.motif
+        row.version = row.version + 1
+        row.chosen_by = by.ref
+        row.chosen_at = now
         row.save()
         acts.add_entry("face_chosen", **build_logo_payload(row))
     return row

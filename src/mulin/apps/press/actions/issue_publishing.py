@@ -83,7 +83,9 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
         files = store_newspaper_issue_pdfs(
             issue, acts.thread, {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large}, now
         )
-        issue.state, issue.printed_at, issue.sheet = Issue.State.PRINTED, now, b""
+        issue.state = Issue.State.PRINTED
+        issue.printed_at = now
+        issue.sheet = b""
         issue.save(update_fields=["state", "printed_at", "sheet"])
         acts.add_entry("issue_printed", name=issue.name, issue=issue.number, pages=issue.pictures.count(), files=files)
     return issue
@@ -101,7 +103,8 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
         outputs = list(issue.outputs.select_related("file"))
         papers = (storage.read_file(one.file.path) for one in outputs if one.kind == Output.Kind.PAPER)
         issue.sheet = next(filter(None, papers), b"")
-        issue.state, issue.printed_at = Issue.State.PROOF, None
+        issue.state = Issue.State.PROOF
+        issue.printed_at = None
         issue.version = issue.laid = issue.version + 1  # a form from before must not publish it again
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
         acts.add_entry("issue_taken_back", name=issue.name, issue=issue.number)

@@ -45,14 +45,15 @@ from mulin.engines.typeset.newspaper import (
     render_issue_pngs,
 )
 
-PUBLISH, JOB = "press.publish", "press.layout"
+PUBLISH = "press.publish"
+JOB = "press.layout"
 FIRST_ISSUE_PERIOD = timedelta(days=92)  # what the first issue looks back on
-DEFAULT_NAME, DEFAULT_MOTTO = (
-    "睦邻之声",
-    "大家的事，大家说，大家办，大家评",
-)  # of the first issue, until an editor says otherwise
+# of the first issue, until an editor says otherwise
+DEFAULT_NAME = "睦邻之声"
+DEFAULT_MOTTO = "大家的事，大家说，大家办，大家评"
 PIECES_PER_PAGE = 10  # pieces tried for each page; the lightest beyond that are not
-PPI, QUALITY = 110, 82
+PPI = 110
+QUALITY = 82
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -208,7 +209,9 @@ class LayoutResult:
 
 def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
-    photos, refused, stories = queries.read_photo_files(pieces), {}, []
+    photos = queries.read_photo_files(pieces)
+    refused = {}
+    stories = []
     pins = {key: page for key, page in issue.slots.values_list("key", "page") if page}
     ranked = sorted(pieces, key=lambda piece: (piece.key not in pins, not piece.must, -piece.weight))
     chosen = {piece.key for piece in ranked[: PIECES_PER_PAGE * issue.most_pages]}
@@ -235,7 +238,8 @@ def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], no
 
 def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
     """Set an issue's permit, licence line and permitted name, and return remarks for the editor."""
-    typed, permit = issue.name, queries.find_permit_for_issue(issue, now)
+    typed = issue.name
+    permit = queries.find_permit_for_issue(issue, now)
     issue.permit = permit
     issue.licence = permit.licence if permit else f"宣传资料　{issue.place.name[:40]}情况介绍　免费取阅"
     if permit:
@@ -282,13 +286,18 @@ def lay_out_newspaper_issue(*, uuid: UUID, version: int, now: datetime) -> bool:
         if current is None or current.version != version or current.printed_at:
             return False
         standing = queries.assign_pieces_to_pages(laid.pieces, pages)
-        current.name, current.permit, current.licence = issue.name, issue.permit, issue.licence
+        current.name = issue.name
+        current.permit = issue.permit
+        current.licence = issue.licence
         current.content = issue_composition.dump_newspaper_pieces(standing)
         current.remarks = canon.to_canonical_json(
             [*renamed, *missing, *_warn_about_unchecked_photos(standing), *laid.layout.remarks]
         )
         current.white = round(laid.layout.white_percent * 10)
-        current.sheet, current.laid, current.laid_at, current.state = made.pdf, version, now, Issue.State.PROOF
+        current.sheet = made.pdf
+        current.laid = version
+        current.laid_at = now
+        current.state = Issue.State.PROOF
         current.save()
         _record_newspaper_piece_pages(
             current, pages, [*laid.layout.dropped, *(DroppedStory(*one) for one in laid.refused.items())]
@@ -313,7 +322,8 @@ def _record_newspaper_piece_pages(issue: Issue, pages: dict[str, int], dropped: 
     reasons = {one.key: one.reason for one in dropped}
     slots = list(issue.slots.all())
     for slot in slots:
-        slot.stands, slot.why = pages.get(slot.key), "" if slot.key in pages else reasons.get(slot.key, "")[:300]
+        slot.stands = pages.get(slot.key)
+        slot.why = "" if slot.key in pages else reasons.get(slot.key, "")[:300]
     Slot.objects.bulk_update(slots, ["stands", "why"])
 
 

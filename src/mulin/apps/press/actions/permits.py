@@ -45,7 +45,8 @@ def create_printing_permit(*, permit: Permit, by: Viewer, now: datetime, key: st
         require(permit.record, _("公开发行的报纸要写明版本记录。"))
     with transaction.atomic():
         if idempotency.claim_form_token(key, now=now) is None:
-            permit.set_by, permit.set_at = by.ref, now
+            permit.set_by = by.ref
+            permit.set_at = now
             permit.save()
             # The permit is printed on the pages, so unprinted issues need a new layout.
             _request_relayout_of_unprinted_issues(permit, by, now)

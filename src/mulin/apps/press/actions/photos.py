@@ -88,14 +88,16 @@ def record_people_on_photo(
             _record_photo_consent(person, photo, by, now)
         if fresh:
             photo.shown.add(*fresh)
-            photo.people, photo.names = people, "、".join(person.name for person in (*known, *fresh))
+            photo.people = people
+            photo.names = "、".join(person.name for person in (*known, *fresh))
             photo.save(update_fields=["people", "names"])
     return photo
 
 
 def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewer, now: datetime) -> Photo:
     """Attach a photo to an article; the photo becomes public when the article does."""
-    alt, credit = " ".join(taken.alt.split()), " ".join(taken.credit.split())
+    alt = " ".join(taken.alt.split())
+    credit = " ".join(taken.credit.split())
     if not alt or not credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))
     _require_pictured_people_named(taken.people, taken.shown)
@@ -134,7 +136,8 @@ def update_photo_details(
     *, photo: Photo, alt: str, credit: str, focus: tuple[int, int], by: Viewer, now: datetime
 ) -> None:
     """Update a photo's alternative text, photographer and crop focus."""
-    photo.alt, photo.credit = " ".join(alt.split())[:300], " ".join(credit.split())[:40]
+    photo.alt = " ".join(alt.split())[:300]
+    photo.credit = " ".join(credit.split())[:40]
     photo.focus_x, photo.focus_y = focus
     if not photo.alt or not photo.credit:
         raise Refusal(str(ALT_AND_CREDIT_REQUIRED))

@@ -111,7 +111,8 @@ def take_down_praise_articles(rows: QuerySet[Praise], *, now: datetime) -> None:
     """
     for praise in rows.filter(declined=False).select_related("article", "person").order_by("pk"):
         with write_to_register(by=SYSTEM, now=now) as writer:
-            uuid, names = praise.article.uuid, [praise.person.name]
+            uuid = praise.article.uuid
+            names = [praise.person.name]
             redact_article(uuid=uuid, photos=(), names=names, now=now)
             article = lock_article(uuid, SYSTEM)
             # A scheduled article goes back to draft first and is dropped below.

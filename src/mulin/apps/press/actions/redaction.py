@@ -139,8 +139,10 @@ def _redo_printed_newspaper_layout(issue: Issue, pages: int, then: datetime) -> 
     BadSheet
         A piece would be lost.
     """
-    pieces, fillers = issue.pieces, queries.list_newspaper_filler_texts(issue, then)
-    photos, pins = queries.read_photo_files(pieces), {piece.key: piece.page for piece in pieces}
+    pieces = issue.pieces
+    fillers = queries.list_newspaper_filler_texts(issue, then)
+    photos = queries.read_photo_files(pieces)
+    pins = {piece.key: piece.page for piece in pieces}
     stories = [
         replace(issue_composition.build_typesetter_story(piece, photos, issue.site), must=True) for piece in pieces
     ]
@@ -182,8 +184,10 @@ def _recall_printed_newspaper_issue(issue: Issue, now: datetime) -> None:
 def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     """Make new files for a recalled newspaper issue, unless it has files by then or was recalled again."""
     issue = Issue.objects.select_related("place").get(uuid=uuid)
-    then, content = issue.laid_at or now, issue.content
-    paper, layout = queries.build_masthead(issue, then), _redo_printed_newspaper_layout(issue, pages, then)
+    then = issue.laid_at or now
+    content = issue.content
+    paper = queries.build_masthead(issue, then)
+    layout = _redo_printed_newspaper_layout(issue, pages, then)
     issue.content = issue_composition.dump_newspaper_pieces(
         queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
     )

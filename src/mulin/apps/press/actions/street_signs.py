@@ -98,8 +98,11 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime) -> Sign:
         if not found:
             raise Refusal(_("牌子上的地方现在一处也走不到，拆掉它吧。"))
         again = row.state == SignState.STANDING
-        row.state, row.installed_on = SignState.STANDING, to_local_date(now)
-        row.arrows, row.computed_at, row.network = dump_sign_arrows(found), now, known.version
+        row.state = SignState.STANDING
+        row.installed_on = to_local_date(now)
+        row.arrows = dump_sign_arrows(found)
+        row.computed_at = now
+        row.network = known.version
         row.save()
         acts.add_entry("sign_renewed" if again else "sign_put_up", sign=str(row.uuid), name=row.name, kind=row.kind)
     return row

@@ -31,7 +31,8 @@ THREAD = "method"
 
 def _open_working_method_thread(writer: RegisterWriter, method: Method, verb: str, payload: dict[str, Any]) -> Method:
     """Open a new working method's thread, save the method and write its first register entry."""
-    method.place_path, method.state = method.place.path, rules.compute_next_working_method_state("", verb)
+    method.place_path = method.place.path
+    method.state = rules.compute_next_working_method_state("", verb)
     method.thread = writer.open_thread(
         kind=THREAD,
         place_code=method.place.code,
@@ -124,7 +125,8 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
             return method
         if method.revision != based_on:
             raise Changed(_("您打开以后，有人改过这张工作法。您写的还在，请对照新的内容再保存一次。"))
-        method.content, method.revision = content, method.revision + 1
+        method.content = content
+        method.revision = method.revision + 1
         if method.state == SHOWN:
             gate.require_permission(by, PUBLISH, method)
             _apply_working_method_transition(
@@ -188,11 +190,9 @@ def _store_imported_working_method(
     if known is not None and (not known.home or known.revision >= sent.revision):
         return known
     method = known or Method(uuid=sent.uuid, place=place, came_from=above)
-    method.content, method.revision, method.home = (
-        canon.to_canonical_json(sent.card.to_dict()),
-        sent.revision,
-        sent.home,
-    )
+    method.content = canon.to_canonical_json(sent.card.to_dict())
+    method.revision = sent.revision
+    method.home = sent.home
     method.copied = canon.to_canonical_json(sent.copied.to_dict()) if sent.copied else ""
     method.brought = canon.to_canonical_json([asdict(figure) for figure in sent.figures])
     if known is None:

@@ -59,7 +59,8 @@ def _attach_writer_names(rows: list[Article]) -> list[tuple[Article, str]]:
 @declare_page_access(verb=WRITE)
 def list_articles(request: Request) -> HttpResponse:
     """List the articles in one state, by default those waiting for the viewer's review."""
-    viewer, asked = request.viewer, request.GET.get("state", "")
+    viewer = request.viewer
+    asked = request.GET.get("state", "")
     piles = drafts.count_articles_by_state(viewer)
     first = State.REVIEW if piles[State.REVIEW] and viewer.can_somewhere(PUBLISH) else State.DRAFT
     state = asked if asked in {*STATES, "all"} else first

@@ -40,7 +40,8 @@ STEPS = {
 
 
 def _build_article_timeline(row: Article, viewer: Viewer) -> list[TimelineItem]:
-    past, items = drafts.get_article_history(row, viewer), []
+    past = drafts.get_article_history(row, viewer)
+    items = []
     for one, who in reversed(past["revisions"]):
         title = _("更正") if one.correction else _("保存第 %(n)s 稿") % {"n": one.number}
         items.append(
@@ -114,7 +115,8 @@ def _build_praise_actions(row: Article, how: dict[str, Any]) -> dict[str, Action
 
 def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
     """Build the actions of an article's staff page, the most pressing first."""
-    viewer, state = request.viewer, row.state
+    viewer = request.viewer
+    state = row.state
     how: dict[str, Any] = {"uuid": row.uuid, "by": viewer, "now": timezone.now()}
     publishes = viewer.can(PUBLISH, row.place_path)
     reviews = publishes and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(row)
@@ -193,11 +195,14 @@ def _build_article_actions(request: Request, row: Article) -> dict[str, Action]:
 @declare_page_access(verb=WRITE, post=True)
 def show_article_record(request: Request, number: str) -> HttpResponse:
     """Show an article's staff page; a submitted form that names no action goes to the editor."""
-    row, name = get_staff_article_or_404(request, number), get_requested_action(request, "edit")
-    draft, publishes = row.state == State.DRAFT, request.viewer.can(PUBLISH, row.place_path)
+    row = get_staff_article_or_404(request, number)
+    name = get_requested_action(request, "edit")
+    draft = row.state == State.DRAFT
+    publishes = request.viewer.can(PUBLISH, row.place_path)
     if name == "edit":
         return edit_article_draft(request, row) if draft or request.method == "POST" else redirect(request.path)
-    actions, edit = _build_article_actions(request, row), Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
+    actions = _build_article_actions(request, row)
+    edit = Link(_("编辑稿件"), f"{request.path}?do=edit", "pencil-line")
     links = [edit] if draft else []
     if draft or (publishes and row.state in {State.REVIEW, State.PUBLISHED}):
         links.append(Link(_("上传照片"), reverse("press:photo", args=[number]), "camera"))

@@ -52,7 +52,8 @@ def _get_managed_community_or_404(request: Request, code: str) -> Place:
 @declare_page_access(verb=PUBLISH_PERMISSION)
 def list_community_logos(request: Request) -> HttpResponse:
     """List the logos of the viewer's communities, or redirect to the only one."""
-    mine, whole = list(list_permitted_communities(request.viewer, PUBLISH_PERMISSION)), find_subdistrict()
+    mine = list(list_permitted_communities(request.viewer, PUBLISH_PERMISSION))
+    whole = find_subdistrict()
     if len(mine) == 1:
         return redirect("press:face", mine[0].code)
     chosen_on = {
@@ -102,7 +103,8 @@ def list_community_logos(request: Request) -> HttpResponse:
 def edit_community_logo(request: Request, code: str) -> HttpResponse:
     """Show, preview or save a community's logo choices; a preview stores nothing."""
     place = _get_managed_community_or_404(request, code)
-    row, status = find_chosen_logo(place), 200
+    row = find_chosen_logo(place)
+    status = 200
     now = row.face if row else build_default_logo(place)
     first = {name: getattr(now, name) for name in LOGO_FIELDS}
     trying = "motif" in request.GET or "look" in request.POST
@@ -133,7 +135,8 @@ def edit_community_logo(request: Request, code: str) -> HttpResponse:
 @declare_page_access(verb=PUBLISH_PERMISSION)
 def download_style_guide(request: Request, code: str) -> HttpResponse:
     """Serve the one-sheet style guide, as SVG or PDF, of the chosen logo or the one being previewed."""
-    place, now = _get_managed_community_or_404(request, code), timezone.now()
+    place = _get_managed_community_or_404(request, code)
+    now = timezone.now()
     asked = LogoForm(request.GET) if "motif" in request.GET else None
     if asked is not None and not asked.is_valid():
         raise Http404

@@ -78,14 +78,18 @@ def start_article(request: Request) -> HttpResponse:
 
 def edit_article_draft(request: Request, row: Article) -> HttpResponse:
     """Show or save a draft article in the editor; the `send` button also submits it for review."""
-    number, known, theirs = row.thread.number, article_display.build_markup_vocabulary(row.place_path), None
+    number = row.thread.number
+    known = article_display.build_markup_vocabulary(row.place_path)
+    theirs = None
     form = ArticleForm(
         request.POST if request.method == "POST" else None,
         names=known,
         initial=ArticleForm.build_initial_data(row, known),
     )
     if form.is_valid():
-        by, now, based_on = request.viewer, timezone.now(), form.cleaned_data["based_on"] or 0
+        by = request.viewer
+        now = timezone.now()
+        based_on = form.cleaned_data["based_on"] or 0
         with refusal_as_form_error(form) as tried:
             articles.update_article_draft(
                 uuid=row.uuid, said=form.to_article_content(), based_on=based_on, by=by, now=now
@@ -114,12 +118,10 @@ def edit_published_article(request: Request, number: str) -> HttpResponse:
     if row.state != State.PUBLISHED:
         raise Http404
     known = article_display.build_markup_vocabulary(row.place_path)
-    form, theirs = (
-        ArticleCorrectionForm(
-            request.POST or None, names=known, initial=ArticleCorrectionForm.build_initial_data(row, known)
-        ),
-        None,
+    form = ArticleCorrectionForm(
+        request.POST or None, names=known, initial=ArticleCorrectionForm.build_initial_data(row, known)
     )
+    theirs = None
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form) as tried:

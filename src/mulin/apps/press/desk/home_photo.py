@@ -37,7 +37,8 @@ class HomePhotoForm(forms.Form):
 @declare_page_access(verb=PUBLISH_PERMISSION, post=True)
 def edit_home_photo(request: Request, code: str) -> HttpResponse:
     """Show, replace or remove the photo of a community or of the sub-district."""
-    by, whole = request.viewer, find_subdistrict()
+    by = request.viewer
+    whole = find_subdistrict()
     place = find_community_by_code(code) or (whole if whole and whole.code == code else None)
     if place is None or not by.can(PUBLISH_PERMISSION, place.path):
         raise Http404

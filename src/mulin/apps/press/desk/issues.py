@@ -116,7 +116,8 @@ def list_staff_newspaper_issues(request: Request) -> HttpResponse:
 @declare_page_access(verb=PUBLISH, post=True)
 def start_newspaper_issue(request: Request) -> HttpResponse:
     """Show the form for the next newspaper issue, then create the issue and queue its layout."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     last = queries.list_editable_issues(viewer).first()
     usual = {
         "name": last.name if last else actions.DEFAULT_NAME,
@@ -198,10 +199,8 @@ def _build_issue_actions(request: Request, row: Issue) -> dict[str, Action]:
         IssueSettingsForm, initial={name: getattr(row, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
     readers = _("出版以后工作人员可见，并记入公开台账。") if row.internal else _("出版以后人人可见，并记入公开台账。")
-    undoing, relaid = (
-        _("十分钟内可以撤回；过后只能登更正，或者去掉本人收回同意的照片和名字。"),
-        _("各版重新排，对每篇稿件的设置保留。"),
-    )
+    undoing = _("十分钟内可以撤回；过后只能登更正，或者去掉本人收回同意的照片和名字。")
+    relaid = _("各版重新排，对每篇稿件的设置保留。")
 
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
         actions.update_newspaper_issue_settings(shape=form.to_issue_settings(seed), site=_get_site_url(request), **how)
@@ -306,7 +305,9 @@ def serve_issue_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
 @declare_page_access(verb=PUBLISH, post=True)
 def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpResponse:
     """Show or save the settings of one newspaper piece: rewrite, weight, fixed page or omission."""
-    viewer, now, row = request.viewer, timezone.now(), _get_staff_issue_or_404(request, uuid)
+    viewer = request.viewer
+    now = timezone.now()
+    row = _get_staff_issue_or_404(request, uuid)
     piece = get_object_or_404(Slot, issue=row, uuid=slot)
     now_stands = next((one for one in row.pieces if one.key == piece.key), None)
     # An article's photo already has its consents; only a matter's photo needs the people on it named.
@@ -315,7 +316,8 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
     def save_piece_changes(form: SlotForm) -> None:
         data = form.cleaned_data
         try:
-            people, shown = data.get("people", ""), parse_people_on_photo(data.get("shown", ""), viewer)
+            people = data.get("people", "")
+            shown = parse_people_on_photo(data.get("shown", ""), viewer)
             with transaction.atomic():
                 actions.update_newspaper_piece_slot(
                     uuid=uuid,

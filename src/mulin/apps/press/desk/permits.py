@@ -42,7 +42,8 @@ def _build_issue_list_link() -> Link:
 @declare_page_access(verb=PUBLISH, post=True)
 def list_printing_permits(request: Request) -> HttpResponse:
     """List the printing permits in use, with the legal provisions they rest on."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     enter = Action(
         _("登记许可"),
         lambda form: actions.create_printing_permit(

@@ -34,7 +34,8 @@ def parse_people_on_photo(typed: str, viewer: Viewer) -> list[Person]:
 @declare_page_access(verb=WRITE, post=True)
 def upload_article_photo(request: Request, number: str) -> HttpResponse:
     """Show the upload form for an article's photo and attach the photo."""
-    row, viewer = get_staff_article_or_404(request, number), request.viewer
+    row = get_staff_article_or_404(request, number)
+    viewer = request.viewer
 
     def save_uploaded_photo(form: PhotoForm) -> str:
         data = form.cleaned_data

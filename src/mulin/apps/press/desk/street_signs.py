@@ -79,7 +79,8 @@ def _build_sign_state_cell(row: Sign) -> Cell:
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_street_signs(request: Request) -> HttpResponse:
     """List the street signs, marking the outdated ones with the reasons."""
-    viewer, mine = request.viewer, gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
+    viewer = request.viewer
+    mine = gate.filter_visible(Sign.objects.all(), request.viewer, "desk")
     wrongs = {one.sign.pk: one.reasons for one in list_outdated_signs(mine, timezone.now())}
     views = {
         "wrong": mine.filter(pk__in=wrongs),
@@ -127,7 +128,8 @@ def list_street_signs(request: Request) -> HttpResponse:
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def add_street_sign(request: Request) -> HttpResponse:
     """Show the form for a new street sign's position; its arrows are computed."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     needs = [
         (need.code, need.title)
         for need in Need.objects.filter(build_in_force_filter(to_local_date(now))).order_by("order")
@@ -136,7 +138,8 @@ def add_street_sign(request: Request) -> HttpResponse:
 
     def save_planned_sign(form: SignForm) -> str:
         data = form.cleaned_data
-        (lon, lat), asked = data["point"], {name: data[name] for name in ("kind", "name", "needs", "key")}
+        (lon, lat) = data["point"]
+        asked = {name: data[name] for name in ("kind", "name", "needs", "key")}
         row = street_signs.plan_street_sign(
             place=data["community"], spot=SignPosition(lon, lat, data["heading"]), by=viewer, now=now, **asked
         )
@@ -217,7 +220,8 @@ def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
     links = [Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")]
     next_step: str | Link = "up" if row.state == SignState.PLANNED else links[0]
     if not has_walking_network():  # the map was taken back
-        links, next_step = [], ""
+        links = []
+        next_step = ""
     return serve_record(
         request, _build_sign_record(row), _build_sign_actions(request.viewer, row), next_step=next_step, links=links
     )

@@ -162,7 +162,8 @@ def _build_working_method_staff_page(row: Method) -> Record:
 
 def _build_working_method_actions(viewer: Viewer, row: Method) -> dict[str, Action]:
     how: dict[str, Any] = {"number": row.thread.number, "by": viewer, "now": timezone.now()}
-    publishes, shown = gate.has_permission(viewer, PUBLISH, row), row.state == rules.SHOWN
+    publishes = gate.has_permission(viewer, PUBLISH, row)
+    shown = row.state == rules.SHOWN
 
     def save_working_method_changes(form: MethodForm) -> None:
         actions.update_working_method(card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **how)

@@ -206,7 +206,8 @@ class PhotoCropForm(PhotoDescriptionForm):
 
         Activating the photo by keyboard sends 0, 0, which counts as no click.
         """
-        wide, high = photo.file.width or 1, photo.file.height or 1
+        wide = photo.file.width or 1
+        high = photo.file.height or 1
         for width in FOCUS_PICKER_WIDTHS:
             across, down = (self.data.get(f"at{width}.{axis}", "")[:5] for axis in "xy")
             if across.isdecimal() and down.isdecimal() and int(across) + int(down):

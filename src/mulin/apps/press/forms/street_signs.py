@@ -54,7 +54,8 @@ class SignForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         """Resolve the typed building number or coordinates to a point."""
         data: dict[str, Any] = super().clean() or {}
-        home, at = data.get("community"), data.get("at", "")
+        home = data.get("community")
+        at = data.get("at", "")
         if home and at:
             with refusal_as_form_error(self, "at"):
                 data["point"] = _parse_sign_position(home, at)

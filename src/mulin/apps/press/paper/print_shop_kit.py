@@ -20,7 +20,8 @@ from mulin.engines import identity
 
 def build_print_shop_kit(place: Place, link: str, now: datetime) -> bytes:
     """Build a community's ZIP for the print shop; `link` is the URL shown on its notice board."""
-    face, reached = get_community_logo(place), build_contact_details(place, link)
+    face = get_community_logo(place)
+    reached = build_contact_details(place, link)
     drawings = identity.kit(
         face,
         load_logo_fonts(),

@@ -27,7 +27,8 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     known = load_walking_map(now)
     if known is None:
         raise Refusal(_("还没有路网，算不出要走几分钟。"))
-    face, arrows = get_community_logo(sign.place), compute_current_sign_arrows(known, sign)
+    face = get_community_logo(sign.place)
+    arrows = compute_current_sign_arrows(known, sign)
     day = to_local_date(now)
     said = f"{day.year}年{day.month}月{day.day}日"
     if sign.kind == SignKind.MAP:

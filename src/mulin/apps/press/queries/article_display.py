@@ -20,7 +20,9 @@ from mulin.core.places.queries import COMMUNITIES, get_community_title
 from mulin.core.records import figures
 from mulin.core.records.models import Attachment
 
-FIGURE_CACHE_SECONDS, MAX_SECTIONS, MAX_RELATED_ARTICLES = 60, 12, 3
+FIGURE_CACHE_SECONDS = 60
+MAX_SECTIONS = 12
+MAX_RELATED_ARTICLES = 3
 
 
 @dataclass(frozen=True)
@@ -49,9 +51,11 @@ class DisplayBlock:
 
 def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     """Compute the current value of a statistic embedded in an article, cached for a minute."""
-    figure, (since, until) = figures.find_quotable_figure(block.figure), block.days
+    figure = figures.find_quotable_figure(block.figure)
+    (since, until) = block.days
     key = f"mulin.press.{block.figure}.{block.place}.{block.since}.{block.until}"
-    number, counted = None, None
+    number = None
+    counted = None
     if figure:
         asked = block.place, since, until
         number = cache.get_or_set(key, lambda: figure.ask(*asked), FIGURE_CACHE_SECONDS)

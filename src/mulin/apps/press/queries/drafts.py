@@ -41,7 +41,8 @@ def list_articles_in_state(viewer: Viewer, state: str) -> QuerySet[Article]:
 
 def get_article_history(article: Article, viewer: Viewer) -> dict[str, Any]:
     """Return an article's revisions and reviews with their authors' names, newest first."""
-    revisions, reviews = list(article.revisions.order_by("-number")), list(article.reviews.order_by("-pk"))
+    revisions = list(article.revisions.order_by("-number"))
+    reviews = list(article.reviews.order_by("-pk"))
     who = get_public_actor_names({row.by for row in revisions} | {row.by for row in reviews})
     return {
         "revisions": [(row, who.get(row.by, "")) for row in revisions],

@@ -16,7 +16,8 @@ from mulin.core.places.models import StepFree
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.engines import identity, reach
 
-OLD, WHEELS = "old", "wheelchair"
+OLD = "old"
+WHEELS = "wheelchair"
 DEFAULT_DESTINATIONS = (
     "service",
     "clinic",
@@ -88,7 +89,8 @@ def compute_sign_arrows(known: WalkingMap, spot: SignPosition, needs: Sequence[s
         if route is None or route.facility < 0:
             continue
         number = numbers[need][route.facility]
-        facility, straight = known.facilities[number], _compute_arrow_direction(known, route, 0)
+        facility = known.facilities[number]
+        straight = _compute_arrow_direction(known, route, 0)
         if straight is None:
             continue  # it is here
         free = "no" if route.stairs_m else _assess_step_free_route(known, door, need, number, straight)

@@ -30,7 +30,8 @@ def _classify_map_line(flags: int) -> Course:
 
 def build_sign_surroundings(known: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]) -> identity.Surroundings:
     """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
-    net, raw = known.net, known.net.raw
+    net = known.net
+    raw = known.net.raw
     here: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
 
     def to_metres_from_sign(points: NDArray[np.float64]) -> list[Metres]:

@@ -20,7 +20,8 @@ from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.records import figures
 
-A_YEAR, A_DAY = timedelta(days=365), timedelta(days=1)
+A_YEAR = timedelta(days=365)
+A_DAY = timedelta(days=1)
 FIGURE_CACHE_SECONDS = 3600
 RELATED_FIELDS = ("thread", "place")
 
@@ -142,7 +143,8 @@ def list_changes_from_original(method: Method) -> list[ComparisonRow]:
 
 def export_working_method_file(method: Method, today: date) -> bytes:
     """Export a working method and its published ancestors as a file for another installation."""
-    line, known = [method], {row.pk: row for row in list_published_working_methods()}
+    line = [method]
+    known = {row.pk: row for row in list_published_working_methods()}
     while (above := known.get(line[-1].came_from_id or 0)) and len(line) < MAX_CARDS:
         line.append(above)
     with translation.override("zh-hans"):

@@ -30,8 +30,12 @@ POINT = re.compile(r"(?:[·•●]|[-*]\s)\s*(.+)")
 PHOTO = re.compile(r"照片\s*(\d{1,3})")
 FORMER_FIGURE_TITLES = {"办完的承诺": "delivered"}
 DAY = re.compile(r"\d{4}\s*[-年./]\s*\d{1,2}\s*[-月./]\s*\d{1,2}日?")  # only finds a date; `core.parsing` reads it
-HEADING, QUOTE, FIGURE, SAID_BY = "小标题", "引语", "数字", "——"
-FIRST_YEAR, LAST_YEAR = 2000, 2100
+HEADING = "小标题"
+QUOTE = "引语"
+FIGURE = "数字"
+SAID_BY = "——"
+FIRST_YEAR = 2000
+LAST_YEAR = 2100
 MAX_FACT_LENGTH = 80  # characters behind a mark of one's own; what is longer is a paragraph that begins so
 
 
@@ -80,7 +84,8 @@ def _parse_markup_line(line: str, known: MarkupVocabulary) -> Block:
     if marked is None:
         point = POINT.fullmatch(line)
         return Points((point[1],)) if point else Paragraph(line)
-    mark, text = marked[1], marked[2]
+    mark = marked[1]
+    text = marked[2]
     photo = PHOTO.fullmatch(mark)
     if photo:
         return Picture(int(photo[1]), text)

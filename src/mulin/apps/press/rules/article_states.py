@@ -8,14 +8,12 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.refusals import require
 
-DRAFT, REVIEW, SCHEDULED, PUBLISHED, WITHDRAWN, DROPPED = (
-    "draft",
-    "review",
-    "scheduled",
-    "published",
-    "withdrawn",
-    "dropped",
-)
+DRAFT = "draft"
+REVIEW = "review"
+SCHEDULED = "scheduled"
+PUBLISHED = "published"
+WITHDRAWN = "withdrawn"
+DROPPED = "dropped"
 TRANSITIONS: dict[str, dict[str, str]] = {
     "article_begun": {"": DRAFT},
     "article_sent": {DRAFT: REVIEW},

@@ -42,7 +42,8 @@ def spell_chinese_number(number: int) -> str:
         high, low = divmod(number, 10_000)
         between = "零" if 0 < low < 1_000 else ""
         return f"{spell_chinese_number(high)}万{between}{spell_chinese_number(low) if low else ''}"
-    words, gap = "", False
+    words = ""
+    gap = False
     for place in range(3, -1, -1):
         digit = number // 10**place % 10
         if digit:

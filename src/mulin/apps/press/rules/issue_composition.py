@@ -18,15 +18,15 @@ from mulin.engines.typeset import newspaper
 from mulin.engines.typeset.newspaper import Story
 
 HEADING = "# "  # begins a line that is a heading
-SECTION_MIN_WEIGHT, QR_CODE_WEIGHT, LEAD_WEIGHT = (
-    7,
-    8,
-    10,
-)  # the first piece of the paper; from this weight on, and where it must be, a QR code
+SECTION_MIN_WEIGHT = 7
+QR_CODE_WEIGHT = 8  # from this weight on, and where it must be, a QR code
+LEAD_WEIGHT = 10  # the first piece of the paper
 CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
 MAX_CAPTION_LENGTH = 120
 PAGE_COUNTS = (1, 2, 4, 8)
-MAX_TITLE_LENGTH, MAX_DECK_LENGTH, MAX_BYLINE_LENGTH = 120, 120, 60
+MAX_TITLE_LENGTH = 120
+MAX_DECK_LENGTH = 120
+MAX_BYLINE_LENGTH = 60
 
 
 @dataclass(frozen=True)
@@ -176,7 +176,8 @@ def drop_duplicate_stories(
         )
     )
     tellers: dict[str, news.Story] = {}
-    again, weights = {}, {piece.key: piece.weight for piece in pieces}
+    again = {}
+    weights = {piece.key: piece.weight for piece in pieces}
     for piece in stories:
         long_enough = [one for one in articles if 2 * len(words[one.key]) >= len(words[piece.key])]
         numbers = piece.about or (piece.number,)

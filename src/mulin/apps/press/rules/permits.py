@@ -10,7 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import laws
 from mulin.core.laws import Provision
 
-SAMPLE_COPY_DEADLINE, RENEWAL_LEAD_TIME = timedelta(days=10), timedelta(days=30)
+SAMPLE_COPY_DEADLINE = timedelta(days=10)
+RENEWAL_LEAD_TIME = timedelta(days=30)
 RESERVED_NAME_PATTERN = re.compile(r"[报報刊](?:$|[\W\d纸社])|杂志|记者|期刊|刊号")
 SELF_REFERENCE_PATTERN = re.compile("本报(?![告名销到警])|本刊")
 SERIAL = re.compile(r"CN ?\d{2}-\d{4}(/\S+)?")

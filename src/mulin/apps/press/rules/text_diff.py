@@ -33,7 +33,8 @@ class DiffLine:
 
 def _diff_phrases(before: str, after: str) -> DiffLine | None:
     """Diff two lines phrase by phrase; return None if they are too different to pair."""
-    old, new = PHRASE.findall(before), PHRASE.findall(after)
+    old = PHRASE.findall(before)
+    new = PHRASE.findall(after)
     matcher = SequenceMatcher(None, old, new, autojunk=False)
     if matcher.ratio() < MIN_LINE_SIMILARITY:
         return None
@@ -58,7 +59,8 @@ def diff_texts(before: str, after: str) -> list[DiffLine]:
     >>> [[(piece.kind, piece.text) for piece in line.pieces] for line in lines]
     [[('gone', '灯坏了两个月，'), ('new', '灯坏了三个月，'), ('same', '换好了。')]]
     """
-    old, new = before.splitlines(), after.splitlines()
+    old = before.splitlines()
+    new = after.splitlines()
     found: list[DiffLine] = []
     for what, i, j, k, n in SequenceMatcher(None, old, new, autojunk=False).get_opcodes():
         if what == "equal":

@@ -21,8 +21,11 @@ from mulin.apps.press.rules.working_methods import (
 )
 from mulin.core.refusals import Refusal, require
 
-FORMAT, VERSION = "mulin.method", 1
-MAX_FILE_BYTES, MAX_CARDS, MAX_NAME_LENGTH = 512 * 1024, 20, 120  # bytes of a file, cards in it, characters of a name
+FORMAT = "mulin.method"
+VERSION = 1
+MAX_FILE_BYTES = 512 * 1024
+MAX_CARDS = 20  # in one file
+MAX_NAME_LENGTH = 120
 MAX_REPORTED_ERRORS = 6  # faults that are named at once
 _TEXTS = ("title", "problem", "people", "cost", "result", "why")
 
@@ -124,7 +127,8 @@ def _list_imported_working_method_errors(row: Any) -> Iterator[str]:
     if not _has_uuid_fields(row) or not _is_uuid(row["uuid"]):
         yield _("没有编号。")
         return
-    revision, home = row.get("revision"), row.get("home")
+    revision = row.get("revision")
+    home = row.get("home")
     if isinstance(revision, bool) or not isinstance(revision, int) or not 1 <= revision < 2**15:
         yield _("不知道是第几稿。")
     if not isinstance(home, str) or not 0 < len(home) <= MAX_NAME_LENGTH:

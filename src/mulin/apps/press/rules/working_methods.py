@@ -14,7 +14,9 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.refusals import require
 
-DRAFT, SHOWN, WITHDRAWN = "draft", "shown", "withdrawn"
+DRAFT = "draft"
+SHOWN = "shown"
+WITHDRAWN = "withdrawn"
 STATES: dict[str, str | Promise] = {
     DRAFT: gettext_lazy("在写"),
     SHOWN: gettext_lazy("大家看得到"),
@@ -29,7 +31,9 @@ PARTS: dict[str, tuple[str | Promise, int]] = {  # what it is called, and its lo
     "why": (gettext_lazy("为什么改"), 600),
 }
 REQUIRED_PARTS = ("title", "problem", "people", "cost", "result")
-MAX_STEP_LENGTH, MAX_STEPS, MAX_FIGURES = 200, 12, 6  # the longest step, how many steps, how many figures
+MAX_STEP_LENGTH = 200
+MAX_STEPS = 12
+MAX_FIGURES = 6
 
 
 @dataclass(frozen=True)

@@ -30,7 +30,9 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import describe_character
 
-ROWS, FEED_LENGTH, GONE = 10, 30, 410  # ten: one in large, and rows of three
+ROWS = 10  # one in large, and rows of three
+FEED_LENGTH = 30
+GONE = 410
 NOTICES = 5
 STORY_KINDS = (Kind.STORY, Kind.LETTER, Kind.PRAISE)
 SENTENCE = re.compile(r".{1,60}?[。！？]")
@@ -39,7 +41,8 @@ FIRST_RARE_CODE_POINT = 0x20000  # from here on many telephones have no picture 
 
 def _parse_list_filters(request: Request) -> dict[str, Any]:
     """Return the place and kind of article that the query string asks for."""
-    place, kind = clean_public_place_path(request.GET.get("place", "")), request.GET.get("kind", "")
+    place = clean_public_place_path(request.GET.get("place", ""))
+    kind = request.GET.get("kind", "")
     kind = kind if kind in Kind.values else ""
     return {"place": place, "kind": kind, "where": get_community_title(place) if _require_known_place(place) else ""}
 
@@ -69,7 +72,9 @@ def list_rare_characters(said: Iterable[str]) -> list[tuple[str, str]]:
 @declare_page_access(everybody=True)
 def list_public_articles(request: Request) -> HttpResponse:
     """List a place's published articles, newest first, beside its current notices."""
-    asked, now, section = _parse_list_filters(request), timezone.now(), request.GET.get("section", "")[:12]
+    asked = _parse_list_filters(request)
+    now = timezone.now()
+    section = request.GET.get("section", "")[:12]
     rows = list_published_articles(
         asked["place"], now, kinds=[asked["kind"]] if asked["kind"] else STORY_KINDS, above=True
     )
@@ -99,7 +104,8 @@ def list_public_articles(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_notice_board(request: Request) -> HttpResponse:
     """Show the notice board (公告栏): today's valid notices in full, for reading and printing."""
-    asked, now = _parse_list_filters(request), timezone.now()
+    asked = _parse_list_filters(request)
+    now = timezone.now()
     rows = list_published_articles(asked["place"], now, kinds=[Kind.NOTICE], above=True)
     shown = Paginator(rows, ROWS).get_page(request.GET.get("page"))
     context = {
@@ -124,7 +130,8 @@ def _get_public_article_or_404(request: Request, number: str) -> Article:
 @declare_page_access(everybody=True)
 def show_article(request: Request, number: str) -> HttpResponse:
     """Show a published article, or only the reason if it was withdrawn."""
-    row, now = _get_public_article_or_404(request, number), timezone.now()
+    row = _get_public_article_or_404(request, number)
+    now = timezone.now()
     if row.state == State.WITHDRAWN:
         return render(request, "press/withdrawn.html", {"article": row}, status=GONE)
     shown = article_display.build_article_display_blocks(row)

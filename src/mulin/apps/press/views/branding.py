@@ -22,7 +22,8 @@ from mulin.engines import identity, typeset
 from mulin.engines.identity import lockups
 
 HOUR = 3600
-SVG, CSS = "image/svg+xml", "text/css; charset=utf-8"
+SVG = "image/svg+xml"
+CSS = "text/css; charset=utf-8"
 LOGO_VARIANTS: dict[str, Callable[[identity.Face], str]] = {
     "favicon": identity.favicon,
     "mark": lambda face: lockups.draw_logo_without_text(face).svg(),

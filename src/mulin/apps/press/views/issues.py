@@ -24,7 +24,9 @@ from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 
-ROWS, LATEST, HOUR = 12, 8, 3600
+ROWS = 12
+LATEST = 8
+HOUR = 3600
 
 
 def _get_printed_issue_or_404(request: Request, code: str, number: int) -> Issue:

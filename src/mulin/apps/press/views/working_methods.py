@@ -38,7 +38,9 @@ def list_public_working_methods(request: Request) -> HttpResponse:
 @declare_page_access(everybody=True)
 def show_working_method(request: Request, number: str) -> HttpResponse:
     """Show a working method with its figures, its original and its copies."""
-    viewer, row, today = request.viewer, get_working_method_or_404(request, number), to_local_date(timezone.now())
+    viewer = request.viewer
+    row = get_working_method_or_404(request, number)
+    today = to_local_date(timezone.now())
     tree = queries.list_related_working_methods(row)
     context = {
         "method": row,
@@ -59,7 +61,8 @@ def show_working_method(request: Request, number: str) -> HttpResponse:
 @declare_page_access(everybody=True)
 def download_working_method_pdf(request: Request, number: str) -> HttpResponse:
     """Serve a working method as a PDF."""
-    row, today = get_working_method_or_404(request, number), to_local_date(timezone.now())
+    row = get_working_method_or_404(request, number)
+    today = to_local_date(timezone.now())
     return working_method_paper.render_working_method_pdf(
         request, row, queries.list_statistics_with_caveats(row, today), today=today
     )

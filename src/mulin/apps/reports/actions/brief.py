@@ -30,7 +30,8 @@ from mulin.core.records.models import Chain
 from mulin.core.records.writing import REGISTER, write_to_register
 from mulin.core.refusals import Changed, Refusal
 
-KIND, WRITE = "brief", "brief.write"
+KIND = "brief"
+WRITE = "brief.write"
 
 
 @dataclass(frozen=True)
@@ -99,7 +100,10 @@ def update_brief_text(*, number: str, asking: BriefText, version: int, by: Viewe
         brief = _lock_brief_in_state(number, by, Brief.State.DRAFT)
         if brief.version != version:
             raise Changed(_("同事刚修改过这份建议。请先看现在的内容，再保存一次。"))
-        brief.title, brief.asked, brief.ask, brief.version = asking.title, asking.asked, asking.ask, version + 1
+        brief.title = asking.title
+        brief.asked = asking.asked
+        brief.ask = asking.ask
+        brief.version = version + 1
         brief.save(update_fields=["title", "asked", "ask", "version"])
         writer.update_thread(brief.thread, title=asking.title)
     return brief
@@ -138,7 +142,8 @@ def publish_brief(*, number: str, by: Viewer, now: datetime) -> Brief:
         brief.figures = canon.to_canonical_json(
             {"figures": found.figures, "rates": rates, "matters": numbers, "cited": list_cited_register_entries(brief)}
         )
-        brief.state, brief.published_at = Brief.State.PUBLISHED, now
+        brief.state = Brief.State.PUBLISHED
+        brief.published_at = now
         brief.save(update_fields=["head", "figures", "state", "published_at"])
         writer.add_entry(
             brief.thread,
@@ -158,7 +163,9 @@ def record_brief_answer(*, number: str, text: str, on: date, by: Viewer, now: da
         brief = _lock_brief_in_state(number, by, Brief.State.PUBLISHED)
         if brief.published_at is None or not to_local_date(brief.published_at) <= on <= to_local_date(now):
             raise Refusal(_("答复日期不能早于公布日期，也不能晚于今天。"))
-        brief.answer, brief.answered_on, brief.state = text, on, Brief.State.ANSWERED
+        brief.answer = text
+        brief.answered_on = on
+        brief.state = Brief.State.ANSWERED
         brief.save(update_fields=["answer", "answered_on", "state"])
         writer.add_entry(brief.thread, "brief_answered", {"asked": brief.asked, "on": str(on), "text": text})
         writer.update_thread(brief.thread, state=Brief.State.ANSWERED)

@@ -35,6 +35,9 @@ def save_monthly_report_comment(
             if not made:
                 raise Changed(_("同事刚修改过这段说明。请先看现在的内容，再保存一次。"))
             return note
-        note.text, note.by, note.at, note.version = text, by.ref, now, version + 1
+        note.text = text
+        note.by = by.ref
+        note.at = now
+        note.version = version + 1
         note.save()
     return note

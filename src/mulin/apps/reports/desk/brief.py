@@ -139,7 +139,9 @@ def _build_brief_staff_page(one: Brief) -> Record:
 
 
 def _build_brief_actions(request: Request, one: Brief) -> dict[str, Action]:
-    by, number, draft = request.viewer, one.thread.number, one.state == Brief.State.DRAFT
+    by = request.viewer
+    number = one.thread.number
+    draft = one.state == Brief.State.DRAFT
     dropped = (request.POST.get("matter") or request.GET.get("matter", "")).replace("\x00", "")
 
     def save_brief_text(form: BriefTextForm) -> None:

@@ -44,10 +44,13 @@ STATES = {
 @declare_page_access(verb=brief_actions.WRITE, post=True)
 def select_brief_matters(request: Request, number: str) -> HttpResponse:
     """List the public matters and add the selected ones to a draft brief."""
-    viewer, one, now = request.viewer, get_editable_brief_or_404(request, number), timezone.now()
+    viewer = request.viewer
+    one = get_editable_brief_or_404(request, number)
+    now = timezone.now()
     if one.state != Brief.State.DRAFT:
         raise Http404
-    chosen, back = set(one.matters.values_list("pk", flat=True)), build_brief_link(one)
+    chosen = set(one.matters.values_list("pk", flat=True))
+    back = build_brief_link(one)
 
     def build_add_action(ticked: list[Matter]) -> Action:
         def add_ticked_matters(_form: object) -> str | None:

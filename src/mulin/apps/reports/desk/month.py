@@ -104,8 +104,10 @@ def _serve_section_comment_form(request: Request, month: Month, place: Place) ->
     link = build_month_report_link(month, place)
 
     def save_section_comment(form: MonthNoteForm) -> str:
-        text, version = form.cleaned_data["text"], form.cleaned_data["version"] or 0
-        by, now = request.viewer, timezone.now()
+        text = form.cleaned_data["text"]
+        version = form.cleaned_data["version"] or 0
+        by = request.viewer
+        now = timezone.now()
         try:
             save_monthly_report_comment(
                 month=month, section=section, text=text, version=version, within=place.path, by=by, now=now
@@ -181,7 +183,8 @@ def list_records_behind_monthly_figure(request: Request, text: str, what: str) -
     one, place, _places = parse_report_month_and_place(request, text)
     if what not in figures.FIGURE_TYPES:
         raise Http404
-    key, now = request.GET.get("key", "")[:40].replace("\x00", ""), timezone.now()
+    key = request.GET.get("key", "")[:40].replace("\x00", "")
+    now = timezone.now()
     found = figures.list_records_counted_in_month(what, one, key, now=now)
     if found.model is Voice:  # a petition is hidden from whoever stands aside from it
         found = gate.filter_visible(found, request.viewer, "list")

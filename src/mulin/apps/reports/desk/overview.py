@@ -38,8 +38,10 @@ from mulin.core.places.queries import list_permitted_communities
 from mulin.core.web.pages import Request, declare_page_access
 
 SPANS = {1: gettext_lazy("本月"), 3: gettext_lazy("近 3 个月"), 12: gettext_lazy("近 12 个月")}
-PAGE_SPAN, FILE_SPAN = 12, 3
-LISTED_BUILDINGS, BUILDINGS_WITHOUT_MAP = 30, 8
+PAGE_SPAN = 12
+FILE_SPAN = 3
+LISTED_BUILDINGS = 30
+BUILDINGS_WITHOUT_MAP = 8
 FILE_HEADS = ("section", "what", "place", "key", "n")
 
 
@@ -81,7 +83,9 @@ def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> lis
 
 
 def _serve_overview(request: Request, places: Sequence[Place], home: Place | None) -> HttpResponse:
-    viewer, now, span = request.viewer, timezone.now(), _parse_month_span(request, PAGE_SPAN)
+    viewer = request.viewer
+    now = timezone.now()
+    span = _parse_month_span(request, PAGE_SPAN)
     path = home.path if home else ""
     found = compute_overview(viewer, place=path, span=span, now=now)
     title = pgettext_lazy("menu", "社区概览") if home else pgettext_lazy("menu", "街道概览")
@@ -95,7 +99,8 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
         return file
-    panels, topics = OverviewPanels(found, path, now), _list_visible_hot_topics(viewer, path)
+    panels = OverviewPanels(found, path, now)
+    topics = _list_visible_hot_topics(viewer, path)
     drawn = build_overview_map(found.buildings, topics, communities=places, home=home)
     community = reverse("reports:community")
     running, late = panels.heads[1:3]
@@ -161,7 +166,8 @@ def show_office_overview(request: Request) -> HttpResponse:
 @declare_page_access(verb=COMMUNITY)
 def show_community_overview(request: Request) -> HttpResponse:
     """Show the overview of the community named by `?place=`, or of the viewer's first community."""
-    places, wanted = list(list_permitted_communities(request.viewer, COMMUNITY)), request.GET.get("place", "")
+    places = list(list_permitted_communities(request.viewer, COMMUNITY))
+    wanted = request.GET.get("place", "")
     home = next((place for place in places if wanted in {"", place.path}), None)
     if home is None:
         raise Http404
@@ -194,7 +200,8 @@ def download_office_figures(request: Request, form: str) -> HttpResponse:
     found = compute_overview(request.viewer, span=_parse_month_span(request, FILE_SPAN), now=now)
     figures = list(_list_export_figures(request.viewer, found, now))
     if form == "csv":
-        body, kind = build_csv([FILE_HEADS, *figures]), "text/csv"
+        body = build_csv([FILE_HEADS, *figures])
+        kind = "text/csv"
     else:
         whole = {
             "made_at": format_local_timestamp(now),
@@ -203,6 +210,7 @@ def download_office_figures(request: Request, form: str) -> HttpResponse:
             "least": found.least,
             "figures": [dict(zip(FILE_HEADS, row, strict=True)) for row in figures],
         }
-        body, kind = json.dumps(whole, ensure_ascii=False, indent=1).encode(), "application/json"
+        body = json.dumps(whole, ensure_ascii=False, indent=1).encode()
+        kind = "application/json"
     response = HttpResponse(body, content_type=f"{kind}; charset=utf-8")
     return mark_as_download(response, f"office-{to_local_date(now)}.{form}", discloses=NOBODY)

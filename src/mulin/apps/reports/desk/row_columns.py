@@ -30,7 +30,8 @@ RESULTS = {
     RoundResult.AGAIN: _("问题复发"),
     RoundResult.MERGED: _("已合并"),
 }
-MATTER, UNIT = pgettext_lazy("kind", "事项"), _("承办单位")
+MATTER = pgettext_lazy("kind", "事项")
+UNIT = _("承办单位")
 
 
 class RowListSpec(NamedTuple):

@@ -19,13 +19,15 @@ from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, DateFilter, Link, Listing, SearchFilter, serve_list
 
-TITLE, NO_WORDS = _("热点问题"), _("（没有共同的词）")
+TITLE = _("热点问题")
+NO_WORDS = _("（没有共同的词）")
 
 
 @declare_page_access(verb="matter.steer", post=True)
 def list_hot_topics(request: Request) -> HttpResponse:
     """List the hot topics, hottest first. They quote private texts, so there is no export."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
 
     def enqueue_topics_rebuild(_form: object) -> str:
         key = f"{topics.JOB_NAME}:{now:%Y-%m-%dT%H:%M}"  # asked twice in a minute it is one job

@@ -24,7 +24,9 @@ from mulin.core.gate import Viewer
 from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.records.models import Entry
 
-QUOTES, EVENTS, MONTHS = 12, 60, 24
+QUOTES = 12
+EVENTS = 60
+MONTHS = 24
 RESULTS = {
     "solved": Q(result=RoundResult.SOLVED),
     "not_solved": Q(result__in=[RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED]),

@@ -17,7 +17,9 @@ from mulin.apps.reports.queries.brief import BriefEvidence
 from mulin.apps.voice.rules.rates import Rate, RateKind
 from mulin.core.dates import to_local_date
 
-GOOD, ALL, SILENT = "good", "all", "silent"
+GOOD = "good"
+ALL = "all"
+SILENT = "silent"
 
 
 @dataclass(frozen=True)
@@ -62,7 +64,8 @@ class Sentence:
 def build_brief_sentences(brief: Brief, found: BriefEvidence) -> list[Sentence]:
     """Build a brief's non-empty sentences on reports, commitments, results, timeliness and satisfaction."""
     published = brief.counted
-    then, rates = published.get("figures", {}), published.get("rates", {})
+    then = published.get("figures", {})
+    rates = published.get("rates", {})
     figures = found.figures
 
     def build_count_clause(words: str, what: str) -> Clause:

@@ -32,7 +32,9 @@ from mulin.core.places.models import Place
 from mulin.core.records import queries as register_queries
 from mulin.core.records.models import Entry
 
-LATE, TOPICS, DECIDED = 20, 5, 30
+LATE = 20
+TOPICS = 5
+DECIDED = 30
 TITLES: dict[str, str | Promise] = {
     "heard": _("诉求情况"),
     "doing": _("办理情况"),

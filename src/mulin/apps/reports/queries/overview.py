@@ -22,7 +22,9 @@ from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 
-OFFICE, COMMUNITY, STEER = "office.see", "community.see", "matter.steer"
+OFFICE = "office.see"
+COMMUNITY = "community.see"
+STEER = "matter.steer"
 STATES = ("late", "week", "running", "returned", "climbed", "meeting", "proposals", "watched")
 TREND_MONTHS = 12
 TOTAL = ""  # the key of the sum over all groups
@@ -125,7 +127,9 @@ class _OverviewCounter:
     """The queries that fill one `Overview`."""
 
     def __init__(self, viewer: Viewer, place: str, span: int, now: datetime) -> None:
-        self.viewer, self.place, self.now = viewer, place, now
+        self.viewer = viewer
+        self.place = place
+        self.now = now
         today = to_local_date(now)
         self.figures = build_overview_figure_queries(today)
         self.found = Overview(
@@ -194,7 +198,8 @@ class _OverviewCounter:
         self.found.buildings = [Building(*row) for row in counted.order_by("-n", "-late", "place__path")]
 
     def count_voices(self) -> None:
-        month, waits = self.found.year.months[-1], Q(state=Voice.State.WAITING)
+        month = self.found.year.months[-1]
+        waits = Q(state=Voice.State.WAITING)
         rows = Voice.objects.filter(self.build_place_filter(), waits | build_voices_in_month_filter(month)).order_by()
         counted = rows.values_list(select_community_path(), "channel").annotate(
             waiting=Count("pk", filter=waits), heard=Count("pk", filter=build_voices_in_month_filter(month))

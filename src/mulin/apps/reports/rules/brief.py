@@ -12,7 +12,8 @@ COUNTS = (
     "solved", "not_solved", "unjudged", "running",
 )  # fmt: skip
 MOST_MATTERS = 200  # more are read by nobody; a brief is a choice
-LONGEST_ASK, LONGEST_ANSWER = 3000, 5000
+LONGEST_ASK = 3000
+LONGEST_ANSWER = 5000
 
 
 @dataclass(frozen=True)

@@ -10,8 +10,10 @@ import json
 from collections.abc import Sequence
 from typing import NamedTuple
 
-WIDTH, EDGE = 1000, 10
-SIZE, LINE = 34, 40  # of the letters, and from line to line: 12 pixels on a screen 390 wide
+WIDTH = 1000
+EDGE = 10
+SIZE = 34  # of the letters: 12 pixels on a screen 390 wide
+LINE = 40  # from line to line
 RADIUS = 33  # of a mark: 24 pixels across there
 COLOURS = ("#faf6ef", "#dcebe4", "#b9dacd", "#92c4b2", "#69ab97")  # nought, then by quarters of the most
 LATITUDE_STRETCH = 1155  # thousandths: a degree north is so much longer than one east at 30 degrees
@@ -134,7 +136,9 @@ def compute_centroid(ring: Sequence[Spot]) -> Spot:
     twice = across = along = 0
     for (ax, ay), (bx, by) in zip(ring, (*ring[1:], ring[0]), strict=True):
         part = ax * by - bx * ay
-        twice, across, along = twice + part, across + (ax + bx) * part, along + (ay + by) * part
+        twice = twice + part
+        across = across + (ax + bx) * part
+        along = along + (ay + by) * part
     if not twice:
         return sum(x for x, _y in ring) // len(ring), sum(y for _x, y in ring) // len(ring)
     return across // (3 * twice), along // (3 * twice)
@@ -149,8 +153,10 @@ def _project_outlines(shown: Sequence[MapCommunity]) -> tuple[list[tuple[MapComm
     every = [(float(x), float(y)) for _one, ring in found for x, y, *_ in ring]
     if not every:
         return [], 0
-    west, east = min(x for x, _y in every), max(x for x, _y in every)
-    south, north = min(y for _x, y in every), max(y for _x, y in every)
+    west = min(x for x, _y in every)
+    east = max(x for x, _y in every)
+    south = min(y for _x, y in every)
+    north = max(y for _x, y in every)
     scale = (WIDTH - 2 * EDGE) / ((east - west) or 1)
 
     def project_point(x: float, y: float) -> Spot:
@@ -193,7 +199,8 @@ def _lay_out_community_on_map(
 def _position_hot_topic_marker(number: int, box: Box, taken: list[Box], height: int) -> TopicMark:
     """Place a hot topic's map marker beside its community's name, overlapping the fewest names and markers."""
     half = RADIUS + 2
-    cx, cy = (box[0] + box[2]) // 2, (box[1] + box[3]) // 2
+    cx = (box[0] + box[2]) // 2
+    cy = (box[1] + box[3]) // 2
     edges = (box[1] - half - 4, box[3] + half + 4, cy)
     spots = [
         (cx + half * across // 2, y + half * down // 3)

@@ -17,8 +17,11 @@ from mulin.apps.reports.rules.map_drawing import (
     wrap_place_name,
 )
 
-WIDTH, HEIGHT, EDGE = 500, 296, 12
-LETTER, LINE = 14, 16
+WIDTH = 500
+HEIGHT = 296
+EDGE = 12
+LETTER = 14
+LINE = 16
 E7 = 10_000_000
 MIN_MAP_SPAN = 0.002  # degrees, about 200 m: a single building is not blown up to fill the map
 Point = tuple[float, float]  # longitude and latitude
@@ -84,15 +87,19 @@ class Projection:
     """A projection that fits given points into the drawing, north up and true to scale."""
 
     def __init__(self, points: Sequence[Point]) -> None:
-        lons, lats = [lon for lon, _lat in points], [lat for _lon, lat in points]
-        self.lon, self.lat = (min(lons) + max(lons)) / 2, (min(lats) + max(lats)) / 2
+        lons = [lon for lon, _lat in points]
+        lats = [lat for _lon, lat in points]
+        self.lon = (min(lons) + max(lons)) / 2
+        self.lat = (min(lats) + max(lats)) / 2
         self.shrink = cos(radians(self.lat))
-        across, down = (max(lons) - min(lons)) * self.shrink, max(lats) - min(lats)
+        across = (max(lons) - min(lons)) * self.shrink
+        down = max(lats) - min(lats)
         self.scale = min((WIDTH - 2 * EDGE) / max(across, MIN_MAP_SPAN), (HEIGHT - 2 * EDGE) / max(down, MIN_MAP_SPAN))
 
     def __call__(self, point: Point) -> Spot:
         """Return the drawing coordinates of a geographic point."""
-        east, north = (point[0] - self.lon) * self.shrink, point[1] - self.lat
+        east = (point[0] - self.lon) * self.shrink
+        north = point[1] - self.lat
         return round(WIDTH / 2 + east * self.scale), round(HEIGHT / 2 - north * self.scale)
 
 
@@ -100,9 +107,11 @@ def _position_region_label(
     name: str, ring: Sequence[Spot], names: list[Box], pins: Sequence[Box]
 ) -> list[tuple[str, int, int]]:
     """Position a name in its outline to cover the fewest names, then the fewest pins, as high as possible."""
-    xs, ys = [x for x, _y in ring], [y for _x, y in ring]
+    xs = [x for x, _y in ring]
+    ys = [y for _x, y in ring]
     lines = wrap_place_name(shorten_community_name(name), (max(xs) - min(xs)) * estimate_text_width("字") // LETTER)
-    half, tall = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1, LINE * len(lines)
+    half = max(estimate_text_width(line, LETTER) for line in lines) // 2 + 1
+    tall = LINE * len(lines)
     x = min(max(compute_centroid(ring)[0], half), WIDTH - half)
     tops = range(min(ys) + 6, max(ys) - tall, 4) or range(min(ys) - 2 * tall, max(ys) + tall, 4)
     boxes = [(x - half, top, x + half, top + tall) for top in (min(max(top, 0), HEIGHT - tall) for top in tops)]

@@ -19,7 +19,8 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row
 from mulin.core.refusals import require
 
-DEFAULT_BOX_SIZE, MAX_BOX_SIZE = 50, 200
+DEFAULT_BOX_SIZE = 50
+MAX_BOX_SIZE = 200
 
 
 def _list_packable_books(station: Station) -> QuerySet[Copy]:
@@ -69,7 +70,8 @@ def create_book_box(
 def pack_book_box(*, box: Box, copies: Sequence[Copy], by: Viewer, now: datetime, out: bool = False) -> list[Copy]:
     """Put books into a box, or with `out` take them out; return the copies that cannot go in."""
     with transaction.atomic():
-        box, keys = _lock_unsent_box(box, by, now), [copy.pk for copy in copies]
+        box = _lock_unsent_box(box, by, now)
+        keys = [copy.pk for copy in copies]
         if out:
             box.copies.filter(pk__in=keys).update(box=None)
             return []
@@ -106,11 +108,14 @@ def send_or_receive_book_box(*, box: Box, station: Station, by: Viewer, now: dat
             box.copies.exclude(pk__in=_list_packable_books(box.station)).update(box=None)
         facts = {"source": box.station.facility.name, "target": (box.target if leaves else station).facility.name}  # type: ignore[union-attr]
         if leaves:
-            count, box.sent_at = box.copies.update(state=Copy.State.TRAVELLING), now
+            count = box.copies.update(state=Copy.State.TRAVELLING)
+            box.sent_at = now
             require(count, _("这个书箱是空的，请先装书。"))
         else:
             count = box.copies.update(state=Copy.State.KEPT, station=station, seen_at=now)
-            box.station, box.target, box.sent_at = station, None, None
+            box.station = station
+            box.target = None
+            box.sent_at = None
         box.save()
         assign_copies_to_waiting_readers(box.copies.values_list("item", flat=True), now)
         acts.add_entry("box_sent" if leaves else "box_arrived", count=count, **facts)

@@ -32,7 +32,8 @@ from mulin.core.records import attachments, idempotency, search
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
 
-BATCH, MOST_COPIES = 500, 200
+BATCH = 500
+MOST_COPIES = 200
 
 
 @dataclass(frozen=True)
@@ -183,11 +184,14 @@ def update_copy_state_and_barcode(*, copy: Copy, state: str, barcode: str, by: V
     require_station_keeper(by, copy.home, now)
     with transaction.atomic():
         barcode = barcode or allocate_barcodes(copy.home, 1)[0]
-        item, copy = lock_item(copy.item_id), Copy.objects.get(pk=copy.pk)
+        item = lock_item(copy.item_id)
+        copy = Copy.objects.get(pk=copy.pk)
         if state != copy.state:
             require(not copy.loans.filter(state=Loan.State.OUT).exists(), _("这一件借出去了，请先办还回或者记丢失。"))
             require(state != Copy.State.TRAVELLING, _("要送到别处，请装进书箱。"))
-            copy.state, copy.box, copy.seen_at = state, None, now
+            copy.state = state
+            copy.box = None
+            copy.seen_at = now
         copy.barcode = barcode
         copy.save()
         assign_free_copies(item, now)

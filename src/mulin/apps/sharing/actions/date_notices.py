@@ -37,7 +37,8 @@ def _describe_pickup_and_return_days(loan: Loan) -> str:
 def _build_reservation_date_change(loan: Loan, remark: str) -> DateChange | None:
     if loan.starts_at is None:
         return None
-    key, slot = loan.uuid.hex[:12], Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
+    key = loan.uuid.hex[:12]
+    slot = Slot(loan.starts_at, loan.ends_at, loan.station.facility.name)
     if loan.state == State.READY:
         return DateChange(key, None, slot, _describe_pickup_and_return_days(loan) + remark)
     why = f"没借到：{loan.get_why_display()}。{ensure_full_stop(loan.answer)}" if loan.why else BY_KEEPER

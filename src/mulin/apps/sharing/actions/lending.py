@@ -66,7 +66,8 @@ class ReturnResult:
 
 def _lock_scanned_copy(copy: Copy, station: Station) -> Copy:
     """Lock a copy's item and reload the copy; refuse a withdrawn copy, or a non-book away from its station."""
-    item, locked = lock_item(copy.item_id), Copy.objects.get(pk=copy.pk)
+    item = lock_item(copy.item_id)
+    locked = Copy.objects.get(pk=copy.pk)
     locked.item = item
     if not item.is_book and locked.home_id != station.pk:
         raise Refusal(_("%(thing)s是%(home)s的，要在那里借还。") % {"thing": item, "home": locked.home})
@@ -81,14 +82,17 @@ def _put_copy_on_shelf(copy: Copy, station: Station, now: datetime) -> None:
     if copy.station_id != station.pk or copy.state == Copy.State.TRAVELLING:
         copy.box = None
     copy.state = Copy.State.BROKEN if copy.state == Copy.State.BROKEN else Copy.State.KEPT
-    copy.station, copy.seen_at = station, now
+    copy.station = station
+    copy.seen_at = now
     copy.save(update_fields=["state", "station", "box", "seen_at"])
 
 
 def _end_loan(loan: Loan, now: datetime) -> None:
     """Close a returned loan; a room's key returned before the booked time leaves the room reserved."""
     if loan.item.kind == ItemKind.ROOM and get_requested_loan_period(loan)[0] > now:
-        loan.state, loan.copy, loan.out_at = State.READY, None, None
+        loan.state = State.READY
+        loan.copy = None
+        loan.out_at = None
         loan.due_on = to_deadline_day(get_requested_loan_period(loan)[1])
         loan.save()
     else:
@@ -250,7 +254,8 @@ def _check_out_copy(
     condition_note: str,
 ) -> LendResult:
     """Check the lending rules, then turn the borrower's request, or a new one, into a current loan."""
-    item, today = copy.item, to_local_date(now)
+    item = copy.item
+    today = to_local_date(now)
     terms = get_lending_terms(item, station, today)
     reservation = _find_due_reservation(item, person, open_loans, now)
     age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
@@ -276,14 +281,21 @@ def _check_out_copy(
         if not (fitted_dates := fit_due_date_around_reservations(item, station, other_loans, last_day, now)):
             objections.append(_("今天已经答应借给别人了。"))
         due_on, last_day = fitted_dates or ((due_on, last_day) if reservation else (today, today))
-        loan.starts_at, loan.ends_at = now, end_of_day(last_day)
+        loan.starts_at = now
+        loan.ends_at = end_of_day(last_day)
     if objections and not override:
         return LendResult(objections=objections)
-    loan.state, loan.copy, loan.station, loan.from_path = State.OUT, copy, station, copy.place_path
-    loan.out_at, loan.due_on = now, due_on
+    loan.state = State.OUT
+    loan.copy = copy
+    loan.station = station
+    loan.from_path = copy.place_path
+    loan.out_at = now
+    loan.due_on = due_on
     loan.look_out = collapse_whitespace(condition_note)
     loan.overruled = loan.overruled or bool(objections)
-    loan.untold, loan.fetch_on, loan.reminder = False, None, Loan.Reminder.NONE
+    loan.untold = False
+    loan.fetch_on = None
+    loan.reminder = Loan.Reminder.NONE
     loan.save()
     if existing_request and item.is_book:
         notices.withdraw_loan_notices(loan, now)
@@ -295,7 +307,8 @@ def _check_out_copy(
 
 def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]:
     """Restart a loan's period from today, or return the objections; a second renewal that day does nothing."""
-    item, today = loan.item, to_local_date(now)
+    item = loan.item
+    today = to_local_date(now)
     terms = get_lending_terms(item, loan.station, today)
     last_day = terms.compute_last_day(today)
     due_on = compute_due_date(loan.station, last_day, now)
@@ -321,8 +334,11 @@ def _try_loan_renewal(loan: Loan, now: datetime, *, override: bool) -> list[str]
     if objections and not override:
         return objections
     reminders.withdraw_loan_reminder(loan, now)
-    loan.due_on, loan.renewals, loan.overruled = due_on, loan.renewals + 1, loan.overruled or bool(objections)
-    loan.ends_at, loan.reminder = None if item.is_book else end_of_day(last_day), Loan.Reminder.NONE
+    loan.due_on = due_on
+    loan.renewals = loan.renewals + 1
+    loan.overruled = loan.overruled or bool(objections)
+    loan.ends_at = None if item.is_book else end_of_day(last_day)
+    loan.reminder = Loan.Reminder.NONE
     loan.save()
     if any(other.state in WAITING_STATES for other in other_loans):
         recheck_item_reservations(item, now)

@@ -23,9 +23,11 @@ from mulin.core.places.open_days import OpenDays, is_permanently_closed
 from mulin.core.publications.news import format_chinese_date
 from mulin.core.records import calendar
 
-State, Reminder = Loan.State, Loan.Reminder
+State = Loan.State
+Reminder = Loan.Reminder
 DUE = "sharing.due"
-BOOK_NOTICE, SECOND_REMINDER_AFTER = timedelta(days=3), timedelta(days=14)
+BOOK_NOTICE = timedelta(days=3)
+SECOND_REMINDER_AFTER = timedelta(days=14)
 LONGEST_BREAK = timedelta(days=14)  # of holidays with the weekends around them
 JOINS = ("item", "person", "station__facility")
 DAILY_RESERVATIONS = Q(item__kind__in=(ItemKind.TOOL, ItemKind.VEHICLE), state__in=(State.ASKED, State.READY))
@@ -44,7 +46,8 @@ def _group_loans_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | Non
 
 
 def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWording:
-    due, station = loans[0].due_on, loans[0].station.facility.name
+    due = loans[0].due_on
+    station = loans[0].station.facility.name
     books = sum(loan.item.is_book for loan in loans)
     things = [
         f"“{loan.item.title}”{'的钥匙' if loan.item.kind == ItemKind.ROOM else ''}"
@@ -91,11 +94,13 @@ def _list_unsent_reminders(loan: Loan) -> QuerySet[Notification]:
 
 def _queue_reminders(loans: Sequence[Loan], now: datetime) -> None:
     """Queue one reminder for each borrower, station and due day, replacing any that is still unsent."""
-    groups, notes = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans)), []
+    groups = _group_loans_by_reminder(_list_reminded_loans(loan.person_id for loan in loans))
+    notes = []
     for key, (first, *_more) in _group_loans_by_reminder(loans).items():
         if first.person and key in groups:
             delivery_records.expire_pending_notifications(_list_unsent_reminders(first), now)
-            wording, link = _build_reminder_wording(groups[key], to_local_date(now)), reverse("sharing:mine")
+            wording = _build_reminder_wording(groups[key], to_local_date(now))
+            link = reverse("sharing:mine")
             late = first.due_on < to_local_date(now)
             until = None if late else end_of_day(first.due_on)
             notes.append(
@@ -180,7 +185,8 @@ def _list_loans_on_closed_days(today: date, open_days: OpenDays) -> list[Loan]:
 
 
 def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -> tuple[date | None, date]:
-    facility, fetch_on = loan.station.facility, loan.fetch_on
+    facility = loan.station.facility
+    fetch_on = loan.fetch_on
     if loan.state != State.OUT and not loan.item.is_book:
         first = to_local_date(get_requested_loan_period(loan)[0])
         if fetch_on is None or not open_days.is_open_on(facility, fetch_on):
@@ -190,7 +196,8 @@ def _compute_pickup_and_due_days(loan: Loan, today: date, open_days: OpenDays) -
 
 def preview_loan_date_changes(now: datetime) -> Iterator[calendar.MovedDay]:
     """Yield the due and collection days that `move_loans_to_open_days` would change."""
-    today, open_days = to_local_date(now), OpenDays()
+    today = to_local_date(now)
+    open_days = OpenDays()
     for loan in _list_loans_on_closed_days(today, open_days):
         for was, becomes in zip(
             (loan.fetch_on, loan.due_on), _compute_pickup_and_due_days(loan, today, open_days), strict=True
@@ -237,13 +244,15 @@ def _store_rescheduled_loan_dates(loan: Loan, fetch_on: date | None, due: date, 
             loan.ends_at = max(loan.ends_at, start_of_day(due))
     elif loan.item.is_book:
         notices.withdraw_loan_notices(loan, now)
-    loan.fetch_on, loan.due_on = fetch_on, due
+    loan.fetch_on = fetch_on
+    loan.due_on = due
     loan.save(update_fields=["fetch_on", "due_on", "ends_at", "reminder"])
     return before != (fetch_on, due)
 
 
 def _build_rescheduled_pickup_messages(rows: Sequence[Loan]) -> list[private_notices.PersonalNote]:
-    first, station = rows[0], rows[0].station.facility.name
+    first = rows[0]
+    station = rows[0].station.facility.name
     if first.person is None:
         return []
     if first.item.is_book:

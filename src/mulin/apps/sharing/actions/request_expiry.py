@@ -18,7 +18,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import PersonLeft, PersonStayed
 from mulin.core.places.open_days import OpenDays
 
-State, Why = Loan.State, Loan.Why
+State = Loan.State
+Why = Loan.Why
 
 
 def _build_expiry_filter(today: date) -> Q:
@@ -34,7 +35,8 @@ def _build_expiry_filter(today: date) -> Q:
 
 def expire_loan_requests(*, now: datetime) -> None:
     """End requests that were not answered, collected or confirmed, or whose room closed; send reminders."""
-    today, open_days = to_local_date(now), OpenDays()
+    today = to_local_date(now)
+    open_days = OpenDays()
     response_deadlines.extend_unnotified_borrower_deadlines(now, open_days)
     reminders.move_loans_to_open_days(now, open_days)
     reminders.send_loan_reminders(now, open_days)
@@ -84,11 +86,9 @@ def _advance_waiting_loan_request(loan: Loan, today: date, now: datetime) -> str
         return notices.MISSED
     elif loan.confirm_by and loan.confirm_by < loan.due_on and not loan.reminded:
         # after a long time switched off she still gets her days to answer
-        loan.reminded, loan.untold, loan.confirm_by = (
-            True,
-            True,
-            response_deadlines.compute_response_deadline(loan, now),
-        )
+        loan.confirm_by = response_deadlines.compute_response_deadline(loan, now)
+        loan.reminded = True
+        loan.untold = True
         loan.save()
         return response_deadlines.CONFIRM
     elif loan.confirm_by and loan.confirm_by < min(today, loan.due_on):

@@ -44,8 +44,11 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
-State, Why = Loan.State, Loan.Why
-WEEK, BOOKING_HORIZON, MOST_WEEKS = timedelta(days=7), timedelta(days=366), 52
+State = Loan.State
+Why = Loan.Why
+WEEK = timedelta(days=7)
+BOOKING_HORIZON = timedelta(days=366)
+MOST_WEEKS = 52
 
 
 @dataclass(frozen=True)
@@ -101,7 +104,8 @@ def _fit_loan_to_opening_days(loan: Loan, open_days: OpenDays, today: date, *, a
     """Set collection to the last open day before the period, and return to the first open day after it."""
     if loan.item.kind == ItemKind.ROOM:
         return
-    facility, first = loan.station.facility, to_local_date(get_requested_loan_period(loan)[0])
+    facility = loan.station.facility
+    first = to_local_date(get_requested_loan_period(loan)[0])
     loan.fetch_on = open_days.find_last_open_day(facility, today, first) or (
         today if at_counter and first == today else None
     )
@@ -130,9 +134,11 @@ def reserve_item(
 
     Dates that are already taken are marked as missed at once, and count as such.
     """
-    station, today = item.station, to_local_date(now)
+    station = item.station
+    today = to_local_date(now)
     require_may_request_loan(person, station, by, now)
-    keeper, spans = is_station_keeper(by, station, now), wish.list_spans(now)
+    keeper = is_station_keeper(by, station, now)
+    spans = wish.list_spans(now)
     require(
         group is None or keeper or by.can(LEND_PERMISSION, group.place_path) or may_manage_group(by, group, today),
         _("要在这个组织里任职，才能替它借。"),
@@ -144,7 +150,8 @@ def reserve_item(
         require(not item.is_book and loans.count_lendable_copies(item), _("这个现在不能借。"))
         closes = item.facility.ends_on if item.facility else None
         require(closes is None or spans[-1][1] <= end_of_day(closes), str(notices.CLOSED))
-        rule, live = get_lending_terms(item, station, today), loans.list_open_loans(item)
+        rule = get_lending_terms(item, station, today)
+        live = loans.list_open_loans(item)
         young = rule.describe_age_objection(person.birth_year, today, person.birth_date)
         require(not (young and item.kind == ItemKind.VEHICLE), young)
         hers = {get_requested_loan_period(one) for one in live if one.person_id == person.pk}
@@ -160,21 +167,26 @@ def reserve_item(
         )
         against = " ".join(filter(None, reasons))
         require(not against or (keeper and override), against)
-        series, rows, open_days = uuid4(), [], OpenDays()
+        series = uuid4()
+        rows = []
+        open_days = OpenDays()
         for starts, ends in spans:
             loan = build_loan_request(item, person, station, now)
-            loan.series, loan.group, loan.words, loan.overruled = (
-                series,
-                group,
-                collapse_whitespace(words),
-                bool(against),
-            )
-            loan.starts_at, loan.ends_at, loan.due_on = starts, ends, to_local_date(ends - timedelta(seconds=1))
+            loan.series = series
+            loan.group = group
+            loan.words = collapse_whitespace(words)
+            loan.overruled = bool(against)
+            loan.starts_at = starts
+            loan.ends_at = ends
+            loan.due_on = to_local_date(ends - timedelta(seconds=1))
             loan.to_path = get_community_path(group.place_path) if group else loan.to_path
             _fit_loan_to_opening_days(loan, open_days, today, at_counter=keeper)
             rows.append(loan)
         for loan, said in list_unavailable_reservation_dates(item, rows, live, now):
-            loan.state, loan.why, loan.answer, loan.closed_at = State.MISSED, Why.TAKEN, said, now
+            loan.state = State.MISSED
+            loan.why = Why.TAKEN
+            loan.answer = said
+            loan.closed_at = now
         # asking once more for a day that is taken is still one day she did not get
         again = [loan.starts_at for loan in rows]
         Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=again).delete()
@@ -199,16 +211,16 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         require(not is_actor_this_person(loan.person, by), _("这是您自己要借的，请另一位管理的人或者社工来答复。"))
-        item, today, live = loan.item, to_local_date(now), loans.list_open_loans(loan.item)
+        item = loan.item
+        today = to_local_date(now)
+        live = loans.list_open_loans(loan.item)
         wanted = [one for one in live if one.series == loan.series and one.state == State.ASKED and not item.is_book]
         ahead_of_now = [one for one in wanted if get_requested_loan_period(one)[1] > now]
         require(ahead_of_now or not wanted, _("要借的时间已经过了，不能再同意。"))
         wanted = ahead_of_now
-        stock, had, done = (
-            loans.count_lendable_copies(item),
-            loans.count_item_uses_per_borrower(item, today.year),
-            ApprovalResult([], [], []),
-        )
+        stock = loans.count_lendable_copies(item)
+        had = loans.count_item_uses_per_borrower(item, today.year)
+        done = ApprovalResult([], [], [])
         for one, said in list_unavailable_reservation_dates(item, wanted, live, now):
             one.answer = said
             close_loan(one, State.MISSED, now, Why.TAKEN)
@@ -224,7 +236,8 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 done.behind.append(one)
             else:
                 # A weekly reservation must be confirmed again each quarter, or its remaining dates lapse.
-                one.state, one.confirm_by = State.READY, today + QUARTER if weekly else None
+                one.state = State.READY
+                one.confirm_by = today + QUARTER if weekly else None
                 one.save()
                 done.given.append(one)
         for other in {other for one in done.given for other in loans.list_competing_requests(one, live, now)}:
@@ -263,7 +276,8 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
 def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date:
     """Keep a weekly reservation for another quarter; return the day by which it must be confirmed again."""
     with transaction.atomic():
-        loan, until = lock_loan(loan, by, now, allow_borrower=True), to_local_date(now) + QUARTER
+        loan = lock_loan(loan, by, now, allow_borrower=True)
+        until = to_local_date(now) + QUARTER
         weekly = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
         if weekly.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)

@@ -25,7 +25,8 @@ from mulin.core.places.open_days import OpenDays, is_permanently_closed
 from mulin.core.publications.news import format_chinese_date
 
 State = Loan.State
-FETCH, CONFIRM = "sharing.fetch", "sharing.confirm"
+FETCH = "sharing.fetch"
+CONFIRM = "sharing.confirm"
 
 
 def _get_notification_kind(loan: Loan) -> str:
@@ -75,7 +76,8 @@ def build_deadline_wording(loan: Loan, last: date) -> MessageWording:
 def notify_of_deadline(loan: Loan, now: datetime, *, by: Viewer = SYSTEM) -> None:
     """Queue the message whose delivery starts the borrower's time to collect or confirm."""
     if loan.person and not is_permanently_closed(loan.station.facility, to_local_date(now)):
-        wording, link = build_deadline_wording(loan, loan.confirm_by or loan.due_on), reverse("sharing:mine")
+        wording = build_deadline_wording(loan, loan.confirm_by or loan.due_on)
+        link = reverse("sharing:mine")
         note = private_notices.PersonalNote(
             loan.person,
             format_loan_reference(loan),
@@ -106,7 +108,8 @@ def _store_deadline(loan: Loan, last: date, *, untold: bool) -> None:
 
 
 def _reword_deadline_messages(messages: Sequence[Notification], now: datetime) -> dict[int, MessageWording | None]:
-    loans, open_days = _index_unnotified_loans(), OpenDays()
+    loans = _index_unnotified_loans()
+    open_days = OpenDays()
     worded: dict[int, MessageWording | None] = dict.fromkeys(message.pk for message in messages)
     for message in messages:
         if (loan := loans.get(message.about)) and not is_permanently_closed(loan.station.facility, to_local_date(now)):

@@ -26,7 +26,9 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.refusals import require
 
-KIND, TITLE, STATION_NUMBER_BASE = "sharing", gettext_noop("借书借物"), 100
+KIND = "sharing"
+TITLE = gettext_noop("借书借物")
+STATION_NUMBER_BASE = 100
 
 
 def open_lending_register_transaction(

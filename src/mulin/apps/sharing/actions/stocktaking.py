@@ -38,7 +38,8 @@ def record_stocktake_scans(*, station: Station, scans: Sequence[str], by: Viewer
     with transaction.atomic():
         stocktake = _lock_running_stocktake(station) or Stocktake.objects.create(station=station, begun_at=now)
         for text in scans:
-            found, code = scanning.find_copies_by_code(text, station), codes.normalize_code(text)[: codes.LONGEST]
+            found = scanning.find_copies_by_code(text, station)
+            code = codes.normalize_code(text)[: codes.LONGEST]
             seen = set(stocktake.sightings.filter(barcode=code).values_list("copy", flat=True))
             if not found:
                 if (
@@ -71,7 +72,8 @@ def finish_stocktake(*, station: Station, by: Viewer, now: datetime, write_off: 
         if stocktake is None:
             raise Refusal(_("现在没有在盘点。"))
         missing = stocktaking.list_missing_copies(stocktake).order_by()
-        stocktake.seen, stocktake.missing = stocktake.sightings.exclude(copy=None).count(), missing.count()
+        stocktake.seen = stocktake.sightings.exclude(copy=None).count()
+        stocktake.missing = missing.count()
         if write_off:
             require(stocktake.missing <= stocktake.seen, _("没扫到的比扫到的还多，像是还没有盘完，不能都记为丢了。"))
             items = list(missing.values_list("item", flat=True))

@@ -142,7 +142,9 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
         if loan.copy_id and station_by_free_copy.get(loan.copy_id) == loan.station_id:
             del station_by_free_copy[loan.copy_id]
         else:
-            loan.state, loan.copy, loan.due_on = State.ASKED, None, to_local_date(now) + QUEUE_PERIOD
+            loan.state = State.ASKED
+            loan.copy = None
+            loan.due_on = to_local_date(now) + QUEUE_PERIOD
             loan.untold = False
             loan.save()
             notices.withdraw_loan_notices(loan, now)
@@ -153,11 +155,9 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
         )
         if loan.state == State.ASKED and copy_id:
             del station_by_free_copy[copy_id]
-            loan.state, loan.copy_id, loan.due_on = (
-                State.READY,
-                copy_id,
-                response_deadlines.compute_response_deadline(loan, now),
-            )
+            loan.due_on = response_deadlines.compute_response_deadline(loan, now)
+            loan.state = State.READY
+            loan.copy_id = copy_id
             loan.untold = not loan.to_door
             loan.save()
             if loan.to_door:
@@ -207,7 +207,9 @@ def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> N
 
 def close_loan(loan: Loan, state: str, now: datetime, why: str = "") -> None:
     """End a loan whose item is locked, which starts the period after which the borrower is anonymised."""
-    loan.state, loan.why, loan.closed_at = state, why, now
+    loan.state = state
+    loan.why = why
+    loan.closed_at = now
     loan.save(update_fields=["state", "why", "closed_at", "answer", "out_at"])
     _cancel_home_delivery(loan, now)
 

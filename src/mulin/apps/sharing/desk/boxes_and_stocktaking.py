@@ -59,7 +59,8 @@ def _build_box_state_cell(box: Box) -> Cell:
 @declare_page_access(signed_in=True, post=True)
 def list_book_boxes(request: Request, uuid: UUID) -> HttpResponse:
     """List the book boxes that are at a station, have left it or are coming to it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
 
     def build_form(*sent: Any) -> BoxForm:
@@ -119,7 +120,8 @@ def _pack_scanned_copies(request: Request, box: Box, form: BulkScanForm, *, out:
 @declare_page_access(signed_in=True, post=True)
 def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     """Show one book box to the keepers of its sending and receiving stations."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Box.objects.select_related(*JOINS), viewer, "read", uuid=uuid)
     ends = [
         one for one in stations.list_managed_stations(viewer, to_local_date(now)) if one in (row.station, row.target)
@@ -128,7 +130,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
         raise Http404
     own_end = row.target if row.sent_at else row.station
     here: Station = own_end if own_end and own_end in ends else ends[0]
-    packs, listed = row.station in ends and not row.sent_at, reverse("sharing:boxes", args=[here.uuid])
+    packs = row.station in ends and not row.sent_at
+    listed = reverse("sharing:boxes", args=[here.uuid])
 
     def build_box_destination_form(*sent: Any) -> BoxForm:
         form = BoxForm(*sent)
@@ -195,7 +198,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(signed_in=True, post=True)
 def show_stocktake(request: Request, uuid: UUID) -> HttpResponse:
     """Take shelf scans for a stocktake, over several days if needed, and show what is missing or misplaced."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     if get_requested_action(request) == "finish":
         finish = Action(

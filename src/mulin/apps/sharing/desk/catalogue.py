@@ -53,7 +53,8 @@ from mulin.core.workbench import (
     serve_record,
 )
 
-LATEST, HISTORY = 5, 20
+LATEST = 5
+HISTORY = 20
 
 
 def _flash_copy_added_message(request: Request, copy: Copy) -> None:
@@ -99,11 +100,11 @@ def _handle_isbn_scan(request: Request, station: Station, form: ScanForm, now: d
 @declare_page_access(signed_in=True, post=True)
 def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
     """Add a copy by scanning its ISBN, or by the form for a book (`?what=book`) or a thing (`?what=thing`)."""
-    viewer, now, what = request.viewer, timezone.now(), request.GET.get("what", "")
-    station, sent = (
-        stations.get_managed_station_or_404(viewer, uuid, now),
-        (request.POST or None, request.FILES or None),
-    )
+    viewer = request.viewer
+    now = timezone.now()
+    what = request.GET.get("what", "")
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
+    sent = (request.POST or None, request.FILES or None)
     form: ScanForm | ItemForm
     if what in ("book", "thing"):
         rooms = (
@@ -127,7 +128,8 @@ def add_to_stock(request: Request, uuid: UUID) -> HttpResponse:
                 )
                 return redirect("sharing:add", uuid)
     else:
-        what, form = "", ScanForm(*sent, label=_("扫书背面的书号（ISBN）"))
+        what = ""
+        form = ScanForm(*sent, label=_("扫书背面的书号（ISBN）"))
         form.fields["key"] = TokenField(required=False)
         if form.is_valid():
             with refusal_as_form_error(form):
@@ -149,7 +151,8 @@ def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list
     items = [TimelineItem(copy.added_at, _("入库"), text=copy.barcode, icon="plus") for copy in copies]
     lent = gate.filter_visible(item.loans.filter(copy__in=copies, out_at__isnull=False), request.viewer, "desk")
     for loan in lent.select_related("item", "copy").order_by("-out_at")[:HISTORY]:
-        href, code = reverse("sharing:loan", args=[loan.uuid]), loan.copy.barcode if loan.copy else ""
+        href = reverse("sharing:loan", args=[loan.uuid])
+        code = loan.copy.barcode if loan.copy else ""
         items.append(TimelineItem(loan.out_at, _("借出"), text=code, href=href, icon="log-out"))
         if loan.closed_at:
             items.append(TimelineItem(loan.closed_at, str(build_loan_state_cell(loan).text), text=code, href=href))
@@ -157,7 +160,8 @@ def _list_item_history(request: Request, item: Item, copies: list[Copy]) -> list
 
 
 def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) -> str:
-    data, copy = form.cleaned_data, form.cleaned_data["copy"]
+    data = form.cleaned_data
+    copy = form.cleaned_data["copy"]
     barcode = "" if data["relabel"] else data["barcode"] or copy.barcode
     cataloguing.update_copy_state_and_barcode(
         copy=copy, state=data["state"] or copy.state, barcode=barcode, by=request.viewer, now=timezone.now()
@@ -173,7 +177,8 @@ def _submit_catalogue_copy_form(request: Request, item: Item, form: CopyForm) ->
 @declare_page_access(signed_in=True, post=True)
 def edit_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     """Show and edit an item with its copies at the viewer's stations."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     item = gate.get_visible_or_404(Item.objects.select_related("facility"), viewer, "read", uuid=uuid)
     hers = (
         catalogue.list_item_copies([item])
@@ -247,7 +252,8 @@ def _build_copy_state_cell(copy: Any) -> Cell:
 @declare_page_access(signed_in=True, post=True)
 def list_station_stock(request: Request, uuid: UUID) -> HttpResponse:
     """List the copies that belong to a station, the newest first."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     until = Loan.objects.filter(copy=OuterRef("pk"), state=Loan.State.OUT).values("due_on")[:1]
     rows = gate.filter_visible(Copy.objects.filter(home=station), viewer, "list").select_related(

@@ -89,7 +89,8 @@ class LendingCounter:
         if self.reader is None:
             self._return_copy(copy)
             return
-        by, params = self.request.viewer, {"thing": copy.item, "name": self.reader.name}
+        by = self.request.viewer
+        params = {"thing": copy.item, "name": self.reader.name}
         result = lending.lend_copy(
             copy=copy, person=self.reader, station=self.station, by=by, now=self.now, override=override
         )
@@ -98,7 +99,8 @@ class LendingCounter:
         if result.cannot_override:
             raise Refusal(_("%(thing)s没有借出：%(why)s") % (params | {"why": " ".join(result.objections)}))
         if result.loan is None:
-            self.choices, self.objections = [copy], result.objections
+            self.choices = [copy]
+            self.objections = result.objections
         elif result.loan.state != Loan.State.OUT:
             messages.warning(self.request, _("%(thing)s刚刚借给别人了。%(name)s已经排上队，有了就留着。") % params)
         elif result.already_borrowed:
@@ -182,7 +184,8 @@ def describe_box_status(box: Box, count: int) -> str:
 @declare_page_access(signed_in=True, post=True)
 def show_lending_counter(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     managed_stations = list(stations.list_managed_stations(viewer, to_local_date(now)))
     if not managed_stations and viewer.can_somewhere(stations.LEND_PERMISSION):
         return redirect("sharing:open")

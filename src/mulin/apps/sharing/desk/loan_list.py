@@ -80,7 +80,8 @@ def _build_item_cell(row: LoanRow) -> Cell:
 
 
 def _build_borrower_cell(row: LoanRow) -> Cell:
-    person, group = row.loan.person, row.loan.group
+    person = row.loan.person
+    group = row.loan.group
     tags = ((_("已迁出或去世"), "gold"),) if person and person.left_on else ()
     return Cell(person.name if person else _("不再记着是谁"), note=group.title if group else "", tags=tags)
 
@@ -102,8 +103,10 @@ def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
 @declare_page_access(signed_in=True, post=True)
 def list_station_loans(request: Request, uuid: UUID) -> HttpResponse:
     """List a station's loans at one stage, the earliest due first."""
-    viewer, now = request.viewer, timezone.now()
-    station, today = stations.get_managed_station_or_404(viewer, uuid, now), to_local_date(now)
+    viewer = request.viewer
+    now = timezone.now()
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
+    today = to_local_date(now)
     piles = loans.build_loan_list_tabs(today)
     name = request.GET["pile"] if request.GET.get("pile") in piles else "out"
     rows = gate.filter_visible(Loan.objects.filter(piles[name][1], station=station), viewer, "desk")

@@ -248,7 +248,8 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
 @declare_page_access(signed_in=True, post=True)
 def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     """Show one loan with the keeper's next actions; the borrower's own buttons also post here."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     from_borrower = "own" in request.POST
     loan = gate.get_visible_or_404(
         Loan.objects.select_related(*loans.JOINS), viewer, "own" if from_borrower else "desk", uuid=uuid

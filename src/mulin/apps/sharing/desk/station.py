@@ -51,10 +51,12 @@ LABELS_PER_BATCH = 240
 @declare_page_access(verb=stations.LEND_PERMISSION, post=True)
 def set_up_lending_station(request: Request) -> HttpResponse:
     """Show the form that lets a group lend at a facility, or hands a station over to another group."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
 
     def build_form(*sent: Any) -> StationForm:
-        form, near = StationForm(*sent), viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
+        form = StationForm(*sent)
+        near = viewer.build_scope_filter(stations.LEND_PERMISSION) | Q(place__parent=None)
         form.set_queryset("facility", stations.list_eligible_facilities(viewer, to_local_date(now)))
         form.set_queryset("group", Group.objects.filter(near, ended_on=None).order_by("-place_path", "name"))
         return form
@@ -118,8 +120,10 @@ def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
 @declare_page_access(signed_in=True, post=True)
 def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
     """Show a station's keepers and its lending rules with their sources."""
-    viewer, now = request.viewer, timezone.now()
-    station, today = stations.get_managed_station_or_404(viewer, uuid, now), to_local_date(now)
+    viewer = request.viewer
+    now = timezone.now()
+    station = stations.get_managed_station_or_404(viewer, uuid, now)
+    today = to_local_date(now)
     record = Record(
         title=_("管理员与规则"),
         url=request.path,
@@ -163,7 +167,8 @@ def _serve_labels_pdf(request: Request, station: Station) -> HttpResponse:
 @declare_page_access(signed_in=True)
 def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Download a station's PDF: overdue list, new books, labels, missing copies or a reader's receipt."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     station = stations.get_managed_station_or_404(viewer, uuid, now)
     with refusal_as_message(request, messages.WARNING):
         if what == "late":

@@ -44,7 +44,9 @@ class BooksImport:
     """
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now, self._community = by, now, community
+        self._by = by
+        self._now = now
+        self._community = community
         today = to_local_date(now)
         self._stations = list(
             stations.list_stations() if by.ref == SYSTEM.ref else stations.list_managed_stations(by, today)
@@ -57,14 +59,16 @@ class BooksImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        copies, self._lines = Copy.objects.filter(home__in=self._stations), []
+        copies = Copy.objects.filter(home__in=self._stations)
+        self._lines = []
         listed = copies.values_list("home", "barcode", "item__title")
         self._labelled = {(home, code): (title, 0) for home, code, title in listed}
         counts = copies.values_list("home", "item__key").annotate(Count("pk"))
         self._there = Counter({(home, key): count for home, key, count in counts})
         ended = copies.filter(state__in=ENDED_STATES).values_list("home", "item__key", "state").annotate(Count("pk"))
         self._ended = Counter({(home, key, state): count for home, key, state, count in ended})
-        self._listed_before, self._changing = set(self._there), []
+        self._listed_before = set(self._there)
+        self._changing = []
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
         plan = validate_import_rows(sheet, BOOKS, mapped, self._plan_book_row_import, progress)
         if self._row_numbers:

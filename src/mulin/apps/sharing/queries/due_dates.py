@@ -16,7 +16,8 @@ DAY = timedelta(days=1)
 
 def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: date, now: datetime) -> date | None:
     """Return the last day up to `last_day` that a thing can stay out without breaking others' reservations."""
-    stock, day = max(loans.count_lendable_copies(item), 1), to_local_date(now)
+    stock = max(loans.count_lendable_copies(item), 1)
+    day = to_local_date(now)
     while (
         day <= last_day
         and count_spare_copies(stock, other_loans, max(now, start_of_day(day)), end_of_day(day), now) > 0

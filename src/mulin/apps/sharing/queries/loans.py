@@ -77,7 +77,8 @@ def group_loans_by_request(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
 def compute_queue_positions(books: Collection[int]) -> dict[int, int]:
     """Return the position, from 1, of each loan queueing for these books at its station."""
     rows = Loan.objects.filter(item__in=books, state=State.ASKED).order_by("asked_at", "pk")
-    lengths, positions = Counter[tuple[int, int]](), {}
+    lengths = Counter[tuple[int, int]]()
+    positions = {}
     for loan_id, item, station in rows.values_list("pk", "item", "station"):
         lengths[item, station] += 1
         positions[loan_id] = lengths[item, station]

@@ -19,7 +19,9 @@ from mulin.core.places.queries import choose_duty_phone, find_community_of_path,
 from mulin.core.places.walking_network import build_in_force_filter
 from mulin.core.records.calendar import get_cached_calendar
 
-LEND_PERMISSION, LIBRARY, SATURDAY = "things.lend", "library", 5
+LEND_PERMISSION = "things.lend"
+LIBRARY = "library"
+SATURDAY = 5
 
 
 def list_stations() -> QuerySet[Station]:
@@ -77,7 +79,8 @@ def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
 
 def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
-    hours, local = parse_opening_hours(station.facility.hours), now.astimezone(ZONE)
+    hours = parse_opening_hours(station.facility.hours)
+    local = now.astimezone(ZONE)
     holiday = local.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local.date())
     return hours.is_open_at(local, holiday=holiday) if hours else None
 

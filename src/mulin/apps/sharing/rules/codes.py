@@ -71,7 +71,8 @@ def parse_isbn(text: str) -> str:
 
 def require_valid_isbn(text: str) -> str:
     """Return an optional field's ISBN or refuse it; book numbers from before 1987 (10019·1985) count as none."""
-    found, code = parse_isbn(text), normalize_code(text)
+    found = parse_isbn(text)
+    code = normalize_code(text)
     if found or not code or re.fullmatch(r"[A-Z]{0,2}\d{4,5}[·•・]\d{1,5}", code):
         return found
     if re.fullmatch(r"\d\.\d+E\+?\d+", code):

@@ -13,10 +13,8 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.notifications.deadlines import TimeAllowance
 
 QUEUE_PERIOD, QUARTER, CONFIRMATION_NOTICE = (timedelta(days=days) for days in (90, 91, 14))
-COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE = (
-    TimeAllowance(days=10),
-    TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10),
-)
+COLLECTION_ALLOWANCE = TimeAllowance(days=10)
+CONFIRMATION_ALLOWANCE = TimeAllowance(days=CONFIRMATION_NOTICE.days, working_days=10)
 # (most, days, renewals, least_age) until somebody sets a rule
 DEFAULT_TERMS = {
     ItemKind.BOOK: (5, 30, 2, 0),

@@ -162,9 +162,11 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
             return
         log_form_handover(opened, plan, setup.recipient, setup.purpose)
         mark_form_fill_done(fill, replace(opened, setup=setup, now=now), plan)
-        fill.file, fill.figures = b"", _serialize_count_cells(plan) if setup.mode == RowMode.COUNTS else ""
+        fill.file = b""
+        fill.figures = _serialize_count_cells(plan) if setup.mode == RowMode.COUNTS else ""
         fill.save(update_fields=["file", "figures"])
-        answer.fill, answer.returned_for = fill, ""
+        answer.fill = fill
+        answer.returned_for = ""
         answer.save(update_fields=["fill", "returned_for"])
 
 
@@ -227,10 +229,12 @@ def merge_submitted_community_forms(
     answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
     fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
     require(fills, _("还没有社区报送。"))
-    data, setup = bytes(collection.blank), FormSetup.from_json(collection.setup)
+    data = bytes(collection.blank)
+    setup = FormSetup.from_json(collection.setup)
     top = Place.objects.get(path=collection.place_path)
     opened = OpenForm(data, parse_form_file(data, setup, by), setup, top, collection.day, by, now)
-    joined, households = FillPlan(), 0
+    joined = FillPlan()
+    households = 0
     joined.blanks = CellFormatter(opened, joined).get_blank_values()
     for fill in fills:
         if setup.mode == RowMode.COUNTS:

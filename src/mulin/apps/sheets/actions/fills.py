@@ -99,10 +99,8 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
     """Start filling in an uploaded form with a proposed setup; `person` is whom a one-person form is about."""
     if not by.can(FILL_PERMISSION, place.path):
         raise Http404
-    opened, name = (
-        _parse_uploaded_form(upload, place, by, now),
-        mask_identity_numbers_in_text(collapse_whitespace(upload.name))[-120:],
-    )
+    opened = _parse_uploaded_form(upload, place, by, now)
+    name = mask_identity_numbers_in_text(collapse_whitespace(upload.name))[-120:]
     stem = re.sub(r"^\d{1,3}[-_.、 ]", "", PurePosixPath(name).stem)
     title = (mask_identity_numbers_in_text(collapse_whitespace(opened.form.title)) or stem or name)[:120]
     known = initial_setup.find_remembered_form(opened, title)
@@ -145,15 +143,18 @@ def update_form_fill(
     if place is not None:
         if not by.can(FILL_PERMISSION, place.path):
             raise Http404
-        fill.place, fill.place_path = place, place.path
-    fill.setup, fill.day = setup.to_json(), day or fill.day
+        fill.place = place
+        fill.place_path = place.path
+    fill.setup = setup.to_json()
+    fill.day = day or fill.day
     fill.answers = json.dumps({**json.loads(fill.answers or "{}"), **(answers or {})}, ensure_ascii=False)
     fill.save(update_fields=["setup", "day", "place", "place_path", "answers"])
 
 
 def _extract_blank_form(fill: Fill, opened: OpenForm) -> bytes:
     """Return the form's file without any personal data, or empty bytes if that cannot be ensured."""
-    data, form = opened.data, opened.form
+    data = opened.data
+    form = opened.form
     if fill.sealed and opened.setup.kind == "counts":  # what names its rows may be people after all
         return b""
     if opened.layout and opened.came_filled and (opened.setup.replace_rows or opened.layout.kind == "counts"):
@@ -208,7 +209,9 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
 
 def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     """Mark a form as filled in and record which residents it listed."""
-    fill.setup, fill.done_at, fill.rows = opened.setup.to_json(), opened.now, len(plan.lines)
+    fill.setup = opened.setup.to_json()
+    fill.done_at = opened.now
+    fill.rows = len(plan.lines)
     fill.save(update_fields=["setup", "done_at", "rows"])
     listed = {line.item.person for line in plan.lines if line.item.person} if opened.setup.mode in LISTS else set()
     fill.listed.all().delete()

@@ -107,11 +107,14 @@ def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> 
 @declare_page_access(verb=COLLECT_PERMISSION, post=True)
 def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
     """Show which communities have answered a form collection, and serve the merged file."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answers, setup = _build_community_submission_rows(collection, viewer), FormSetup.from_json(collection.setup)
+    answers = _build_community_submission_rows(collection, viewer)
+    setup = FormSetup.from_json(collection.setup)
     waiting = [one["answer"].place.title for one in answers if not one["answer"].fill_id]
-    is_open, of_this = collection.closed_at is None, {"collection": collection, "by": viewer}
+    is_open = collection.closed_at is None
+    of_this = {"collection": collection, "by": viewer}
 
     def download_merged_file(form: FileRecipientForm) -> HttpResponse:
         given = {name: form.cleaned_data.get(name, "") for name in ("recipient", "purpose")}

@@ -47,8 +47,11 @@ class FillPage:
     """The actions and context of the page on which a form is filled in, while its file can be opened."""
 
     def __init__(self, request: Request, fill: Fill, opened: OpenForm) -> None:
-        self.request, self.fill, self.opened = request, fill, opened
-        self.setup, self.viewer = opened.setup, request.viewer
+        self.request = request
+        self.fill = fill
+        self.opened = opened
+        self.setup = opened.setup
+        self.viewer = request.viewer
         self.change = partial(fills.update_form_fill, fill=fill, by=request.viewer)
 
     @cached_property
@@ -84,7 +87,8 @@ class FillPage:
         moved = {"sheet", "first", "last"} & set(form.changed_data) and "mode" not in form.changed_data
         title = self.fill.title
         if "sheet" in form.changed_data:  # another sheet lists other people
-            opened, title = replace(opened, setup=replace(setup, query=None)), opened.form.title or title
+            title = opened.form.title or title
+            opened = replace(opened, setup=replace(setup, query=None))
         setup = propose_form_setup(opened, title, mode="" if moved else form.cleaned_data["mode"])
         lists = {RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS}
         if setup.mode == self.setup.mode or {setup.mode, self.setup.mode} <= lists:
@@ -126,7 +130,9 @@ class FillPage:
 
     def build_correction_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
-        opened, collected, start = self.opened, self.fill.collection_id is not None, self.request.GET.get("start", "")
+        opened = self.opened
+        collected = self.fill.collection_id is not None
+        start = self.request.GET.get("start", "")
         by_row = any(one.source == BY_ROW for one in self.setup.slots.values())
         listing = self.setup.mode not in {RowMode.ONE, RowMode.COUNTS, RowMode.SOURCE}
         actions = {
@@ -181,7 +187,8 @@ class FillPage:
 
     def build_actions(self) -> dict[str, Action]:
         """Return all actions that the viewer may take on the form being filled in."""
-        setup, ready = self.setup, not self.plan.refusal
+        setup = self.setup
+        ready = not self.plan.refusal
         initial = {
             "recipient": setup.recipient or (_("社区公示栏") if setup.wall else ""),
             "purpose": setup.purpose or self.fill.title,
@@ -242,7 +249,8 @@ class FillPage:
 
     def build_context(self) -> dict[str, Any]:
         """Return the template context of the form-filling page and of its action pages' side panel."""
-        opened, source = self.opened, self.opened.source
+        opened = self.opened
+        source = self.opened.source
         context = {
             "fill": self.fill,
             "opened": opened,

@@ -60,7 +60,8 @@ def build_upload_action(request: Request, person: Person | None = None) -> Actio
     """Return the action that uploads a form and starts filling it in."""
 
     def start_fill_from_upload(form: UploadForm) -> HttpResponse:
-        file, secret = form.cleaned_data["file"], encryption.get_browser_secret(request)
+        file = form.cleaned_data["file"]
+        secret = encryption.get_browser_secret(request)
         fill = start_form_fill(
             upload=Upload(file.name, file.read(), secret, form.cleaned_data["head_row"]),
             place=form.cleaned_data["place"],
@@ -183,7 +184,8 @@ def _choose_place_for_form_fill(viewer: Viewer, form: RememberedForm, person: Pe
 @declare_page_access(verb=FILL_PERMISSION, get=False, post=True)
 def refill_remembered_form(request: Request, uuid: UUID) -> HttpResponse:
     """Start filling in a blank form that was saved for reuse."""
-    viewer, asked = request.viewer, request.GET.get("person")
+    viewer = request.viewer
+    asked = request.GET.get("person")
     form = gate.get_visible_or_404(RememberedForm.objects.all(), viewer, "read", uuid=uuid)
     if asked and not parse_uuid(asked):
         raise Http404

@@ -23,7 +23,9 @@ from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench import Cell
 from mulin.engines.workbook import Filled, Part, Problem, format_value_for_column
 
-SHOWN_ROWS, SHOWN_COUNTS, SHOWN_NAMES = 3, 200, 100
+SHOWN_ROWS = 3
+SHOWN_COUNTS = 200
+SHOWN_NAMES = 100
 DOUBTS = {
     "sheet": gettext_lazy("文件里还有别的工作表也有表格，现在填的是“%(sheet)s”。"),
     "heads": gettext_lazy("不能确定哪几行是列名，现在按第 %(first)s 至 %(last)s 行读。"),
@@ -109,7 +111,8 @@ class FillPreview:
         return [slot for slot in self.slots.values() if slot.column and not slot.column.hidden]
 
     def _build_cell(self, line: PlannedRow, slot: Slot, number: int) -> Cell:
-        column, layout = slot.column, self.opened.layout
+        column = slot.column
+        layout = self.opened.layout
         if figure := line.figures.get(slot.key):
             if figure.count is None:
                 return Cell("—")
@@ -169,7 +172,8 @@ class FillPreview:
     @property
     def empty_slots(self) -> list[tuple[str, bool]]:
         """Return the label of each form field that nothing fills, with whether the form requires it."""
-        setup, rows = self.opened.setup, self.opened.layout.rows if self.opened.layout else ()
+        setup = self.opened.setup
+        rows = self.opened.layout.rows if self.opened.layout else ()
         gaps = {number for row in rows for number in row.open}
         return [
             (slot.label, _is_required_column(slot))
@@ -244,7 +248,8 @@ class FillPreview:
             yield _("%(labels)s：%(why)s，留空，不写 0。") % {"labels": _("、").join((*rows, *rest)), "why": why}
 
     def _list_value_warnings(self) -> Iterator[str]:
-        opened, plan = self.opened, self.plan
+        opened = self.opened
+        plan = self.plan
         for key, number in plan.unrecorded.items():
             if number:
                 said = _("%(column)s：%(n)s 行没有登记，留空。确认他们都不是的话，可以在“调整各列”里改为写“否”。")
@@ -286,7 +291,8 @@ class FillPreview:
     @property
     def assignments(self) -> list[tuple[str, str]]:
         """Return each form field's label with a description of where its data comes from."""
-        opened, of_facts = self.opened, sources.list_data_source_choices(self.opened) if not self.is_counts else []
+        opened = self.opened
+        of_facts = sources.list_data_source_choices(self.opened) if not self.is_counts else []
         found = []
         for slot in self.slots.values():
             one = opened.setup.get(slot)

@@ -105,7 +105,8 @@ class ResidentSelectionForm(forms.Form):
 
     def __init__(self, *args: Any, opened: OpenForm, fixed_place: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.opened, setup = opened, opened.setup
+        self.opened = opened
+        setup = opened.setup
         self.initial = {"day": opened.day, "wall": setup.wall, "replace_rows": setup.replace_rows}
         self.initial |= {"first_day": row_subjects.get_form_period_start(opened), "place": opened.place.path}
         wanted = {"day"} | ({"first_day"} if setup.mode == RowMode.SOURCE else set())
@@ -118,7 +119,8 @@ class ResidentSelectionForm(forms.Form):
             _add_place_field(self, opened.viewer)
 
     def _set_up_condition_fields(self) -> set[str]:
-        opened, nothing = self.opened, [("", _("不限"))]
+        opened = self.opened
+        nothing = [("", _("不限"))]
         flags = {key: fact.label for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
         here = [one for one in grids.list_grids(opened.viewer) if one.place_path.startswith(opened.place.path)]
         saved = [(query or EVERYBODY, name) for query, name in sources.list_saved_resident_lists(opened.viewer)]
@@ -137,13 +139,15 @@ class ResidentSelectionForm(forms.Form):
         ]
         with catch_refusal():
             words = Selection(tuple(self.others)).run(opened.viewer, opened.now).describe()
-            self.fields["keep"].label, self.initial["keep"] = _("保留条件：%(words)s") % {"words": words}, True
+            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": words}
+            self.initial["keep"] = True
         extra = ["keep"] if self.others and self.initial.get("keep") else []
         return {"age_from", "age_to", "any_mark", *extra, *(name for name, offered in choices.items() if offered)}
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
-        key, (value, *more) = condition.key, condition.values
+        key = condition.key
+        (value, *more) = condition.values
         marks = [f"mark.{code}" for code in condition.values] if key == "mark" else [key] if value == "yes" else []
         if key == "age" and not more and (span := parse_number_range(value)) and "age_from" not in self.initial:
             self.initial["age_from"], self.initial["age_to"] = span
@@ -186,7 +190,8 @@ class ResidentSelectionForm(forms.Form):
 
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
-        given, setup = self.cleaned_data, self.opened.setup
+        given = self.cleaned_data
+        setup = self.opened.setup
         chosen = {name: given[name] for name in ("wall", "replace_rows") if name in given}
         chosen |= {"first_day": given["first_day"].isoformat()} if "first_day" in given else {}
         if "age_from" in given:

@@ -75,7 +75,9 @@ class LayoutForm(forms.Form):
 
     def build_setup(self) -> FormSetup:
         """Return the setup with the layout changes; choosing another worksheet resets the other overrides."""
-        given, setup, changed = self.cleaned_data, self.opened.setup, set(self.changed_data)
+        given = self.cleaned_data
+        setup = self.opened.setup
+        changed = set(self.changed_data)
         if "sheet" in changed:
             setup = replace(setup, sheet=given["sheet"], head_rows=None, example_rows=None, kind="")
         if changed & {"first", "last"}:
@@ -92,10 +94,12 @@ class ColumnsForm(forms.Form):
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.opened, of_facts = opened, sources.list_data_source_choices(opened)
+        self.opened = opened
+        of_facts = sources.list_data_source_choices(opened)
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
         for index, slot in self.slots.items():
-            now, label = opened.setup.get(slot), format_form_field_label(slot)
+            now = opened.setup.get(slot)
+            label = format_form_field_label(slot)
             choices = sources.list_field_data_source_choices(opened, slot, of_facts)
             self.fields[f"source_{index}"] = forms.ChoiceField(
                 label=label, choices=choices, initial=now.source, required=False
@@ -116,11 +120,10 @@ class ColumnsForm(forms.Form):
         """Assign each column its data; typed text fills an empty column but is an error beside resident data."""
         self.assignments = dict(self.opened.setup.slots)
         for index, slot in self.slots.items():
-            before, name = self.opened.setup.get(slot), f"text_{index}"
-            source, text = (
-                self.cleaned_data.get(f"source_{index}", EMPTY),
-                collapse_whitespace(self.cleaned_data.get(name, "")),
-            )
+            before = self.opened.setup.get(slot)
+            name = f"text_{index}"
+            source = self.cleaned_data.get(f"source_{index}", EMPTY)
+            text = collapse_whitespace(self.cleaned_data.get(name, ""))
             if text and text != before.text and source != TYPED:
                 if source != EMPTY and not (source == before.source and not before.fact):
                     self.add_error(name, _("这一列要统一填写的话，左边请选“统一填写”。"))
@@ -150,11 +153,13 @@ class CodesForm(forms.Form):
 
     def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.opened, slots = opened, {slot.key: slot for slot in opened.slots}
+        self.opened = opened
+        slots = {slot.key: slot for slot in opened.slots}
         order = {key: index for index, key in enumerate(slots)}
         self.words = sorted(plan.codes, key=lambda key: (order[key[0]], key[1]))[: 4 * ROWS_AT_ONCE]
         for key, word in self.words:
-            slot, value = slots[key], plan.codes[key, word].value
+            slot = slots[key]
+            value = plan.codes[key, word].value
             given: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
             given["initial"] = value[0] if isinstance(value, list) else value
             choices = [("", _("留空")), *((one, one) for one in slot.choices)]

@@ -55,7 +55,8 @@ def _interpret_total_labels(slots: Sequence[Slot], measures: list[Measure | None
     ]
     others = [one for one, total in zip(measures, is_total, strict=True) if not total]
     conditions = [condition for one in others if one for condition in one.conditions]
-    keys, total = {one.key for one in conditions}, None
+    keys = {one.key for one in conditions}
+    total = None
     if keys == {"age"} and all(one and len(one.conditions) == 1 for one in others if one is not None):
         total = Measure((Condition("age", tuple(dict.fromkeys(one.values[0] for one in conditions))),))
     elif not others or keys & {"sex", "age"}:
@@ -76,7 +77,8 @@ class ResidentCounter:
     @cached_property
     def residents(self) -> dict[int, tuple[str, str, object]]:
         """Return the community, grid and household of each resident at the place on the reference date."""
-        rows, known = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people, grids.GridMap()
+        rows = self.opened.select_residents().run(self.opened.viewer, self.opened.now).people
+        known = grids.GridMap()
         return {
             pk: (get_community_path(path), known.get_filter_value(path), build_household_key(household, place, kind))
             for pk, path, household, place, kind in rows.values_list(
@@ -116,7 +118,8 @@ class ResidentCounter:
         unit = slot.unit or (said[1] if said and not re.search(r"\d|必填", said[1]) else "")
         if source != AS_LABELLED or not slot.heads or unit not in _UNITS:
             return None
-        measure, within = Measure(), self.opened.place.path
+        measure = Measure()
+        within = self.opened.place.path
         heads = [one for one in slot.heads[:-1] if not labels.GROUP.fullmatch(one)] + [slot.heads[-1]]
         if re.search("年龄|老年人|老人|高龄", "".join((self.opened.form.title, *heads))):
             heads = [*heads[:-1], labels.add_age_unit(heads[-1])]
@@ -203,10 +206,12 @@ class ResidentCounter:
             return CountCell(why=_("档案里还没有登记这一项"))
         met = there.intersection(*(found[0] for found in sets.values()))
         possible = neighbours.intersection(*(found[0] | found[1] for found in sets.values()))
-        number, uncounted = len(met), len(possible - met)
+        number = len(met)
+        uncounted = len(possible - met)
         if measure.households:
             keys = [self.residents[pk][2] for pk in met]
-            number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
+            number = len(set(keys) - {None})
+            uncounted = uncounted + keys.count(None)
             if keys and not number:
                 return CountCell(why=_("档案里还没有登记门牌"))
         selection = self.opened.select_residents(*measure.conditions)

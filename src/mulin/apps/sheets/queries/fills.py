@@ -33,7 +33,8 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
     data = bytes(fill.file)
     if not (data := encryption.decrypt_upload(data, secret) if fill.sealed and data else data):
         return None
-    setup, answers = FormSetup.from_json(fill.setup), json.loads(fill.answers or "{}")
+    setup = FormSetup.from_json(fill.setup)
+    answers = json.loads(fill.answers or "{}")
     return OpenForm(data, parse_form_file(data, setup, viewer), setup, fill.place, fill.day, viewer, now, answers)
 
 

@@ -100,8 +100,10 @@ def list_form_title_candidates(opened: OpenForm, title: str) -> tuple[str, ...]:
 
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
     """Return the setup that a form's headings suggest, for the given mode or an inferred one."""
-    slots, texts = list_fillable_form_fields(opened.form), " ".join((title, *opened.form.notes))
-    columns, blanks = [slot for slot in slots if not slot.blank], [slot for slot in slots if slot.blank]
+    slots = list_fillable_form_fields(opened.form)
+    texts = " ".join((title, *opened.form.notes))
+    columns = [slot for slot in slots if not slot.blank]
+    blanks = [slot for slot in slots if slot.blank]
 
     def find_fact_key(heading: str) -> str:
         fact = facts.find_fact_by_heading(heading, opened.catalogue.values())

@@ -100,7 +100,8 @@ class _ResidentMatcher:
 
     def find_candidates(self, name: str, written: str, door: str) -> tuple[list[Person], str]:
         """Return the residents a row may refer to and the reason for doubt, which is empty for a sure match."""
-        number, named = _parse_identity_number(written), self.list_by_name(name)
+        number = _parse_identity_number(written)
+        named = self.list_by_name(name)
         holders = [self.people[pk] for pk in self.by_number.get(number, ()) if pk in self.people]
         if holders:
             sure = len(holders) == 1 and (not name or holders[0] in named)
@@ -132,13 +133,13 @@ class _ResidentMatcher:
 def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
     """Match each row of a sheet to a resident, applying the worker's answers to ambiguous rows."""
     rows = opened.layout.rows if opened.layout else ()
-    name, number, door = (
-        opened.find_column_by_source(FACT + "name", FACT + "head_name"),
-        opened.find_column_by_source(FACT + "id_number"),
-        opened.find_column_by_source(FACT + "address"),
-    )
-    names, numbers = [read_cell_text(row, name) for row in rows], [read_cell_text(row, number) for row in rows]
-    roll, matches = _ResidentMatcher(opened, names, numbers), []
+    name = opened.find_column_by_source(FACT + "name", FACT + "head_name")
+    number = opened.find_column_by_source(FACT + "id_number")
+    door = opened.find_column_by_source(FACT + "address")
+    names = [read_cell_text(row, name) for row in rows]
+    numbers = [read_cell_text(row, number) for row in rows]
+    roll = _ResidentMatcher(opened, names, numbers)
+    matches = []
     for row, called, written in zip(rows, names, numbers, strict=True):
         people, reason = roll.find_candidates(called, written, read_cell_text(row, door))
         match = RowMatch(

@@ -79,8 +79,10 @@ class CellFormatter:
     """A formatter of the values for one form's fields, which notes missing values and codes in the fill plan."""
 
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
-        self.opened, self.plan = opened, plan
-        self.notes, self.withheld = " ".join(opened.form.notes), list_withheld_form_fields(opened)
+        self.opened = opened
+        self.plan = plan
+        self.notes = " ".join(opened.form.notes)
+        self.withheld = list_withheld_form_fields(opened)
         self.nothing = (opened.layout.nothing if opened.layout else "") or None
         columns = opened.source.columns if opened.source else ()
         self.optional = {FACT + one.key for one in columns if one.optional}
@@ -109,7 +111,8 @@ class CellFormatter:
         reads = bool(assignment.fact) or assignment.source in {MARKS, *item.values}
         if not reads or slot.key in self.withheld:
             return self.get_constant_value(slot)
-        value, fact = item.values.get(assignment.source), self.opened.catalogue.get(assignment.fact)
+        value = item.values.get(assignment.source)
+        fact = self.opened.catalogue.get(assignment.fact)
         if self.opened.setup.wall:
             value = self._get_mask(assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:

@@ -72,16 +72,21 @@ def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
 
 
 def _compute_one_person_form_values(speller: CellFormatter, *, log: bool) -> None:
-    opened, person = speller.opened, find_resident_for_individual_form(speller.opened)
+    opened = speller.opened
+    person = find_resident_for_individual_form(speller.opened)
     if person is None:
         raise Refusal(_("请先选择给哪位居民填。"))
     (item,) = row_subjects.load_person_rows(opened, [person], log=log)
     line = speller.build_planned_row(item, [slot for slot in opened.slots if slot.writable])
-    speller.plan.lines, speller.plan.blanks, speller.plan.who = [line], line.cells, person.name
+    speller.plan.lines = [line]
+    speller.plan.blanks = line.cells
+    speller.plan.who = person.name
 
 
 def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
-    opened, plan, selection = speller.opened, speller.plan, speller.opened.selection
+    opened = speller.opened
+    plan = speller.plan
+    selection = speller.opened.selection
     if selection is None:
         raise Refusal(_("从标题看不出这张表要填哪些人，请先选人。"))
     reads = any(one.fact or one.source == MARKS for one in map(opened.setup.get, opened.slots))
@@ -89,7 +94,8 @@ def _compute_resident_list_values(speller: CellFormatter, reported: Sequence[Per
     people = reported
     if people is None:
         result = selection.run(opened.viewer, opened.now)
-        people, plan.who = list(result.people), result.describe()
+        people = list(result.people)
+        plan.who = result.describe()
         plan.count = SelectionCount(len(people), result.uncounted.count(), selection.url, selection.uncounted_url)
     columns = _list_writable_columns(opened)
     found = row_subjects.load_person_or_household_rows(opened, people, log=log, whole=reported is not None)
@@ -125,9 +131,11 @@ def _describe_ambiguous_form_sections(opened: OpenForm) -> str:
 
 def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *, known: bool) -> None:
     """Fill a row's empty cells and note differing ones; an unmatched row gets only the worker's answers."""
-    opened, line = speller.opened, PlannedRow(item, row=row.number)
+    opened = speller.opened
+    line = PlannedRow(item, row=row.number)
     for slot in _list_writable_columns(opened):
-        number, assignment = slot.column.number if slot.column else 0, opened.setup.get(slot)
+        number = slot.column.number if slot.column else 0
+        assignment = opened.setup.get(slot)
         if number in row.open and assignment.source == BY_ROW:
             answer = opened.answers.get(f"cell:{row.number}:{number}")
             line.cells[slot.key] = answer if answer in slot.choices else None
@@ -143,17 +151,20 @@ def _complete_existing_row(speller: CellFormatter, row: Row, item: RowSubject, *
 
 
 def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
-    opened, plan = speller.opened, speller.plan
+    opened = speller.opened
+    plan = speller.plan
     named = opened.find_column_by_source(FACT + "name", FACT + "head_name", FACT + "id_number")
     require(named, _("表里已经有内容，但看不出哪一列是姓名或身份证号。请在“调整各列”里指定。"))
-    rows, number = opened.layout.rows if opened.layout else (), opened.find_column_by_source(FACT + "id_number")
+    rows = opened.layout.rows if opened.layout else ()
+    number = opened.find_column_by_source(FACT + "id_number")
     require(
         any(matching.read_cell_text(row, slot) for row in rows for slot in (named, number)),
         _(
             "表里的行已经印了内容，但没有姓名。请在“选人和日期”里勾选“去掉表里原有的名单或数字”，或者先删掉这些内容再上传。"
         ),
     )
-    plan.matches, plan.who = matching.match_rows_to_residents(opened), _("表里已有的人，只补空格")
+    plan.matches = matching.match_rows_to_residents(opened)
+    plan.who = _("表里已有的人，只补空格")
     here = list({one.person: None for one in plan.matches if one.person and one.reason != "left"})
     found = dict(zip(here, row_subjects.load_person_rows(opened, here, log=log), strict=True))
     for match in plan.matches:
@@ -163,7 +174,9 @@ def _compute_prefilled_row_values(speller: CellFormatter, *, log: bool) -> None:
 
 
 def _compute_record_list_values(speller: CellFormatter) -> None:
-    opened, plan, source = speller.opened, speller.plan, speller.opened.source
+    opened = speller.opened
+    plan = speller.plan
+    source = speller.opened.source
     if source is None:
         raise Refusal(_("您没有填这类表格的权限。"))
     if not opened.has_rows or opened.layout is None:
@@ -192,12 +205,15 @@ def _normalize_record_key(key: object) -> str:
 
 
 def _compute_count_table_values(speller: CellFormatter) -> None:
-    opened, plan, counter = speller.opened, speller.plan, count_tables.ResidentCounter(speller.opened)
+    opened = speller.opened
+    plan = speller.plan
+    counter = count_tables.ResidentCounter(speller.opened)
     columns = [
         one for one in _list_writable_columns(opened) if opened.setup.get(one).source.startswith((AS_LABELLED, COUNT))
     ]
     rows = [slot for slot in opened.slots if slot.row]
-    across, down = counter.parse_axis_measures(columns), counter.parse_axis_measures(rows)
+    across = counter.parse_axis_measures(columns)
+    down = counter.parse_axis_measures(rows)
     if opened.setup.query is None and counter.depends_on_title(across, down):
         clear = propose_resident_query(opened, opened.form.title, counting=True) is not None
         require(
@@ -219,7 +235,8 @@ def _compute_count_table_values(speller: CellFormatter) -> None:
             added = Measure() if count_tables.EVERYBODY.search(label + slot.label) else title
             figure = counter.count_cell(count_tables.build_cell_counting_criteria(added, measure, other))
             if row is None or number in row.open or opened.setup.replace_rows:
-                line.figures[slot.key], line.cells[slot.key] = figure, figure.count.number if figure.count else None
+                line.figures[slot.key] = figure
+                line.cells[slot.key] = figure.count.number if figure.count else None
             elif figure.count and figure.count.number != theirs:
                 linked = PlannedRow(RowSubject(line.item.label, figure.count.url), row=line.row)
                 plan.differences.append(CellDifference(linked, slot, theirs, figure.count.number))
@@ -231,10 +248,8 @@ def _compute_count_table_values(speller: CellFormatter) -> None:
             _add_manually_entered_counts(speller, line, slot, row)
             plan.lines.append(line)
         return
-    by_grid, by_community = (
-        opened.find_column_by_source(FACT + "grid"),
-        opened.find_column_by_source(FACT + "community"),
-    )
+    by_grid = opened.find_column_by_source(FACT + "grid")
+    by_community = opened.find_column_by_source(FACT + "community")
     units = (
         counter.list_area_rows(by_grid=bool(by_grid))
         if by_grid or by_community

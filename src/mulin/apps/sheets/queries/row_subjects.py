@@ -117,7 +117,8 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
             some, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
         )
 
-    own, items = load_facts(people, FACT, OR_NO, IS), [build_empty_row_for_person(person) for person in people]
+    own = load_facts(people, FACT, OR_NO, IS)
+    items = [build_empty_row_for_person(person) for person in people]
     for person, item in zip(people, items, strict=True):
         item.values = _map_data_sources_to_values(opened, sources, own[person.pk])
     if of_heads := [source for source in sources if source.startswith(HEAD)]:
@@ -142,7 +143,8 @@ def _group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[fact
 
 
 def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
-    homes, sources = _group_by_household(opened, people), _list_form_data_sources(opened)
+    homes = _group_by_household(opened, people)
+    sources = _list_form_data_sources(opened)
     own = {one: one.replace(HEAD, FACT) for one in sources if one == MARKS or one.startswith((FACT, HEAD, OR_NO, IS))}
     keys = _list_needed_fact_keys(opened, own.values(), FACT, OR_NO, IS)
     raw = facts.load_household_values(
@@ -155,7 +157,8 @@ def _load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: boo
             known = {
                 key: one if key in _HOUSEHOLD_FACTS or isinstance(one, bool) else None for key, one in known.items()
             }
-        values, item = _map_data_sources_to_values(opened, own.values(), known), build_empty_row_for_person(home.head)
+        values = _map_data_sources_to_values(opened, own.values(), known)
+        item = build_empty_row_for_person(home.head)
         item.values = {source: values.get(one) for source, one in own.items()} | {HOUSEHOLD_SERIAL: number}
         item.people = tuple(one.uuid for one in home.members)
         items.append(item)

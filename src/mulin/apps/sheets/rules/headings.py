@@ -91,12 +91,15 @@ def propose_data_sources_for_fields(slots: Sequence[Slot], find: FindFact) -> di
     proposed: dict[str, str] = {}
     owner = ""  # of the plain headings that follow: "", "head" or "other"
     for slot in slots:
-        source, heading = read[slot.key], slot.heads[-1] if slot.heads else ""
+        source = read[slot.key]
+        heading = slot.heads[-1] if slot.heads else ""
         key = source.removeprefix(FACT)
         if key == "name" and source not in proposed.values():
-            owner, own_name_follows = "", False
+            owner = ""
+            own_name_follows = False
         elif key == "name" or (len(slot.heads) == 1 and not source and _is_third_party_name(slot)):
-            owner, source = "other", EMPTY
+            owner = "other"
+            source = EMPTY
         elif key == "head_name":
             owner = "head" if own_name_follows else ""
         elif is_fact_of_anybody(key) and not _is_heading_about_listed_resident(slot):
@@ -127,7 +130,8 @@ def _is_heading_about_listed_resident(slot: Slot) -> bool:
 def infer_person_or_household_rows(sources: Iterable[str], texts: str) -> RowMode:
     """Return whether a list has one row per person, per household or per household member."""
     used = set(sources)
-    named, keys = FACT + "name" in used, {source.removeprefix(FACT) for source in used}
+    named = FACT + "name" in used
+    keys = {source.removeprefix(FACT) for source in used}
     if re.search("[一每]户(?:填写?)?一行", texts) or (not named and "head_name" in keys):
         return RowMode.HOUSEHOLDS
     by_household = HOUSEHOLD_SERIAL in used or "同一户" in texts or ("head_name" in keys and "成员" in texts)

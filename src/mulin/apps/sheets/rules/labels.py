@@ -99,20 +99,24 @@ def parse_count_table_label(label: str, vocabulary: Mapping[str, Condition], *, 
         lambda found: convert_chinese_numerals(found[0]),
         "".join(normalize_input(label).split()),
     )
-    measure, age_words = Measure(), []
+    measure = Measure()
+    age_words = []
     while text:
         word = next((one for one in (*vocabulary, *_AGE_WORDS) if text.startswith(one)), "")
         if age := _parse_age_range(text):
-            measure, length = measure.combine_with(Measure((age[0],))), age[1]
+            measure = measure.combine_with(Measure((age[0],)))
+            length = age[1]
         elif word in _AGE_WORDS:
             age_words.append(word)
             length = len(word) + text.startswith("老人数")
         elif word:
-            measure, length = measure.combine_with(Measure((vocabulary[word],))), len(word)
+            measure = measure.combine_with(Measure((vocabulary[word],)))
+            length = len(word)
         elif found := (title and _OF_TITLES.match(text)) or _FILLERS.match(text):
             length = found.end()
         elif found := _HOUSEHOLDS.match(text) or _PEOPLE.match(text):
-            measure, length = replace(measure, households=found.re is _HOUSEHOLDS), found.end()
+            measure = replace(measure, households=found.re is _HOUSEHOLDS)
+            length = found.end()
         else:
             return None
         text = text[length:]

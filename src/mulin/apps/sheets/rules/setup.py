@@ -31,11 +31,20 @@ class RowMode(StrEnum):
 
 
 # What a slot is filled with. Those that end in a colon are followed by the key of a fact, or by a query.
-EMPTY, TYPED, BY_ROW, SERIAL, HOUSEHOLD_SERIAL = "", "typed", "by-row", "serial", "household-serial"
-MARKS, TODAY, PLACE = "marks", "today", "place"
-FACT, HEAD, OR_NO = "fact:", "head:", "or-no:"  # her own; the head of her household's; 否 where no mark is recorded
+EMPTY = ""
+TYPED = "typed"
+BY_ROW = "by-row"
+SERIAL = "serial"
+HOUSEHOLD_SERIAL = "household-serial"
+MARKS = "marks"
+TODAY = "today"
+PLACE = "place"
+FACT = "fact:"  # her own
+HEAD = "head:"  # the head of her household's
+OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether she meets it
-AS_LABELLED, COUNT = "as-labelled", "count:"
+AS_LABELLED = "as-labelled"
+COUNT = "count:"
 _LOCAL = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
 _DATED = re.compile(
     r"[\d〇○零一二三四五六七八九]{4}年度?|[\d一二三四五六七八九十]+(?:月份?|日)|第?[\d一二三四]+(?:季度|批|期)|[上下]半年|"
@@ -163,7 +172,8 @@ def _iter_fields_from_form_layout(form: Layout | Document) -> Iterator[Slot]:
                 label = " / ".join(column.heads) or column.letter
                 yield Slot("/".join(column.heads), column.heads, label, column=column, printed=column.label)
         for row in list_count_table_rows(form):
-            key, label = "row:" + "/".join(row.heads), " / ".join(row.heads)
+            key = "row:" + "/".join(row.heads)
+            label = " / ".join(row.heads)
             yield Slot(key, row.heads, label, row=row.number, unit=row.unit, printed=row.label)
     for blank in form.blanks:
         yield Slot("blank:" + "/".join(blank.heads), blank.heads, " / ".join(blank.heads), blank=blank)

@@ -183,7 +183,8 @@ def matches_resident_roll_value(theirs: object, ours: object, key: str = "") -> 
         found = _DAY.match(_normalize_text(str(theirs)))
         parts = zip(found.groups(), (ours.year, ours.month, ours.day), strict=True) if found else None
         return parts is not None and all(part is None or int(part) == own for part, own in parts)
-    one, other = _normalize_text(str(theirs)), _normalize_text(str(ours))
+    one = _normalize_text(str(theirs))
+    other = _normalize_text(str(ours))
     if is_masked(one):
         return matches_masked_text(one, other)
     if key == "phone":

@@ -45,10 +45,12 @@ def update_survey_plan(*, number: str, plan: SurveyPlan, by: Viewer, now: dateti
         require(fixed or not survey.yearly, _("一年一问只能改日子。"))
         for name in PLAN_FIELDS:
             setattr(survey, name, getattr(plan, name))
-        survey.title, survey.purpose = plan.title.strip(), plan.purpose.strip()
+        survey.title = plan.title.strip()
+        survey.purpose = plan.purpose.strip()
         survey.save(update_fields=PLAN_FIELDS)
         if survey.thread.title != survey.title:
-            survey.thread.title, survey.thread.changed_at = survey.title, now
+            survey.thread.title = survey.title
+            survey.thread.changed_at = now
             survey.thread.save(update_fields=["title", "changed_at"])
     return survey
 

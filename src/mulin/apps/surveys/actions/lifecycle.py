@@ -169,7 +169,8 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
             raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
         if survey.closes_on < to_local_date(now):
             raise Refusal(_("截止的日子已经过了，请先改日子。"))
-        survey.state, survey.opened_at = Survey.State.OPEN, now
+        survey.state = Survey.State.OPEN
+        survey.opened_at = now
         survey.save(update_fields=["state", "opened_at"])
         facts = {
             "questions": len(questions),
@@ -184,7 +185,8 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
 def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
     """Mark a survey closed and record its response counts in the register."""
     counted = survey_queries.count_survey_responses(survey)
-    survey.state, survey.closed_at = Survey.State.CLOSED, writer.now
+    survey.state = Survey.State.CLOSED
+    survey.closed_at = writer.now
     survey.save(update_fields=["state", "closed_at"])
     facts: dict[str, Any] = {"answers": counted.by_door, "asked": counted.asked, "refused": counted.refused}
     writer.add_entry(survey.thread, "survey_closed", facts, on_behalf_of="")
@@ -215,7 +217,8 @@ def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         undo_window.require_undo_window(survey.closed_at, now)
         untied = survey.invitations.filter(code_mac=None).exists()
         require(survey_queries.find_reopen_deadline(survey, now) and not untied, _("码已经作废了，不能撤回。"))
-        survey.state, survey.closed_at = Survey.State.OPEN, None
+        survey.state = Survey.State.OPEN
+        survey.closed_at = None
         survey.save(update_fields=["state", "closed_at"])
         writer.add_entry(survey.thread, "survey_reopened", {})
         writer.update_thread(survey.thread, state=survey.state, due=end_of_day(survey.closes_on))
@@ -252,7 +255,8 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
         _unlink_answers_from_households(survey)
         results = survey_queries.compute_survey_results(survey)
         survey.results = canon.to_canonical_json(results)
-        survey.state, survey.published_at = Survey.State.PUBLISHED, now
+        survey.state = Survey.State.PUBLISHED
+        survey.published_at = now
         survey.save(update_fields=["results", "state", "published_at"])
         writer.add_entry(
             survey.thread, "survey_published", {"n": results["n"], "digest": compute_text_sha256(survey.results)}

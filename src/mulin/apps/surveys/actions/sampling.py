@@ -47,11 +47,9 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
             least = min(MIN_YEARLY_SAMPLE, sum(counts.values()))
             require(total >= least, _("一年一问至少要抽 %(n)s 户。") % {"n": least})
         sizes = sample.equal(counts, total) if fixed else sample.proportional(counts, total)
-        survey.seed, survey.seed_on, survey.sizes = (
-            seed.strip()[:120],
-            to_local_date(now),
-            canon.to_canonical_json(sizes),
-        )
+        survey.seed = seed.strip()[:120]
+        survey.seed_on = to_local_date(now)
+        survey.sizes = canon.to_canonical_json(sizes)
         survey.frame_last = sampling_frame.get_last_household_id()
         survey.save(update_fields=["seed", "seed_on", "sizes", "frame_last"])
         facts = {
@@ -82,10 +80,8 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
         day = Day.objects.filter(date=survey.seed_on).first()
-        frame, sizes = (
-            sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last),
-            sampling_frame.get_stratum_sample_sizes(survey),
-        )
+        frame = sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last)
+        sizes = sampling_frame.get_stratum_sample_sizes(survey)
         if day is None and sum(sizes.values()) < sum(map(len, frame.values())):
             raise Refusal(_("%(day)s的校验码今夜才封存，明天就能抽。") % {"day": format_short_date(survey.seed_on)})
         code = day.code if day else ""
@@ -148,7 +144,9 @@ def record_visit_outcome(*, pk: int, outcome: str, by: Viewer, now: datetime) ->
             raise Http404
         if Invitation.Outcome.ANSWERED in {row.outcome, outcome}:
             raise Refusal(_("这户答了没有，看交来的问卷，不用另外记。"))
-        row.outcome, row.visited_at, row.visited_by = outcome, now, by.ref
+        row.outcome = outcome
+        row.visited_at = now
+        row.visited_by = by.ref
         row.visits += 1
         row.save(update_fields=["outcome", "visited_at", "visited_by", "visits"])
     return row

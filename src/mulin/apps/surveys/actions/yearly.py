@@ -25,7 +25,8 @@ SURVEY_DURATION = timedelta(days=21)
 
 def prepare_yearly_survey(*, by: Viewer, now: datetime) -> Survey:
     """Create this year's survey as a draft, or return the one that is in preparation or running."""
-    place, today = find_subdistrict(), to_local_date(now)
+    place = find_subdistrict()
+    today = to_local_date(now)
     if place is None or not by.can(lifecycle.RUN_SURVEY_PERMISSION, place.path):
         raise Http404
     with write_to_register(by=by, now=now):

@@ -35,7 +35,8 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import get_requested_action
 
-TITLE, CONVERT_LABEL = _("居民留言"), _("登记为诉求")
+TITLE = _("居民留言")
+CONVERT_LABEL = _("登记为诉求")
 STATES = {"open": _("未登记"), "carried": _("已登记为诉求")}
 
 

@@ -48,7 +48,8 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import get_requested_action
 
-PRINT_BATCH_SIZE, MAX_PRINT_RUN = 30, 60  # questionnaires in one batch of the list; in any one print run
+PRINT_BATCH_SIZE = 30  # questionnaires in one batch of the list
+MAX_PRINT_RUN = 60  # questionnaires in any one print run
 ANSWERED = Invitation.Outcome.ANSWERED
 NO_ANSWER = (Invitation.Outcome.REFUSED, Invitation.Outcome.AWAY, Invitation.Outcome.EMPTY)
 
@@ -127,12 +128,11 @@ def _build_visit_outcome_button_column(path: str, outcome: str) -> Column:
 @declare_page_access(verb="voice.record", post=True)
 def list_sampled_households(request: Request, number: str) -> HttpResponse:
     """List a survey's sampled households, with buttons that record each visit's outcome."""
-    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
-    drawn, places, is_open = (
-        sampling_frame.list_sample_invitations(viewer, one),
-        _list_handout_communities(viewer, one),
-        one.state == Survey.State.OPEN,
-    )
+    viewer = request.viewer
+    one = get_staff_survey_or_404(request, number)
+    drawn = sampling_frame.list_sample_invitations(viewer, one)
+    places = _list_handout_communities(viewer, one)
+    is_open = one.state == Survey.State.OPEN
     if request.method == "POST" and not get_requested_action(request):
         return _record_visit(request, drawn)
 
@@ -173,7 +173,8 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb="voice.record", post=True)
 def print_survey_forms(request: Request, number: str) -> HttpResponse:
     """Print a batch of the sample's questionnaires, or copies with new codes for a counter or meeting."""
-    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    viewer = request.viewer
+    one = get_staff_survey_or_404(request, number)
     subject = ActionSubject(
         title=_("样本户"), url=reverse("surveys:doors", args=[number]), parent=build_survey_link(one)
     )
@@ -181,10 +182,8 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
         if request.method == "POST":
             raise Http404
         return redirect(subject.url)
-    drawn, places = (
-        sampling_frame.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED),
-        _list_handout_communities(viewer, one),
-    )
+    drawn = sampling_frame.list_sample_invitations(viewer, one).exclude(outcome=ANSWERED)
+    places = _list_handout_communities(viewer, one)
 
     def print_batch(form: forms.Form) -> HttpResponse:
         return _print_questionnaires(

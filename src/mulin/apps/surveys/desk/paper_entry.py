@@ -39,7 +39,8 @@ def redirect_scanned_questionnaire(request: Request, text: str) -> HttpResponse 
     number, code = parse_questionnaire_qr(text)
     if not number:
         return None
-    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    viewer = request.viewer
+    one = get_staff_survey_or_404(request, number)
     at = reverse(
         "surveys:stack",
         kwargs={"number": number, "stack": find_recent_questionnaire_batch(viewer, one) or uuid.uuid4()},
@@ -59,7 +60,8 @@ def start_paper_questionnaire_batch(request: Request, number: str) -> HttpRespon
 @declare_page_access(verb="voice.record", post=True)
 def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) -> HttpResponse:
     """Type in questionnaires one after another by keyboard; the channel carries over to the next."""
-    viewer, one = request.viewer, get_staff_survey_or_404(request, number)
+    viewer = request.viewer
+    one = get_staff_survey_or_404(request, number)
     rows = survey_queries.list_paper_batch_answers(viewer, one, stack)
     last = rows.first()
     initial = {"door": last.door if last else "paper"}

@@ -64,10 +64,8 @@ class PopulationFiguresForm(forms.Form):
 
 def _build_population_table(survey: Survey) -> dict[str, Any]:
     """Tabulate the population figures used for weighting, by community and age group, with their sources."""
-    figures, places = (
-        survey_queries.list_population_figures(survey),
-        {place.path: place for place in list_communities()},
-    )
+    figures = survey_queries.list_population_figures(survey)
+    places = {place.path: place for place in list_communities()}
     counts: dict[str, dict[str, int]] = {}
     for row in figures:
         counts.setdefault(row.place_path, {})[row.age] = row.count
@@ -83,7 +81,9 @@ def _build_population_table(survey: Survey) -> dict[str, Any]:
 
 
 def _build_sampling_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number, by, now = one.thread.number, request.viewer, timezone.now()
+    number = one.thread.number
+    by = request.viewer
+    now = timezone.now()
     undrawn = not one.frame_counts and one.state in {Survey.State.DRAFT, Survey.State.OPEN}
 
     def run_sampling(how: Callable[..., int], _form: object) -> str:

@@ -22,7 +22,8 @@ from mulin.core.workbench import Action
 
 
 def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number, by = one.thread.number, request.viewer
+    number = one.thread.number
+    by = request.viewer
     editable = one.state == Survey.State.DRAFT and not one.yearly
     key = request.POST.get("question") or request.GET.get("question", "")
     asked = next((question for question in survey_queries.list_survey_questions(one) if question.key == key), None)
@@ -78,7 +79,8 @@ def _build_question_actions(request: Request, one: Survey) -> dict[str, Action]:
 
 
 def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, Action]:
-    number, by = one.thread.number, request.viewer
+    number = one.thread.number
+    by = request.viewer
     planned = {name: getattr(one, name) for name in editing.PLAN_FIELDS} | {"place": one.place_path}
 
     def save_survey_settings(form: forms.Form) -> None:
@@ -107,9 +109,12 @@ def _build_survey_settings_actions(request: Request, one: Survey) -> dict[str, A
 
 def build_survey_actions(request: Request, one: Survey) -> dict[str, Action]:
     """Build all actions of a survey's page; the caller has checked that the viewer runs the survey."""
-    number, by, now = one.thread.number, request.viewer, timezone.now()
+    number = one.thread.number
+    by = request.viewer
+    now = timezone.now()
     too_few = one.state != Survey.State.DRAFT and survey_queries.count_survey_responses(one).too_few
-    closed, can_reopen = one.state == Survey.State.CLOSED, bool(survey_queries.find_reopen_deadline(one, now))
+    closed = one.state == Survey.State.CLOSED
+    can_reopen = bool(survey_queries.find_reopen_deadline(one, now))
 
     def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)

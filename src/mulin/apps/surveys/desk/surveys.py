@@ -133,7 +133,8 @@ def _summarize_responses(one: Survey) -> dict[str, Any]:
     people: dict[str, int] = {}
     for figure in survey_queries.list_population_figures(one):
         people[figure.age] = people.get(figure.age, 0) + figure.count
-    answered, whole = survey_queries.count_answers_by_age(one), sum(people.values())
+    answered = survey_queries.count_answers_by_age(one)
+    whole = sum(people.values())
     total = sum(answered.values())
     ages = [
         (rules.format_age_group(age), answered.get(age, 0), total * people.get(age, 0) // whole if whole else None)
@@ -152,7 +153,8 @@ def _summarize_responses(one: Survey) -> dict[str, Any]:
 
 def _list_progress_steps(one: Survey, questions: int) -> list[tuple[str, str, str]]:
     """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
-    begun, drawn = one.state != Survey.State.DRAFT, sum(one.frame_counts.values())
+    begun = one.state != Survey.State.DRAFT
+    drawn = sum(one.frame_counts.values())
     over = one.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
     day = one.seed_on
     told = ngettext("%(n)d 道题", "%(n)d 道题", questions) % {"n": questions} if questions else ""
@@ -182,10 +184,12 @@ def _build_survey_timeline(one: Survey) -> list[TimelineItem]:
 
 
 def _build_survey_staff_page(request: Request, one: Survey) -> Record:
-    viewer, link = request.viewer, build_survey_link(one)
+    viewer = request.viewer
+    link = build_survey_link(one)
 
     def build_context() -> dict[str, Any]:
-        questions, draft = survey_queries.list_localized_questions(one), one.state == Survey.State.DRAFT
+        questions = survey_queries.list_localized_questions(one)
+        draft = one.state == Survey.State.DRAFT
         return {
             "survey": one,
             "state": STATES[one.state],
@@ -216,7 +220,8 @@ def _build_survey_staff_page(request: Request, one: Survey) -> Record:
 
 
 def _build_survey_links(one: Survey, *, runs: bool) -> dict[str, Link]:
-    state, published = one.state, one.state == Survey.State.PUBLISHED
+    state = one.state
+    published = one.state == Survey.State.PUBLISHED
     offered = {
         "sample": (runs and state in {Survey.State.DRAFT, Survey.State.OPEN}, _("抽样"), "list-checks"),
         "doors": (bool(one.frame_counts) or state == Survey.State.OPEN, _("样本户和打印问卷"), "door-open"),
@@ -252,7 +257,8 @@ def show_survey_record(request: Request, number: str) -> HttpResponse:
     """Show a survey's staff page, or serve one of its actions."""
     one = get_staff_survey_or_404(request, number)
     runs = request.viewer.can(RUN_SURVEY_PERMISSION, one.place_path)
-    actions, links = build_survey_actions(request, one) if runs else {}, _build_survey_links(one, runs=runs)
+    actions = build_survey_actions(request, one) if runs else {}
+    links = _build_survey_links(one, runs=runs)
     next_step = _choose_next_step(one, actions, links)
     return serve_record(
         request, _build_survey_staff_page(request, one), actions, next_step=next_step, links=links.values()

@@ -171,10 +171,8 @@ def weight_sample_answers(survey: Survey) -> tuple[list[CountedAnswer], Any]:
 
 def build_enough_answers_filter(survey: str = "pk") -> Q:
     """Return the condition that the survey in the column `survey` has enough answers to be published."""
-    answers, last = (
-        SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None),
-        survey_results.MIN_CELL_SIZE - 1,
-    )
+    answers = SurveyAnswer.objects.filter(survey=OuterRef(survey), replaced_at=None)
+    last = survey_results.MIN_CELL_SIZE - 1
     # A row beyond the offset proves the minimum without counting. The sample and the other answers are published
     # separately, so either must reach it alone.
     return Q(Exists(answers.filter(stratum="")[last:])) | Q(Exists(answers.exclude(stratum="")[last:]))

@@ -10,8 +10,13 @@ from django.utils.translation import pgettext
 from mulin.engines.tally import Share
 
 ANSWERS = ("yes", "no", "pass")  # stored as 1, 2, 3; 0 where a statement was left out
-NEARLY_ALL, MANY = Share(4, 5), Share(3, 10)
-SHARED, REFUSED, DIVIDES, OPEN, FEW = "shared", "refused", "divides", "open", "few"
+NEARLY_ALL = Share(4, 5)
+MANY = Share(3, 10)
+SHARED = "shared"
+REFUSED = "refused"
+DIVIDES = "divides"
+OPEN = "open"
+FEW = "few"
 
 
 def list_agreement_labels() -> list[str]:

@@ -16,13 +16,24 @@ from mulin.core import parsing
 from mulin.core.parsing import amounts
 from mulin.core.refusals import Refusal, require
 
-ONE, MANY, SCALE, NUMBER, RANK, TEXT = "one", "many", "scale", "number", "rank", "text"
-BUDGET, AGREE = "budget", "agree"
+ONE = "one"
+MANY = "many"
+SCALE = "scale"
+NUMBER = "number"
+RANK = "rank"
+TEXT = "text"
+BUDGET = "budget"
+AGREE = "agree"
 KINDS = (ONE, MANY, SCALE, NUMBER, RANK, TEXT, BUDGET, AGREE)
 MULTI_SELECT_KINDS = frozenset({MANY, BUDGET})  # any number of options is ticked
-TICKS, SHARES = "ticks", "shares"
-SCALE_TOP, LONGEST_END = 5, 20
-MOST_QUESTIONS, MOST_OPTIONS, LONGEST_LABEL, LONGEST_TEXT = 40, 20, 200, 2_000
+TICKS = "ticks"
+SHARES = "shares"
+SCALE_TOP = 5
+LONGEST_END = 20
+MOST_QUESTIONS = 40
+MOST_OPTIONS = 20
+LONGEST_LABEL = 200
+LONGEST_TEXT = 2_000
 MAX_LONG_QUESTIONS = 5  # budgets and lists of statements; each takes much of a page
 MAX_NUMBER_ANSWER = 1_000_000
 MAX_TYPO_CHARACTERS = 6  # signs that may differ in a correction of wording; more would be another question

@@ -333,7 +333,8 @@ def _mask_multi_select_cells(line: Sequence[int], sizes: Sequence[int]) -> list[
 
 def _can_derive_hidden_cells(line: Sequence[int], sizes: Sequence[int], hidden: set[int]) -> bool:
     """Return whether an option's total reveals its suppressed cells: a lone one, or too few people in all."""
-    yes, whole = sum(line[place] for place in hidden), sum(sizes[place] for place in hidden)
+    yes = sum(line[place] for place in hidden)
+    whole = sum(sizes[place] for place in hidden)
     return len(hidden) == 1 or min(yes, whole - yes) < MIN_CELL_SIZE
 
 

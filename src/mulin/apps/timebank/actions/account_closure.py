@@ -24,10 +24,8 @@ from mulin.engines.ledger import Command, in_force
 
 def _compute_heir_remaining_minute_limit(heir: Holder, now: datetime) -> int | None:
     """Return how many more minutes an heir's time-bank card may hold under today's rules; None if unlimited."""
-    rules, hers = (
-        in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
-        Account.objects.get(pk=heir.account),
-    )
+    rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now))
+    hers = Account.objects.get(pk=heir.account)
     return None if rules is None or rules.store_cap is None else max(0, rules.store_cap - hers.posted - hers.held_in)
 
 
@@ -56,7 +54,9 @@ def close_time_bank_card(
         if card.owed > card.posted:
             short = format_minutes(card.owed - card.posted)
             raise Refusal(_("这张卡还欠着 %(short)s。先申请免掉，请同事同意了再注销。") % {"short": short})
-        commands, at, who = list[Command](), ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
+        commands = list[Command]()
+        at = ledger_store.to_ledger_timestamp(now)
+        who = get_actor_ledger_id(by)
 
         def add_ledger_command(kind: str, dst: int = 0, minutes: int = 0) -> None:
             wanted = relation if kind == "gift" else None
@@ -68,7 +68,8 @@ def close_time_bank_card(
             add_ledger_command("thaw")
         if card.owed:
             add_ledger_command("repay", ledger_store.DEBT, card.owed)
-        left, given = card.posted - card.owed, 0
+        left = card.posted - card.owed
+        given = 0
         if heir is not None and left:
             require(relation, _("请选是持卡人的什么人。"))
             other = get_or_open_account(heir, by=by, now=now)

@@ -29,7 +29,8 @@ from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command
 
-Kind, State = Application.Kind, Application.State
+Kind = Application.Kind
+State = Application.State
 SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})  # what is done with a card, not by whose it is
 MOST_OPEN = 5  # of one person at the same time
 
@@ -105,14 +106,17 @@ def _lock_application_for_decision(row: Application, by: Viewer) -> Application:
 
 def _build_transfer_command(row: Application, by: Viewer, now: datetime) -> Command:
     hers = get_or_open_account(row.person, by=by, now=now).account
-    src, dst = hers, ledger_store.ISSUE
+    src = hers
+    dst = ledger_store.ISSUE
     if row.kind == Kind.GRANT:
-        src, dst = ledger_store.POOL, hers
+        src = ledger_store.POOL
+        dst = hers
         left = get_account_balance(ledger_store.POOL)
         if left < row.minutes:
             raise Refusal(_("公益时间池里只有 %(left)s，不够这一笔。") % {"left": format_minutes(left)})
     elif row.kind == Kind.WRITEOFF:
-        src, dst = ledger_store.ISSUE, hers
+        src = ledger_store.ISSUE
+        dst = hers
     elif row.kind == Kind.GIFT:
         if row.to is None:
             raise Refusal(_("对方的资料已经删除，转不过去。"))
@@ -153,7 +157,9 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
             post_ledger_commands([_build_transfer_command(row, by, now)], now=now)
             if row.kind == Kind.GIFT:
                 redemptions.require_redemptions_covered(get_or_open_account(row.person, by=by, now=now))
-        row.state, row.decided_at, row.decided_by = State.DONE, now, get_actor_ledger_id(by)
+        row.state = State.DONE
+        row.decided_at = now
+        row.decided_by = get_actor_ledger_id(by)
         row.save(update_fields=["state", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
     return row
@@ -167,8 +173,10 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
             return row
         require(row.state == State.ASKED, _("已经审核通过；记错了请在储蓄卡明细里冲正。"))
         require(why.strip(), _("请写一句为什么，本人会看到。"))
-        row.state, row.why = State.REFUSED, collapse_whitespace(why)[:200]
-        row.decided_at, row.decided_by = now, get_actor_ledger_id(by)
+        row.state = State.REFUSED
+        row.why = collapse_whitespace(why)[:200]
+        row.decided_at = now
+        row.decided_by = get_actor_ledger_id(by)
         row.save(update_fields=["state", "why", "decided_at", "decided_by"])
         notices.notify_application_decided(row, now)
     return row

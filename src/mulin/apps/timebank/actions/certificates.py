@@ -23,9 +23,11 @@ def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datet
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
     if str(person.uuid) != by.person and not by.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
-    first, last = date(year, 1, 1), min(date(year, 12, 31), to_local_date(now))
+    first = date(year, 1, 1)
+    last = min(date(year, 12, 31), to_local_date(now))
     rows = list(select_credited_postings(first, last, str(person.uuid)))
-    minutes, kinds = [row.minutes for row in rows], {json.loads(row.basis)["visit"]["service"] for row in rows}
+    minutes = [row.minutes for row in rows]
+    kinds = {json.loads(row.basis)["visit"]["service"] for row in rows}
     if not minutes:
         raise Refusal(_("%(year)s 年还没有记进卡里的时间，开不了证明。") % {"year": year})
     said = {"first_on": first, "last_on": last, "times": len(minutes), "minutes": sum(minutes)}

@@ -89,15 +89,21 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
         visit = visits_by_uuid[str(row.uuid)]
         if row.state in {State.DROPPED, State.GIVEN, State.REFUSED}:
             row.remember_participants(row.recorder, row.confirmer)
-            row.helper_id, row.served_id, row.place_path = (
-                person_ids[visit.helper],
-                person_ids.get(visit.served),
-                visit.place_path,
-            )
-            row.began, row.ended = visit.began, visit.ended
-            row.recorder, row.confirmer = strip_ref_prefix(visit.recorder), strip_ref_prefix(visit.confirmer)
-            row.state, row.approver, row.why, row.decided_at = State.CONFIRMED, "", "", None
-        row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
+            row.helper_id = person_ids[visit.helper]
+            row.served_id = person_ids.get(visit.served)
+            row.place_path = visit.place_path
+            row.began = visit.began
+            row.ended = visit.ended
+            row.recorder = strip_ref_prefix(visit.recorder)
+            row.confirmer = strip_ref_prefix(visit.confirmer)
+            row.state = State.CONFIRMED
+            row.approver = ""
+            row.why = ""
+            row.decided_at = None
+        row.objection = ""
+        row.objection_words = ""
+        row.objected_at = None
+        row.answer = ""
         row.save()
 
 
@@ -176,7 +182,8 @@ def _apply_ledger_result(row: Help, result: Result, by: Viewer, now: datetime) -
     row.why = get_ledger_hold_reason([result])
     row.home_path = get_community_path(row.helper.place_path) if row.helper else ""
     row.state = State.HELD if row.why else State.CREDITED
-    row.approver, row.decided_at = get_actor_ledger_id(by), now
+    row.approver = get_actor_ledger_id(by)
+    row.decided_at = now
     if row.from_card:
         notices.notify_help_parties(row, notices.PAID, now)
 
@@ -214,7 +221,8 @@ def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> l
         confirmed = list(rows.filter(uuid__in=uuids, state=State.CONFIRMED))
         for row in confirmed:
             gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
-        accounts, policies = _get_or_open_participant_accounts(confirmed, by, now), ledger_store.list_ledger_policies()
+        accounts = _get_or_open_participant_accounts(confirmed, by, now)
+        policies = ledger_store.list_ledger_policies()
         for row in confirmed:
             row.minutes = compute_earned_minutes(row, policies)
             try:
@@ -271,8 +279,10 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         require_no_objection(row)
         require(reason.strip(), _("请填写原因，志愿者会看到。"))
         require(row.state in {State.GIVEN, State.CONFIRMED}, _("已经审核通过；记错了请用“更正时间”或“更正人员”。"))
-        row.state, row.why = State.REFUSED, reason.strip()[:200]
-        row.approver, row.decided_at = get_actor_ledger_id(by), now
+        row.state = State.REFUSED
+        row.why = reason.strip()[:200]
+        row.approver = get_actor_ledger_id(by)
+        row.decided_at = now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
         notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
     return row

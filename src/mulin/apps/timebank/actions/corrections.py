@@ -40,7 +40,8 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
         _reopen_help_for_correction(row, by, now)
         record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
         record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
-        row.began, row.ended = began, ended
+        row.began = began
+        row.ended = ended
         row.save()
         publish_event(HelpMoved(str(row.uuid), "", "", row.recorder, now, (began, ended), by.ref))
     return row
@@ -60,7 +61,8 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
                     what="help", was=old_person, right=new_person, path=row.place_path, by=by, now=now
                 )
         row.from_card = row.from_card and recipient is not None
-        row.helper, row.served = helper, recipient
+        row.helper = helper
+        row.served = recipient
         row.save()
         publish_event(
             HelpMoved(str(row.uuid), str(helper.uuid), str(recipient.uuid) if recipient else "", row.recorder, now)
@@ -76,8 +78,15 @@ def _reopen_help_for_correction(row: Help, by: Viewer, now: datetime) -> None:
     reverse_help_credit(row, by, now)
     notices.notify_help_parties(row, notices.CORRECTED, now)
     row.remember_participants(row.recorder)
-    row.state, row.recorder, row.confirmer, row.approver, row.why = State.GIVEN, get_actor_ledger_id(by), "", "", ""
-    row.objection, row.objection_words, row.objected_at, row.answer = "", "", None, ""
+    row.state = State.GIVEN
+    row.recorder = get_actor_ledger_id(by)
+    row.confirmer = ""
+    row.approver = ""
+    row.why = ""
+    row.objection = ""
+    row.objection_words = ""
+    row.objected_at = None
+    row.answer = ""
 
 
 def may_answer_objection(row: Help, by: Viewer) -> bool:
@@ -95,7 +104,8 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if row.state in {State.CREDITED, State.HELD}:
         require(not is_viewer_among_participants(by, {row.approver}), _("这一笔是您审核的，要请另一位同事来更正。"))
-        at, actor = ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
+        at = ledger_store.to_ledger_timestamp(now)
+        actor = get_actor_ledger_id(by)
         if row.state == State.HELD:
             command = Command(f"{row.key}:no", "void", settles=row.key, at=at, made_by=row.approver, approved_by=actor)
         else:
@@ -111,7 +121,8 @@ def reverse_help_credit(row: Help, by: Viewer, now: datetime) -> None:
             )
         post_ledger_commands([command], now=now)
     if row.minutes:  # the old key is used up, even if the review voided the credit, so start a new one
-        row.turn, row.minutes = row.turn + 1, 0
+        row.turn = row.turn + 1
+        row.minutes = 0
 
 
 def on_visit_moved(event: VisitMoved) -> None:
@@ -119,6 +130,11 @@ def on_visit_moved(event: VisitMoved) -> None:
     row = Help.objects.select_for_update().filter(uuid=event.help).first()
     if row is not None:
         reverse_help_credit(row, Viewer(ref=event.by, person=event.person), event.at)
-        row.state, row.decided_at, row.served, row.objected_at = State.DROPPED, event.at, None, None
-        row.objection, row.objection_words, row.answer = "", "", ""
+        row.state = State.DROPPED
+        row.decided_at = event.at
+        row.served = None
+        row.objected_at = None
+        row.objection = ""
+        row.objection_words = ""
+        row.answer = ""
         row.save()

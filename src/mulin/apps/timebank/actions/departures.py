@@ -55,7 +55,8 @@ def on_person_stayed(event: PersonStayed) -> None:
                 notices.withdraw_pending_notices(row, event.at)
                 notices.notify_help_planned(row, event.at)
         if row.state == State.DROPPED and row.requested:
-            row.state, row.decided_at = State.PLANNED, None
+            row.state = State.PLANNED
+            row.decided_at = None
             call_off_help(row, still_wanted=True, by=SYSTEM, now=event.at)
         elif row.state != State.DROPPED:
             row.decided_at = None

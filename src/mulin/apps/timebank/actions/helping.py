@@ -166,10 +166,16 @@ def schedule_help_session(
             notices.notify_help_called_off(row, now, by=by)
         row.remember_participants(row.arranger)
         row.arranger = get_actor_ledger_id(by)
-        row.risky, row.insurance = plan.risky, collapse_whitespace(plan.insurance)[:120]
-        row.state, row.service = State.PLANNED, plan.service
-        row.helper, row.served, row.place_path = plan.helper, plan.recipient, place_path
-        row.planned_at, row.planned_from, row.planned_until = now, plan.starts, plan.ends
+        row.risky = plan.risky
+        row.insurance = collapse_whitespace(plan.insurance)[:120]
+        row.state = State.PLANNED
+        row.service = plan.service
+        row.helper = plan.helper
+        row.served = plan.recipient
+        row.place_path = place_path
+        row.planned_at = now
+        row.planned_from = plan.starts
+        row.planned_until = plan.ends
         row.from_card = plan.from_card and plan.recipient is not None
         row.save()
         notices.notify_help_planned(row, now, by=by)
@@ -228,11 +234,14 @@ def record_help_given(
             require(collapse_whitespace(late_reason) and not actor_is_party, late_message)
             row.late_why = collapse_whitespace(late_reason)[:200]
         notices.withdraw_pending_notices(row, now)
-        row.began, row.ended, row.recorder = began, ended, get_actor_ledger_id(by)
+        row.began = began
+        row.ended = ended
+        row.recorder = get_actor_ledger_id(by)
         row.state = State.GIVEN
         # A signature counts as confirmation only when somebody uninvolved has seen the slip.
         if signed and not actor_is_party and row.served is not None:
-            row.state, row.confirmer = State.CONFIRMED, str(row.served.uuid)
+            row.state = State.CONFIRMED
+            row.confirmer = str(row.served.uuid)
         row.save()
     return row
 
@@ -249,7 +258,8 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:  # noqa: ARG0
         require_no_objection(row)
         if is_viewer_among_participants(by, {helper_uuid, row.recorder}):
             raise Refusal(_("要由帮忙的人和记录的人以外的人来确认。"))
-        row.state, row.confirmer = State.CONFIRMED, get_actor_ledger_id(by)
+        row.state = State.CONFIRMED
+        row.confirmer = get_actor_ledger_id(by)
         row.save(update_fields=["state", "confirmer"])
     return row
 
@@ -278,12 +288,16 @@ def call_off_help(row: Help, *, still_wanted: bool, by: Viewer, now: datetime) -
     notices.withdraw_pending_notices(row, now)
     if still_wanted and row.state == State.PLANNED and row.served is not None:
         notices.notify_help_called_off(row, now, by=by, still_wanted=True)
-        row.state, row.helper, row.insurance, row.requested = State.ASKED, None, "", True
+        row.state = State.ASKED
+        row.helper = None
+        row.insurance = ""
+        row.requested = True
         row.planned_at = row.planned_from = row.planned_until = None
     else:
         if row.state == State.PLANNED:
             notices.notify_help_called_off(row, now, by=by)
         else:
             notices.notify_help_parties(row, notices.NOBODY, now, by=by)
-        row.state, row.decided_at = State.DROPPED, now
+        row.state = State.DROPPED
+        row.decided_at = now
     row.save()

@@ -18,7 +18,8 @@ from mulin.core.gate import Viewer
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import require
 
-State, Objection = Help.State, Help.Objection
+State = Help.State
+Objection = Help.Objection
 
 
 def can_object_to_help(row: Help, now: datetime) -> bool:
@@ -36,7 +37,9 @@ def object_to_help(*, row: Help, objection: str, by: Viewer, now: datetime, word
             return row
         require(can_object_to_help(row, now), _("还没有人说帮完了。"))
         require(objection in Objection.values, _("请选哪里不对。"))
-        row.objection, row.objection_words, row.objected_at = objection, collapse_whitespace(words)[:200], now
+        row.objection = objection
+        row.objection_words = collapse_whitespace(words)[:200]
+        row.objected_at = now
         row.answer = row.answered_by = ""
         row.save()
         notices.withdraw_pending_notices(row, now)
@@ -56,17 +59,25 @@ def answer_help_objection(*, row: Help, counts: bool, why: str, by: Viewer, now:
         require(row.objected_at, _("这件事已经有人办完了。"))
         require_impartial_worker(row, by)
         require(collapse_whitespace(why), _("请写一句查下来是怎么回事，两边都会看到。"))
-        row.answer, row.answered_by, row.objected_at = collapse_whitespace(why)[:200], get_actor_ledger_id(by), None
+        row.answer = collapse_whitespace(why)[:200]
+        row.answered_by = get_actor_ledger_id(by)
+        row.objected_at = None
         if not counts:
             reverse_help_credit(row, by, now)
-            row.state, row.why, row.decided_at = State.REFUSED, row.answer, now
+            row.state = State.REFUSED
+            row.why = row.answer
+            row.decided_at = now
             _renew_help_request(row, now)
         elif row.state == State.GIVEN:
-            row.state, row.confirmer, row.from_card = State.CONFIRMED, get_actor_ledger_id(by), False
+            row.state = State.CONFIRMED
+            row.confirmer = get_actor_ledger_id(by)
+            row.from_card = False
         elif row.from_card:
             if row.state in {State.CREDITED, State.HELD}:
                 reverse_help_credit(row, by, now)
-                row.state, row.approver, row.why = State.CONFIRMED, "", ""
+                row.state = State.CONFIRMED
+                row.approver = ""
+                row.why = ""
             row.from_card = False
         row.save()
         notices.withdraw_pending_notices(row, now)

@@ -73,7 +73,8 @@ def adopt_time_bank_rule_pack(
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束的日子比开始还早，请核对。"))
     require(not own or decided.strip(), _("改了数字，请写清是哪次会议、哪份文件定的，大家好查。"))
-    chosen, say = load_city_rule_packs()[pack], format_english_date if is_english_active() else format_chinese_date
+    chosen = load_city_rule_packs()[pack]
+    say = format_english_date if is_english_active() else format_chinese_date
     if own:
         chosen = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**chosen.figures, **own})
     with transaction.atomic():

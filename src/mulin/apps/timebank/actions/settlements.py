@@ -70,11 +70,10 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
         require(not is_viewer_among_participants(by, {row.drawn_by}), _("这张结算单是您做的，要请另一位同事来核对。"))
         others = set(row.signatures.exclude(pk=line.pk).values_list("signed_by", flat=True))
         require(not is_viewer_among_participants(by, others), _("您已经替另一个社区签过了，这一边要请别的同事签。"))
-        line.objection, line.signed_by = collapse_whitespace(objection)[:200], get_actor_ledger_id(by)
-        line.signer, line.signed_at = (
-            Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first(),
-            None if line.objection else now,
-        )
+        line.objection = collapse_whitespace(objection)[:200]
+        line.signed_by = get_actor_ledger_id(by)
+        line.signer = Login.objects.filter(uuid=strip_ref_prefix(by.ref)).first()
+        line.signed_at = None if line.objection else now
         line.save()
     return line
 
@@ -98,7 +97,9 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
         commands = list[Command]()
         accounts = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
         for place, (path, minutes) in enumerate(sorted(community_balances.parse_settlement_lines(row).items())):
-            owner, key, at = f"place:{path}", f"{row.uuid}:{place}", ledger_store.to_ledger_timestamp(now)
+            owner = f"place:{path}"
+            key = f"{row.uuid}:{place}"
+            at = ledger_store.to_ledger_timestamp(now)
             if owner not in accounts:
                 accounts[owner] = max([PARTNER_ACCOUNTS_ABOVE, *accounts.values()]) + 1
                 opened = Settings("partner", owner, None)
@@ -120,7 +121,8 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
                 )
             )
         post_ledger_commands(commands, now=now)
-        row.agreed_by, row.agreed_at = get_actor_ledger_id(by), now
+        row.agreed_by = get_actor_ledger_id(by)
+        row.agreed_at = now
         row.save(update_fields=["agreed_by", "agreed_at"])
     return row
 

@@ -83,7 +83,8 @@ def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
         card = Account.objects.get(pk=holder.account)
         minutes = min(card.owed, card.posted - card.held_out)
         require(minutes > 0, _("没有可以还的。"))
-        at, who = ledger_store.to_ledger_timestamp(now), get_actor_ledger_id(by)
+        at = ledger_store.to_ledger_timestamp(now)
+        who = get_actor_ledger_id(by)
         post_ledger_commands(
             [Command(str(uuid.uuid4()), "repay", holder.account, ledger_store.DEBT, minutes, at=at, made_by=who)],
             now=now,

@@ -107,7 +107,8 @@ def _build_card_listing(viewer: Viewer, view: str, found: list[Person]) -> Listi
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_time_bank_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet."""
-    viewer, text = request.viewer, request.GET.get("q", "")[:120]
+    viewer = request.viewer
+    text = request.GET.get("q", "")[:120]
     found: list[Person] = []
     with catch_refusal() as tried:
         if text.strip():
@@ -165,7 +166,8 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
 
 def _build_card_actions(request: Request, holder: Holder, state: Account) -> dict[str, Action]:
     how: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
-    here, group = holder.person.left_on is None, _("卡片管理")
+    here = holder.person.left_on is None
+    group = _("卡片管理")
 
     def issue_certificate(_form: object) -> None:
         number = certificates.issue_hours_certificate(
@@ -262,13 +264,15 @@ def _list_card_links(person: Person, state: Account) -> list[Link]:
 def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
     person = _get_resident_or_404(request.viewer, uuid)
-    holder, here = Holder.objects.filter(person=person).select_related("person").first(), person.left_on is None
+    holder = Holder.objects.filter(person=person).select_related("person").first()
+    here = person.left_on is None
 
     def open_card(_form: object) -> None:
         require(here, _("已经不在这里住了。"))
         accounts.get_or_open_account_atomically(person, by=request.viewer, now=timezone.now())
 
-    note, done = _("第一次服务审核通过时，也会自动开卡。"), _("卡开好了，可以印出来给本人。")
+    note = _("第一次服务审核通过时，也会自动开卡。")
+    done = _("卡开好了，可以印出来给本人。")
     actions = {
         "open": Action(_("开卡"), open_card, offered=here and holder is None, note=note, success=done, icon="plus")
     }
@@ -291,11 +295,9 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
 
 def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> str:
     """Redeem hours for a help request and return the URL where a helper is chosen."""
-    by, now, said = (
-        request.viewer,
-        timezone.now(),
-        {name: form.cleaned_data[name] for name in ("service", "words", "key")},
-    )
+    by = request.viewer
+    now = timezone.now()
+    said = {name: form.cleaned_data[name] for name in ("service", "words", "key")}
     holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
     row = redemptions.redeem_hours(holder=holder, minutes=form.get_total_minutes(), by=by, now=now, **said)
     return reverse("timebank:help", args=[row.uuid])
@@ -303,7 +305,9 @@ def _submit_redemption(request: Request, person: Person, form: CardUseForm) -> s
 
 def _submit_card_transaction(what: str, person: Person, by: Viewer, form: CardUseForm) -> str:
     """Make a donation at once, or enter an application for a colleague to decide; return the card's URL."""
-    now, data, card = timezone.now(), form.cleaned_data, reverse("timebank:account", args=[person.uuid])
+    now = timezone.now()
+    data = form.cleaned_data
+    card = reverse("timebank:account", args=[person.uuid])
     if what == "donate":
         holder = accounts.get_or_open_account_atomically(person, by=by, now=now)
         transfers.donate_minutes_to_public_pool(
@@ -358,7 +362,8 @@ def _get_card_holder_or_404(viewer: Viewer, uuid: UUID) -> Holder:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_time_bank_statement(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a resident's time-bank statement in large print, to take home."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     holder = _get_card_holder_or_404(viewer, uuid)
     return paper.render_card_statement(holder, now=now)
 

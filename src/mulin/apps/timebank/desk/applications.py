@@ -55,11 +55,10 @@ State = Application.State
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_card_applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
-    viewer, every = (
-        request.viewer,
-        gate.filter_visible(Application.objects.select_related("person"), request.viewer, "desk"),
-    )
-    waiting, past = every.filter(state=State.ASKED), "past" in request.GET
+    viewer = request.viewer
+    every = gate.filter_visible(Application.objects.select_related("person"), request.viewer, "desk")
+    waiting = every.filter(state=State.ASKED)
+    past = "past" in request.GET
     if past and not request.GET["past"]:  # links and filters drop a parameter without a value
         query = request.GET.copy()
         query["past"] = "1"
@@ -114,9 +113,12 @@ def _list_application_history(row: Application) -> list[TimelineItem]:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     """Show a card application with the card's balance; whoever entered it cannot decide it."""
-    viewer, now, listed = request.viewer, timezone.now(), reverse("timebank:applications")
+    viewer = request.viewer
+    now = timezone.now()
+    listed = reverse("timebank:applications")
     row = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
-    had_part, redeems = applications.is_involved_in_application(row, viewer), row.kind == Application.Kind.REDEEM
+    had_part = applications.is_involved_in_application(row, viewer)
+    redeems = row.kind == Application.Kind.REDEEM
 
     def approve_application(_form: object) -> str:
         applications.approve_card_application(row=row, by=viewer, now=now)

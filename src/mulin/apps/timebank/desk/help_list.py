@@ -87,7 +87,8 @@ def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_help_records(request: Request) -> HttpResponse:
     """List the time bank's help records in one state, by default those awaiting approval."""
-    viewer, asked = request.viewer, request.GET.get("state", "")
+    viewer = request.viewer
+    asked = request.GET.get("state", "")
     state = asked if asked in {*HELP_STATES, EVERYTHING} else str(State.CONFIRMED)
     every = gate.filter_visible(Help.objects.select_related("helper", "served"), viewer, "desk").order_by(
         "-asked_at", "-pk"
@@ -152,7 +153,8 @@ def _find_help_request_or_offer(request: Request) -> Help | None:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def schedule_help_session(request: Request) -> HttpResponse:
     """Let staff schedule a session of help; the `for` parameter names the request or offer that it fulfils."""
-    viewer, row = request.viewer, _find_help_request_or_offer(request)
+    viewer = request.viewer
+    row = _find_help_request_or_offer(request)
     initial: dict[str, Any] = {"day": timezone.localdate()}
     if row is not None:
         initial |= {name: getattr(row, name) for name in ("service", "from_card", "risky", "insurance")}
@@ -162,7 +164,8 @@ def schedule_help_session(request: Request) -> HttpResponse:
     def build_form(data: Any = None, files: Any = None) -> PlanHelpForm:
         form = PlanHelpForm(data, files, initial=initial)
         for side in initial.keys() & {"helper", "served"}:
-            form.fields[side].disabled, form.fields[side].help_text = True, _("这里不能换人")
+            form.fields[side].disabled = True
+            form.fields[side].help_text = _("这里不能换人")
         return form
 
     def save_help_plan(form: PlanHelpForm) -> str:

@@ -130,7 +130,8 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
     credit_note = _("时长记入志愿者的储蓄卡，此后只能更正。")
 
     def record_help_times(form: HelpSlipForm) -> None:
-        (began, ended), data = form.get_start_and_end(), form.cleaned_data
+        (began, ended) = form.get_start_and_end()
+        data = form.cleaned_data
         helping.record_help_given(
             began=began, ended=ended, signed=data["signed"], late_reason=data.get("late_why", ""), **action_kwargs
         )
@@ -220,7 +221,8 @@ def _build_help_workflow_actions(request: Request, row: Help, now: datetime) -> 
 
 def _build_help_correction_actions(viewer: Viewer, row: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": row, "by": viewer, "now": now}
-    is_recorded, group = row.state in corrections.RECORDED, _("异议与更正")
+    is_recorded = row.state in corrections.RECORDED
+    group = _("异议与更正")
     names = {side: getattr(getattr(row, side), "name", "") for side in ("helper", "served")}
 
     def save_corrected_help_times(form: HelpTimesForm) -> None:
@@ -301,7 +303,8 @@ def _build_help_record_page_context(row: Help, viewer: Viewer) -> dict[str, Any]
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show staff one session of help; its paper slip's QR code leads here, and `?do=next` opens the next step."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Help.objects.select_related("helper", "served"), viewer, "desk", uuid=uuid)
     record = Record(
         title=row.get_service_display(),

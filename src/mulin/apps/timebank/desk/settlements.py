@@ -79,7 +79,8 @@ def _build_settlement_state_cell(row: Clearing) -> Cell:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_settlements(request: Request) -> HttpResponse:
     """List the settlements, with the hours that each community gave and received."""
-    viewer, every = request.viewer, community_balances.compute_community_balances()
+    viewer = request.viewer
+    every = community_balances.compute_community_balances()
     if "row" in request.POST:  # a form of the page on which all settlements stood
         if (uuid := parse_uuid(request.POST["row"])) and _select_visible_settlements(viewer).filter(uuid=uuid).exists():
             return _serve_settlement(request, uuid)
@@ -160,15 +161,15 @@ def _list_settlement_history(row: Clearing, lines: list[Signature]) -> list[Time
 
 
 def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
-    viewer, listed = request.viewer, reverse("timebank:clearings")
+    viewer = request.viewer
+    listed = reverse("timebank:clearings")
     row = get_object_or_404(_select_visible_settlements(viewer), uuid=uuid)
     how: dict[str, Any] = {"row": row, "by": viewer, "now": timezone.now()}
     lines = list(row.signatures.select_related("place", "signer").order_by("place__path"))
-    own, waits = (
-        [line for line in lines if line.place.path in settlements.list_places_viewer_signs_for(viewer)],
-        row.agreed_at is None,
-    )
-    drew, actions = is_viewer_among_participants(viewer, {row.drawn_by}), {}
+    own = [line for line in lines if line.place.path in settlements.list_places_viewer_signs_for(viewer)]
+    waits = row.agreed_at is None
+    drew = is_viewer_among_participants(viewer, {row.drawn_by})
+    actions = {}
 
     def discard_and_redirect(_form: object) -> str:
         settlements.discard_settlement(**how)

@@ -42,7 +42,8 @@ def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def list_volunteer_teams(request: Request) -> HttpResponse:
     """List the volunteer teams with this year's totals; the totals cannot be sorted, to avoid a ranking."""
-    viewer, year = request.viewer, to_local_date(timezone.now()).year
+    viewer = request.viewer
+    year = to_local_date(timezone.now()).year
     listing = Listing(
         title=gettext_lazy("义工联合会"),
         subtitle=_("%(year)s 年，按社区排列，不排名") % {"year": year},
@@ -71,9 +72,12 @@ def list_volunteer_teams(request: Request) -> HttpResponse:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
     """List a volunteer team's members; individual hours appear only on their own cards."""
-    viewer, now = request.viewer, timezone.now()
-    row, today = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid), to_local_date(now)
-    whole, may_edit = totals.compute_team_totals(today.year, [row])[0][2], gate.has_permission(viewer, "edit", row)
+    viewer = request.viewer
+    now = timezone.now()
+    row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
+    today = to_local_date(now)
+    whole = totals.compute_team_totals(today.year, [row])[0][2]
+    may_edit = gate.has_permission(viewer, "edit", row)
     join = Action(
         _("新增队员"),
         lambda form: groups.add_group_member(
@@ -127,7 +131,8 @@ def list_team_members(request: Request, uuid: UUID) -> HttpResponse:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)
 def download_team_roster(request: Request, uuid: UUID) -> HttpResponse:
     """Return the PDF of a volunteer team's roster, to take along and write on."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
     row = gate.get_visible_or_404(_select_volunteer_teams(viewer), viewer, "read", uuid=uuid)
     people = [member.person for member in list_group_memberships(row, today, viewer=viewer)]
     return group_paper.render_team_roster(row, people, today=today)

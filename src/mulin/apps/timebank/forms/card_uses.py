@@ -66,7 +66,8 @@ class CardUseForm(forms.Form):
         if what == "close":
             self.fields["to"].required = self.fields["relation"].required = False
         if own and "to" in self.fields:
-            self.fields["to"].label, self.fields["to"].help_text = _("亲属的卡号"), _("印在亲属的爱心储蓄卡上")
+            self.fields["to"].label = _("亲属的卡号")
+            self.fields["to"].help_text = _("印在亲属的爱心储蓄卡上")
             self.fields["relation"].label = _("是您的")
 
     def get_total_minutes(self) -> int:

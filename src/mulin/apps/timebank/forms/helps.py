@@ -42,10 +42,12 @@ class HelpTimesForm(forms.Form):
     @classmethod
     def for_help(cls, row: Help, data: QueryDict | None = None, _files: object = None) -> Self:
         """Build the form with a help session's actual times as initial values, or else its planned times."""
-        starts, ends = row.began or row.planned_from, row.ended or row.planned_until
+        starts = row.began or row.planned_from
+        ends = row.ended or row.planned_until
         if starts is None or ends is None:
             return cls(data)
-        local_start, local_end = starts.astimezone(ZONE), ends.astimezone(ZONE)
+        local_start = starts.astimezone(ZONE)
+        local_end = ends.astimezone(ZONE)
         return cls(data, initial={"day": local_start.date(), "starts": local_start.time(), "ends": local_end.time()})
 
     def get_start_and_end(self) -> tuple[datetime, datetime]:

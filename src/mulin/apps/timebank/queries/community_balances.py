@@ -32,7 +32,9 @@ class CommunityBalance:
 def compute_community_balances() -> list[CommunityBalance]:
     """Return every community's balance of hours with the others; the open minutes sum to 0."""
     every = list(list_communities())
-    known, gave, got = {one.path for one in every}, defaultdict[str, int](int), defaultdict[str, int](int)
+    known = {one.path for one in every}
+    gave = defaultdict[str, int](int)
+    got = defaultdict[str, int](int)
     rows = Help.objects.filter(state=Help.State.CREDITED).exclude(home_path="").order_by()
     for home, place, minutes in rows.values_list("home_path", "place_path").annotate(all=Sum("minutes")):
         there = get_community_path(place)
@@ -66,7 +68,8 @@ def compute_debts_from_balances(lines: Mapping[str, int]) -> list[tuple[str, str
     >>> compute_debts_from_balances({"a": 90, "b": -60, "c": -30})
     [('b', 'a', 60), ('c', 'a', 30)]
     """
-    left, found = dict(lines), []
+    left = dict(lines)
+    found = []
     while left:
         to = max(left, key=lambda path: (left[path], path))
         who = min(left, key=lambda path: (left[path], path))

@@ -73,10 +73,8 @@ class CardStatement:
 
 def compute_expired_minutes(account: int, now: datetime) -> int:
     """Return an account's minutes that have expired under today's rules; 0 if these rules have no expiry."""
-    rules, at = (
-        in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now)),
-        ledger_store.to_ledger_timestamp(now),
-    )
+    rules = in_force(ledger_store.list_ledger_policies(), ledger_store.to_ledger_timestamp(now))
+    at = ledger_store.to_ledger_timestamp(now)
     if rules is None or rules.expiry_days is None:
         return 0
     rows: list[Any] = list(Posting.objects.filter(Q(src=account) | Q(dst=account)).order_by("number"))

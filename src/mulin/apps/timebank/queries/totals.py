@@ -108,10 +108,8 @@ class PoolYear:
 def compute_public_pool_yearly_totals(number: int) -> PoolYear:
     """Return the public pool's donations, surpluses and grants in a year, without reversed postings."""
     reversed_ = Exists(Posting.objects.filter(reverses=OuterRef("number")))
-    first, last = (
-        ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1))),
-        ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31))),
-    )
+    first = ledger_store.to_ledger_timestamp(start_of_day(date(number, 1, 1)))
+    last = ledger_store.to_ledger_timestamp(end_of_day(date(number, 12, 31)))
     rows = Posting.objects.filter(kind__in=["donate", "surplus", "grant"], phase="posted", at__gte=first, at__lt=last)
     found = {
         kind: (minutes, people)
@@ -132,7 +130,8 @@ def compute_public_pool_yearly_totals(number: int) -> PoolYear:
 
 def compute_team_totals(number: int, groups: QuerySet[Group] | list[Group]) -> list[tuple[Group, int, HoursTotal]]:
     """Return each volunteer team with its member count and a year's total; never individual hours."""
-    first, last = date(number, 1, 1), date(number, 12, 31)
+    first = date(number, 1, 1)
+    last = date(number, 12, 31)
     hers: dict[str, HoursTotal] = {}
     rows = select_credited_postings(first, last).order_by().values_list("helper")
     merged = Person.records.exclude(merged_into=None).values_list("uuid", "merged_into__uuid")

@@ -28,7 +28,8 @@ class LegalRequirement:
 
 def list_legal_requirements() -> list[LegalRequirement]:
     """Return the legal requirements that the time bank's pages display."""
-    regulations, measures = date(2017, 12, 1), date(2021, 2, 1)
+    regulations = date(2017, 12, 1)
+    measures = date(2021, 2, 1)
     return [
         LegalRequirement(
             _("帮完以后 %(n)s 个工作日内要记下。") % {"n": RECORD_DAYS},

@@ -30,7 +30,8 @@ from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
-ROWS, APPLICATIONS_SHOWN = 10, 3
+ROWS = 10
+APPLICATIONS_SHOWN = 3
 OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # so long help she was given stays on her page, for her to object to
 State = Help.State
 
@@ -39,7 +40,8 @@ State = Help.State
 @never_cache
 def show_own_card(request: Request) -> HttpResponse:
     """Show the viewer's time-bank balance, statement and open help, with a form to request or offer help."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = get_signed_in_resident(viewer)
     form = HelpRequestForm(request.POST or None)
     if form.is_valid():
@@ -81,7 +83,8 @@ def _get_helper_or_recipient_role(row: Help, person: Person) -> str:
 @declare_page_access(signed_in=True, get=False, post=True)
 def request_hours_certificate(request: Request) -> HttpResponse:
     """Issue the viewer a certificate of volunteer hours for this year, last year, or a named year."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     asked = request.POST.get("year", "")
     year = to_local_date(now).year - 1 if asked == "before" else helps.parse_year(asked, to_local_date(now))
     with refusal_as_message(request):

@@ -23,7 +23,9 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
 def _submit_donation_or_application(what: str, person: Person, form: CardUseForm, request: Request) -> str:
     """Donate the viewer's time-bank hours or enter a card application, and return the message to show."""
-    by, now, data = request.viewer, timezone.now(), form.cleaned_data
+    by = request.viewer
+    now = timezone.now()
+    data = form.cleaned_data
     if what == "donate":
         holder = get_own_card(person)
         transfers.donate_minutes_to_public_pool(

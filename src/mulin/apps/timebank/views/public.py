@@ -63,7 +63,9 @@ def _normalise_certificate_number(typed: str) -> str:
 @declare_page_access(everybody=True)
 def check_printed_certificate(request: Request) -> HttpResponse:
     """Compare a printed certificate of hours or of learning with today's records."""
-    form, row, holds = CertificateNumberForm(request.GET or None), None, False
+    form = CertificateNumberForm(request.GET or None)
+    row = None
+    holds = False
     now_stands: int | None = 0
     if request.GET and form.is_valid():
         row = (

@@ -66,7 +66,9 @@ def list_skills(request: Request) -> HttpResponse:
     """List the open help requests and the offered skills, with a form to offer one."""
     if "wanted" in request.POST:
         return _handle_volunteer_button(request)
-    viewer, form, service = request.viewer, _build_skill_form(request, SkillOfferForm), request.GET.get("service", "")
+    viewer = request.viewer
+    form = _build_skill_form(request, SkillOfferForm)
+    service = request.GET.get("service", "")
     if form and form.is_valid():
         with refusal_as_form_error(form):
             said = {name: form.cleaned_data[name] for name in ("called", "service", "words", "agreed", "key")}
@@ -100,6 +102,7 @@ def show_skill(request: Request, uuid: UUID) -> HttpResponse:
             )
             messages.success(request, _("记下了。社区来约时间，帮完了记进对方的爱心储蓄卡。"))
             return redirect("timebank:help" if "who" in form.fields else "timebank:own_help", made.uuid)
-    home, hers = get_community_title(row.person.place_path), gate.has_permission(viewer, "withdraw", row)
+    home = get_community_title(row.person.place_path)
+    hers = gate.has_permission(viewer, "withdraw", row)
     context = {"row": row, "form": form, "home": home, "may_withdraw": hers}
     return render(request, "timebank/skill.html", context, status=get_form_status_code(request))

@@ -22,7 +22,8 @@ from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
 
 CODE = re.compile(r"[a-z][a-z0-9-]{1,39}")
-EDIT, GO_BACK = "rules.set", "system.run"
+EDIT = "rules.set"
+GO_BACK = "system.run"
 
 
 def record_category_decision(
@@ -62,7 +63,8 @@ def create_or_reword_category(
     """Create a category or reword one from today on; the categories of existing matters stay readable."""
     if not by.can_somewhere(EDIT):
         raise Http404
-    name, words = " ".join(name.split()), " ".join(re.split(r"[\s、，,；;]+", words)).strip()
+    name = " ".join(name.split())
+    words = " ".join(re.split(r"[\s、，,；;]+", words)).strip()
     if not CODE.fullmatch(code):
         raise Refusal(_("代号用两个以上的小写字母，可以带数字和短横。"))
     if not name:
@@ -102,7 +104,8 @@ def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> L
         if row.forgotten_at is not None:
             raise Refusal(_("这一版已经删掉了，不能再用。"))
         Learnt.objects.filter(in_use=True).update(in_use=False, held_by="")
-        row.in_use, row.held_by = True, "" if row is rows[0] else by.ref
+        row.in_use = True
+        row.held_by = "" if row is rows[0] else by.ref
         row.save(update_fields=["in_use", "held_by"])
     shared_cache.drop_cached_value(categories.IN_USE)
     return row

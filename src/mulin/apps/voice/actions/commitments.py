@@ -37,7 +37,8 @@ def create_commitment(
     locked: MatterTransaction, *, name: str, owner: Group, what: str, due: date, **extra_payload: Any
 ) -> None:
     """Record that a group owes a piece of work on a matter by a date."""
-    number, now = locked.matter.thread.number, locked.writer.now
+    number = locked.matter.thread.number
+    now = locked.writer.now
     payload = {"id": name, "owner": str(owner.uuid), "owner_name": owner.name, "what": what, "due": due.isoformat()}
     locked.apply_entry("promised", {**payload, **NEAREST, **extra_payload})
     Commitment.objects.create(
@@ -88,7 +89,8 @@ def compute_max_date_without_approval(locked: MatterTransaction, now: datetime) 
     agreed_days = [promise.due for promise in state.open_promises]
     if state.phase is Phase.PLANNED and state.own_due is not None:
         agreed_days.append(to_deadline_day(state.own_due))
-    today, max_span = to_local_date(now), timedelta(days=get_matter_response_class(locked).promise_days)
+    today = to_local_date(now)
+    max_span = timedelta(days=get_matter_response_class(locked).promise_days)
     return min(today + max_span, max(_get_first_commitment_day(locked, now) + max_span, today, *agreed_days))
 
 
@@ -100,7 +102,8 @@ def add_or_reschedule_commitment(locked: MatterTransaction, *, what: str, due: d
         if promise.owner == str(holder.uuid) and is_same_wording(promise.what, what):
             reschedule_commitment(locked, promise, due, "", now)
             return
-    commitment_id, latest_allowed = str(uuid.uuid4()), compute_max_date_without_approval(locked, now)
+    commitment_id = str(uuid.uuid4())
+    latest_allowed = compute_max_date_without_approval(locked, now)
     late_payload = {"late": True} if latest_allowed < to_local_date(now) else {}
     create_commitment(locked, name=commitment_id, owner=holder, what=what, due=min(due, latest_allowed), **late_payload)
     if due > latest_allowed:

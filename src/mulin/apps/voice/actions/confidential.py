@@ -15,13 +15,17 @@ from mulin.core.refusals import Refusal
 def unlink_confidential_caller(voice: Voice) -> None:
     """Unlink a voice from its speaker and home, without saving; name and phone stay on it for the call back."""
     if voice.speaker is not None:
-        voice.speaker_name, voice.speaker_phone = voice.speaker.name, voice.telephone
+        voice.speaker_name = voice.speaker.name
+        voice.speaker_phone = voice.telephone
     if voice.speaker is not None and voice.spot_id in {voice.place_id, voice.speaker.place_id}:
         voice.spot = None
     voice.place = find_community_of_path(voice.place_path) or voice.place
-    voice.place_path, voice.address = voice.place.path, ""
+    voice.place_path = voice.place.path
+    voice.address = ""
     voice.speaker = voice.spoken_by = None
-    voice.confidential, voice.for_unit, voice.words_public = True, False, False
+    voice.confidential = True
+    voice.for_unit = False
+    voice.words_public = False
 
 
 def forbid_naming_confidential_callers(texts: Iterable[str], voices: Iterable[Voice]) -> None:

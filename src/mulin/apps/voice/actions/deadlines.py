@@ -72,7 +72,8 @@ def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
 
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
     """Return a matter's ISO deadline once an older resident's report joins it, or "" if it is unaffected."""
-    state, due = locked.state, locked.state.own_due
+    state = locked.state
+    due = locked.state.own_due
     if due is None or state.phase not in UNANSWERED or state.round > 1 or recorded_at >= state.clock_start:
         return ""
     row = get_matter_response_class(locked)
@@ -126,14 +127,12 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
         if state.unpaused_due is not None:
             fact["due"] = back(state.unpaused_due).isoformat()
         if any(promise.unpaused for promise in state.open_promises):
-            fact["due"], fact["days"] = (
-                "",
-                {
-                    promise.id: to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
-                    for promise in state.open_promises
-                    if promise.unpaused
-                },
-            )
+            fact["due"] = ""
+            fact["days"] = {
+                promise.id: to_deadline_day(back(end_of_day(promise.unpaused))).isoformat()
+                for promise in state.open_promises
+                if promise.unpaused
+            }
     locked.apply_entry("resumed", fact)
     save_commitment_dates(locked.matter, locked.state)
 
@@ -200,7 +199,8 @@ def _get_escalation_threshold_hours(row: ResponseClass) -> tuple[int, ...]:
 
 
 def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime) -> int:
-    state, matter = locked.state, locked.matter
+    state = locked.state
+    matter = locked.matter
     # Checked again under the lock: the caller chose the matter from an unlocked query.
     if state.phase not in LIVE or not deadlines.is_escalation_due(
         state.due, state.told, _get_escalation_threshold_hours(get_matter_response_class(locked)), now=now

@@ -120,7 +120,8 @@ def record_evaluation(
     checked_recording = recordings.validate_optional_audio_recording(recording)
     comment_text = clean_limited_text(comment) or (RECORDING_PLACEHOLDER if checked_recording else "")
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row, matter_number = lock_voice(voice), locked.thread.number
+        voice_row = lock_voice(voice)
+        matter_number = locked.thread.number
         if locked.is_replay:
             # Not `_require_may_evaluate`: the first submission may have changed what that looks at.
             if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.judge", voice_row)):
@@ -209,7 +210,8 @@ def voice_matter_transaction(
 
 def _close_or_reopen_matter(locked: MatterTransaction, *, window_over: bool) -> None:
     """Close or reopen a matter once its speakers' evaluations, or the end of the window, have decided."""
-    state, now = locked.state, locked.writer.now
+    state = locked.state
+    now = locked.writer.now
     solved_by_speaker = {voice: evaluation.solved for voice, evaluation in state.counted.items()}
     verdict = compute_joint_evaluation_verdict(state.speakers, solved_by_speaker, window_over=window_over)
     if verdict is None:
@@ -246,7 +248,8 @@ def recompute_matter_outcome(locked: MatterTransaction) -> None:
 
 def _reopen_and_escalate_matter(locked: MatterTransaction) -> None:
     """Reopen a matter one escalation level higher; at the top level, request a meeting."""
-    now, matter = locked.writer.now, locked.matter
+    now = locked.writer.now
+    matter = locked.matter
     number = matter.thread.number
     level = min(max(locked.state.level, matter.holder.level) + 1, MEETING_LEVEL)
     holder = get_community_committee(matter.place_path) if level == 1 else get_subdistrict_office()
@@ -293,7 +296,8 @@ def reopen_closed_matter(
     if not clean_text:
         raise Refusal(_("请说一句现在是什么样。"))
     with voice_matter_transaction(voice, by=by, now=now, key=key) as locked:
-        voice_row, matter_number = lock_voice(voice), locked.thread.number
+        voice_row = lock_voice(voice)
+        matter_number = locked.thread.number
         if not (gate.has_permission(by, "own", voice_row) or gate.has_permission(by, "voice.record", voice_row)):
             raise Http404
         if locked.is_replay:
@@ -367,7 +371,8 @@ def record_call_attempt(
                     _("过了 %(day)s 就不能再评了，请约在这以前。") % {"day": language.format_deadline(window_ends)}
                 )
         link.tries = (link.tries or 0) + 1 if link.rung_round == link.matter.round else 1
-        link.rung_round, link.rung_at = link.matter.round, now
+        link.rung_round = link.matter.round
+        link.rung_at = now
         link.ring_at, link.declined_at = (None, now) if declined else (again_at, None)
         link.save(update_fields=["rung_round", "tries", "rung_at", "ring_at", "declined_at"])
         idempotency.store_form_token_result(key, voice.thread.number)

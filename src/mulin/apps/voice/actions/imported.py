@@ -20,7 +20,9 @@ def close_imported_voice(*, voice: Voice, state: str, reply: str, by: Viewer, no
     if by.ref != SYSTEM.ref:
         gate.require_permission(by, "matter.open", voice)
     with write_to_register(by=by, now=now) as writer:
-        voice.state, voice.due_at, voice.replied_at = state, None, now if voice.ticket else None
+        voice.state = state
+        voice.due_at = None
+        voice.replied_at = now if voice.ticket else None
         voice.save(update_fields=["state", "due_at", "replied_at"])
         if state == Voice.State.ANSWERED:
             writer.add_entry(voice.thread, "answered", {"text": store_sealed_text(reply)[1], ELSEWHERE: True})

@@ -171,7 +171,9 @@ def record_voice(
             Speaker(name=person.name, phone=speaker.phone or person.phone) if person else replace(speaker, home="")
         )
         text = redact_caller_details(text, *speaker.get_contact_for_voice())
-        place, words_public, location_fields["for_unit"] = find_community_of_path(place.path) or place, False, False
+        place = find_community_of_path(place.path) or place
+        words_public = False
+        location_fields["for_unit"] = False
     name, telephone = speaker.get_contact_for_voice()
     if words_public:
         require_guardian_consent(speaker.person, now)
@@ -320,7 +322,8 @@ def close_waiting_voice(
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
     if voice.state != Voice.State.WAITING:
         raise Refusal(_("这条诉求已经处理过了：%(state)s。") % {"state": voice.staff_state})
-    voice.state, voice.due_at = state, None
+    voice.state = state
+    voice.due_at = None
     voice.save(update_fields=["state", "due_at"])
     attention.end_tasks_on_triage(voice)
     entry = writer.add_entry(voice.thread, event_type, payload)
@@ -360,7 +363,8 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
         speakers.forbid_withdrawal_by_interested_staff(by, voice, locked_matter)
-        voice.state, voice.due_at = Voice.State.WITHDRAWN, None
+        voice.state = Voice.State.WITHDRAWN
+        voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "withdrawn", {}, on_behalf_of=get_represented_speaker(by, voice))
         if voice.thread.kind == "voice":

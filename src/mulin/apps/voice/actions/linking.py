@@ -221,10 +221,8 @@ def unlink_voice_from_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         if locked.state.phase in JUDGING:
             evaluations.recompute_matter_outcome(locked)
         undo_voice_links(locked.matter, [row], now=now)
-        row.state, row.due_at = (
-            Voice.State.WAITING,
-            row.cap_at_hotline_deadline(deadlines.add_time_allowance(row.recorded_at, TimeAllowance(hours=24))),
-        )
+        row.due_at = row.cap_at_hotline_deadline(deadlines.add_time_allowance(row.recorded_at, TimeAllowance(hours=24)))
+        row.state = Voice.State.WAITING
         row.save(update_fields=["state", "due_at"])
         writer.add_entry(row.thread, "unlinked_from", {"matter": matter, "reason": reason.strip()})
         writer.update_thread(row.thread, state=Voice.State.WAITING, due=row.due_at, continues_in="")

@@ -113,7 +113,8 @@ def transfer_voice_to_community(*, number: str, community: Place, text: str, by:
             voice.address = voice.address or format_full_address(voice.place)[:200]
         if voice.spot is None or voice.spot.kind != Kind.DOOR or voice.spot != voice.place:  # not in her own home
             voice.spot = find_place_by_description(community.path, voice.where) if voice.where else None
-        voice.place, voice.place_path = community, community.path
+        voice.place = community
+        voice.place_path = community.path
         voice.save(update_fields=TRANSFER_FIELDS)
         writer.update_thread(voice.thread, place_path=community.path)
         line = writer.add_entry(voice.thread, "passed_on", fact)

@@ -44,7 +44,8 @@ class MatterText:
 
 def clean_matter_text(*, title: str, description: str, category: str, klass: str, where: str = "") -> MatterText:
     """Validate and normalise the title, description, category and location of a new matter."""
-    title, description = " ".join(title.split()), description.strip()
+    title = " ".join(title.split())
+    description = description.strip()
     if not title:
         raise Refusal(_("请写好标题：这是公开给大家看的，不写名字、门牌和电话。"))
     if len(title) > LONGEST_TITLE:
@@ -62,7 +63,8 @@ def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, n
     if by.grants and matter.klass == DANGER_CLASS:
         attention.end_danger_tasks([voice for voice in voices if voice.state == Voice.State.WAITING])
     for voice in voices:
-        voice.state, voice.due_at = Voice.State.LINKED, None
+        voice.state = Voice.State.LINKED
+        voice.due_at = None
     Voice.objects.filter(pk__in=[voice.pk for voice in voices]).update(state=Voice.State.LINKED, due_at=None)
 
 
@@ -136,6 +138,7 @@ def create_matter(
     create_voice_links(matter, voices, by=writer.by, now=writer.now, reason=extra_payload.get("reason", ""))
     locked = lock_matter(writer, first.thread.number)
     # Neither the first round nor the speaker marks have rows yet; `save_and_notify` will create them.
-    locked.saved_rounds, locked.saved_marks = (), {}
+    locked.saved_rounds = ()
+    locked.saved_marks = {}
     locked.new_entries.append(opened_entry)
     return locked

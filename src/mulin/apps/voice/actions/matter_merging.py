@@ -59,7 +59,9 @@ def _list_voices_by_number(numbers: Sequence[str]) -> list[Voice]:
 
 def _forbid_merge_losing_commitment(away: MatterTransaction, home: MatterTransaction, now: datetime) -> None:
     """Refuse a merge that would hide a missed date, postpone one, or drop a commitment that a meeting resolved."""
-    state, other, into = away.state, home.state, home.matter.thread.number
+    state = away.state
+    other = home.state
+    into = home.matter.thread.number
     if state.phase not in PHASES_WITH_DUE_DATE or (due := state.own_due) is None:
         return
     resolved = {
@@ -186,7 +188,8 @@ def split_matter(
         follow = [row.thread.number for row in rows if row.thread.number in old.state.following]
         for row in rows:
             old.apply_entry("unlinked", build_voice_unlink_payload(old, row, reason))
-        first, level = rows[0], old.state.level
+        first = rows[0]
+        level = old.state.level
         new = first.thread.number
         old.writer.add_entry(old.matter.thread, "split", {"into": new, "count": len(rows), "reason": reason})
         undo_voice_links(old.matter, rows, now=now)

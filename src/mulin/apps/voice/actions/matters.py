@@ -162,7 +162,8 @@ def decide_extension_request(
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if by.groups & locked.state.owners:
             raise Refusal(_("申请延期的单位不能自己同意。"))
-        promise, payload = commitments.find_extension_request(locked, commitment), {"text": text.strip(), **NEAREST}
+        promise = commitments.find_extension_request(locked, commitment)
+        payload = {"text": text.strip(), **NEAREST}
         if agreed and commitments.find_extension_requester(locked, promise) == by.ref:
             raise Refusal(_("这次延期是您替单位提的，要请另一位同事来审核。"))
         if promise is not None:
@@ -181,7 +182,8 @@ def record_call_outcome(*, request: CallRequest, outcome: str, by: Viewer, now: 
         call_request = CallRequest.objects.select_for_update().get(pk=request.pk)
         if call_request.done_at is not None:
             raise Refusal(_("这个请求已经有人办了。"))
-        call_request.done_at, call_request.outcome = now, outcome.strip()[:300]
+        call_request.done_at = now
+        call_request.outcome = outcome.strip()[:300]
         call_request.save(update_fields=["done_at", "outcome"])
         locked.apply_entry("called", {})
         locked.save_and_notify()

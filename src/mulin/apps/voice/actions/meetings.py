@@ -131,7 +131,8 @@ def on_resolution_revoked(event: ResolutionRevoked) -> None:
     for row in rows.select_related("matter__thread").order_by("matter", "pk"):
         with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
             locked = lock_matter(writer, row.matter.thread.number)
-            state, name = locked.state, str(row.uuid)
+            state = locked.state
+            name = str(row.uuid)
             if state.phase is Phase.PROMISED and any(one.id == name for one in state.open_promises):
                 due = compute_response_deadline(get_matter_response_class(locked), event.at).isoformat()
                 locked.apply_entry("released", {"id": name, "what": row.what, "resolution": event.number, "due": due})
@@ -194,7 +195,8 @@ def on_commitment_appraised(event: CommitmentAppraised) -> None:
         if place:  # her voice before this one may have been judged
             with write_to_register(by=Viewer(ref=event.by), now=event.at) as writer:
                 locked = lock_matter(writer, home)
-        state, number = locked.state, voice.thread.number
+        state = locked.state
+        number = voice.thread.number
         barred = voice.recorded_by == event.by or state.owners & set(event.groups)
         over = state.window_ends is None or event.at >= state.window_ends
         said = number in state.judged or state.get_speaker_key(number) in state.counted

@@ -33,7 +33,8 @@ from mulin.core.records.writing import EntryData, RegisterWriter
 
 APP = "voice"
 ASSESSMENT = kinds.NotificationKind("voice.assessment", at_once=True)  # a weekly digest would use up her days to answer
-OPENS_ASSESSMENT, ENDS_ASSESSMENT = frozenset({"delivered", "explained"}), frozenset({"settled", "reopened"})
+OPENS_ASSESSMENT = frozenset({"delivered", "explained"})
+ENDS_ASSESSMENT = frozenset({"settled", "reopened"})
 # Tells a speaker who was notified late, or never, that a closed matter can still be evaluated.
 KEPT_SAY = kinds.NotificationKind(KEPT_SAY_KIND, at_once=True)
 SILENT_EVENT_TYPES = frozenset(
@@ -166,7 +167,8 @@ def send_late_evaluation_invitations(matter: Matter, state: MatterState, now: da
     for draft in build_speaker_notification_drafts(
         voice for voice in voices if not is_speaker_in_responsible_unit(voice, matter, state)
     ):
-        ends, was_notified = deadlines[draft.number].ends, deadlines[draft.number].told
+        ends = deadlines[draft.number].ends
+        was_notified = deadlines[draft.number].told
         span = f"到{format_brief_time(to_deadline_day(ends))}为止" if was_notified else f"{WINDOW_DAYS}天内"
         details = MessageDetails(
             kind=KEPT_SAY.name,

@@ -72,6 +72,7 @@ def process_paper_form_once(*, code: str, act: Callable[[Sheet], str], by: Viewe
         if sheet.typed_at is not None:
             raise Typed(sheet.number)
         sheet.number = act(sheet)
-        sheet.typed_at, sheet.typed_by = now, by.ref
+        sheet.typed_at = now
+        sheet.typed_by = by.ref
         sheet.save(update_fields=["number", "typed_at", "typed_by"])
     return sheet.number

@@ -41,10 +41,8 @@ def _notify_petitioner(voice: Voice, text: str, now: datetime) -> None:
 
 
 def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> str:
-    named, handlers = (
-        set(refs),
-        queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now)),
-    )
+    named = set(refs)
+    handlers = queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
     require(not handlers or handlers.keys() - named, _("街道办的人都回避，就没有人能办了。请转给上一级信访部门。"))
     return " ".join(sorted(named))
@@ -69,7 +67,8 @@ def receive_petition(*, number: str, by: Viewer, now: datetime, aside: Sequence[
                 )
             ]
         )
-        voice.state, voice.due_at = Voice.State.REFERRED, None
+        voice.state = Voice.State.REFERRED
+        voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.update_thread(voice.thread, state=voice.state, due=None)
         _notify_petitioner(voice, "您说的事由街道办来办，会书面告诉您。凭回执能看到期限。", now)
@@ -91,7 +90,8 @@ def _lock_petition(number: str, by: Viewer) -> Petition:
 def _apply_petition_entry(writer: RegisterWriter, row: Petition, verb: str, fact: dict[str, Any]) -> None:
     writer.add_entry(row.voice.thread, verb, fact)
     state = rules.compute_petition_state_from_entries(writer.list_thread_entries(row.voice.thread))
-    row.stage, row.due_on = state.stage, state.due_on
+    row.stage = state.stage
+    row.due_on = state.due_on
     row.save(update_fields=["stage", "due_on"])
     writer.update_thread(row.voice.thread)
 

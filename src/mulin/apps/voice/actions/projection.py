@@ -110,7 +110,8 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
     """Copy the dates of the current round's commitments from the state to their rows."""
     rows = {str(row.uuid): row for row in Commitment.objects.filter(matter=matter, round=state.round)}
     for promise in state.promises:
-        row, days = rows[promise.id], (promise.due, promise.first, promise.wanted)
+        row = rows[promise.id]
+        days = (promise.due, promise.first, promise.wanted)
         if (row.due_on, row.first_on, row.wanted_on) != days:
             row.due_on, row.first_on, row.wanted_on = days
             row.save(update_fields=["due_on", "first_on", "wanted_on"])
@@ -131,10 +132,8 @@ def find_projection_mismatches(matter: Matter, state: rules.MatterState) -> Iter
             yield f"{name} 记着 {stored!s}，台账算出 {value!s}"
     if str(matter.holder.uuid) != state.holder:
         yield f"holder 记着 {matter.holder.name}"
-    stored, round_states = (
-        {row.number: row for row in matter.rounds.all()},
-        {round_state.number: round_state for round_state in state.rounds},
-    )
+    stored = {row.number: row for row in matter.rounds.all()}
+    round_states = {round_state.number: round_state for round_state in state.rounds}
     if stored.keys() != round_states.keys() or not all(
         _round_row_matches_replayed_state(stored[number], round_state) for number, round_state in round_states.items()
     ):
@@ -163,7 +162,8 @@ def backfill_matter_rounds(*, using: str, **_kwargs: Any) -> None:
     entries = Entry.objects.using(using).filter(thread__matter__rounds=None, thread__matter__isnull=False)
     new_rounds = []
     for thread_id, thread_entries in group_entries_by_thread(entries):
-        state, matter = rules.compute_matter_state_from_entries(thread_entries), matters_by_thread[thread_id]
+        state = rules.compute_matter_state_from_entries(thread_entries)
+        matter = matters_by_thread[thread_id]
         new_rounds += [
             Round(
                 matter=matter,

@@ -55,7 +55,8 @@ def compute_secret_hmac(number: str, secret: str, key: str = "") -> str:
 def is_receipt_secret_valid(voice: Voice, secret: str) -> bool:
     """Return whether a secret opens a voice, under the current or a former key; compares in constant time."""
     # Former keys are tried too, so that printed receipts survive a key rotation.
-    number, keys = voice.thread.number, (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
+    number = voice.thread.number
+    keys = (settings.SECRET_KEY, *map(str, settings.SECRET_KEY_FALLBACKS))
     macs = [compute_secret_hmac(number, secret, key) for key in keys]
     return bool(voice.slip_mac) and any(hmac.compare_digest(voice.slip_mac, mac) for mac in macs)
 
@@ -68,7 +69,8 @@ def issue_receipt(writer: RegisterWriter, voice: Voice, *, key: str, reason: str
         writer.add_entry(
             voice.thread, "slip_issued", {"again": bool(voice.slip_mac), "reason": reason}, on_behalf_of=""
         )
-    voice.slip_mac, voice.slip_printed_at = mac, writer.now
+    voice.slip_mac = mac
+    voice.slip_printed_at = writer.now
     voice.save(update_fields=["slip_mac", "slip_printed_at"])
     return Receipt(voice, secret)
 

@@ -21,7 +21,9 @@ from mulin.core.gate import Viewer
 from mulin.core.records.calendar import VERB
 from mulin.core.refusals import Refusal
 
-LONGEST_HOURS, LONGEST_DAYS, MAX_MINIMUM_SAMPLE = 24 * 31, 366, 1000
+LONGEST_HOURS = 24 * 31
+LONGEST_DAYS = 366
+MAX_MINIMUM_SAMPLE = 1000
 
 
 @dataclass(frozen=True)

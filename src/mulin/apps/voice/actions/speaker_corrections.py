@@ -74,7 +74,8 @@ def _move_voice_to_corrected_address(voice: Voice, person: Person) -> None:
     home = person.place if near else find_community_of_path(voice.place_path) or voice.place
     if voice.spot_id is not None and voice.spot_id == voice.place_id:
         voice.spot = person.place if person.place.kind == Kind.DOOR else None
-    voice.place, voice.place_path = home, home.path
+    voice.place = home
+    voice.place_path = home.path
 
 
 def reassign_voice_speaker(
@@ -99,11 +100,15 @@ def reassign_voice_speaker(
         was = str(voice.speaker.uuid) if voice.speaker else ""
         _move_voice_to_corrected_address(voice, person)
         judged = _find_removable_evaluation(held, voice, IN_PERSON_METHODS)
-        voice.speaker, voice.speaker_group, voice.speaker_name, voice.confirmed_at = person, None, "", None
+        voice.speaker = person
+        voice.speaker_group = None
+        voice.speaker_name = ""
+        voice.confirmed_at = None
         if voice.spoken_by_id == person.pk:
             voice.spoken_by = None
         if slip_astray:
-            voice.slip_mac, voice.slip_printed_at = "", None
+            voice.slip_mac = ""
+            voice.slip_printed_at = None
         writer.add_entry(
             voice.thread,
             "speaker_corrected",

@@ -33,7 +33,8 @@ _SPEAKERS = Voice.objects.values_list(
 def _load_speaker_identities(numbers: Iterable[str]) -> tuple[list[SpeakerIdentity], set[str]]:
     """Return the identifying details of the voices' speakers, in the given order, and the withdrawn voices."""
     rows = _SPEAKERS.filter(thread__number__in=[*numbers])
-    identities, gone = {}, set()
+    identities = {}
+    gone = set()
     for number, state, person, key, registered_phone, unit, typed_name, phone in rows:
         name = key or build_name_key(typed_name)
         phones = {

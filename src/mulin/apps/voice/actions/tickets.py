@@ -130,10 +130,13 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
         checked = _validate_hotline_ticket(ticket, now, voice)
         if ticket == HotlineTicket(voice.ticket, voice.ticket_due_at, voice.handed_at, voice.confidential):
             return voice
-        was, concealing = voice.hotline_limit, ticket.confidential and not voice.confidential
+        was = voice.hotline_limit
+        concealing = ticket.confidential and not voice.confidential
         if ticket.due_at and ticket.due_at != voice.ticket_due_at:
             voice.replied_at = None
-        voice.ticket, voice.ticket_due_at, voice.handed_at = checked, ticket.due_at, ticket.handed_at
+        voice.ticket = checked
+        voice.ticket_due_at = ticket.due_at
+        voice.handed_at = ticket.handed_at
         voice.confidential = ticket.confidential
         if concealing:
             if voice.words_public:
@@ -179,7 +182,8 @@ def mark_ticket_replied(*, number: str, by: Viewer, now: datetime, replied: bool
         held = speakers.lock_matter_of_voice(writer, number)
         voice = _lock_hotline_ticket_voice(number, by)
         if replied != (voice.replied_at is not None):
-            was, voice.replied_at = voice.hotline_limit, now if replied else None
+            was = voice.hotline_limit
+            voice.replied_at = now if replied else None
             writer.add_entry(voice.thread, "ticket_replied" if replied else "ticket_reply_taken_back", {})
             _save_voice_with_hotline_deadline(writer, voice, held, was)
     return voice

@@ -33,7 +33,8 @@ def forbid_publishing_speaker_addresses(payload: Mapping[str, Any], voices: Quer
     doors = find_doors_in_payload(payload)
     if not doors:
         return
-    paths, addresses = set(), ""
+    paths = set()
+    addresses = ""
     columns = ("place__kind", "place_path", "speaker__place__kind", "speaker__place_path", "address")
     for kind, path, home_kind, home_path, address in voices.values_list(*columns):
         paths |= {
@@ -55,7 +56,8 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     saved_marks: dict[str, SpeakerMark] = field(init=False)
 
     def __post_init__(self) -> None:
-        self.saved_rounds, self.saved_marks = self.state.rounds, compute_evaluator_flags(self.state)
+        self.saved_rounds = self.state.rounds
+        self.saved_marks = compute_evaluator_flags(self.state)
 
     @property
     def thread(self) -> Thread:
@@ -90,7 +92,8 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
         speaker_marks.save_evaluator_flags_to_links(
             self.matter, self.saved_marks, marks := compute_evaluator_flags(self.state)
         )
-        self.saved_rounds, self.saved_marks = self.state.rounds, marks
+        self.saved_rounds = self.state.rounds
+        self.saved_marks = marks
         notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
         return self.matter

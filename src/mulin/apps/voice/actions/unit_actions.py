@@ -279,7 +279,8 @@ def find_acceptance_undo_deadline(matter: Matter, viewer: Viewer, now: datetime)
 def undo_matter_acceptance(*, number: str, by: Viewer, now: datetime) -> int:
     """Undo a matter's acceptance and return how many speakers, already notified of it, get a correction."""
     with matter_transaction(number, "answer", by=by, now=now) as locked:
-        matter, state = locked.matter, locked.state
+        matter = locked.matter
+        state = locked.state
         accepted_at = undo_window.require_undo_window(state.acceptance.at if state.acceptance else None, now)
         require(_may_undo_acceptance(state, by), _("这是单位自己签收的，要由他们自己撤回。"))
         if state.holder not in by.groups:

@@ -36,7 +36,8 @@ def void_mistaken_voice(*, number: str, by: Viewer, now: datetime) -> Voice:
             raise Refusal(said % {"number": number, "state": voice.get_state_display()})
         if voice.confirmed_at or voice.corrections.exists():
             raise Refusal(_("%(number)s 本人看过或者补充过，不能撤销。") % {"number": number})
-        voice.state, voice.due_at = Voice.State.MISTAKE, None
+        voice.state = Voice.State.MISTAKE
+        voice.due_at = None
         voice.save(update_fields=["state", "due_at"])
         writer.add_entry(voice.thread, "entered_by_mistake", {})
         writer.update_thread(voice.thread, state=Voice.State.MISTAKE, due=None)

@@ -41,7 +41,9 @@ def build_bulk_action(
     """Build an action that applies one step to all the given rows in one transaction, or to none."""
 
     def run_on_ticked_rows(sent: forms.Form) -> None:
-        data, now, numbers = sent.cleaned_data, timezone.now(), [row.thread.number for row in rows]
+        data = sent.cleaned_data
+        now = timezone.now()
+        numbers = [row.thread.number for row in rows]
         run_bulk_action(
             numbers=numbers, step=lambda one: step(one, data, now), by=request.viewer, now=now, key=data["key"]
         )
@@ -55,7 +57,8 @@ def render_ticked_rows_pdf(
     title: str, columns: dict[str, int], rows: Sequence[Any], lines: list[list[str]], discloses: Disclosure
 ) -> HttpResponse:
     """Return the ticked rows as a PDF; `columns` maps each heading to its share of the width."""
-    whole, homes = find_subdistrict(), {get_community_title(row.place_path) for row in rows}
+    whole = find_subdistrict()
+    homes = {get_community_title(row.place_path) for row in rows}
     piece = typeset.ListSheet(
         title=title,
         community=homes.pop() if len(homes) == 1 else whole.title if whole else "",

@@ -83,7 +83,8 @@ def _build_call_list_columns(now: datetime, *, communities: bool) -> list[Column
 @declare_page_access(verb="voice.judge")
 def list_follow_up_calls(request: Request) -> HttpResponse:
     """List the speakers who may evaluate now, then units' call requests and the evaluations recorded today."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     is_barred = Case(When(match_voices_barred_to_caller(viewer), then=True), default=False)
     rows = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
     tries = {

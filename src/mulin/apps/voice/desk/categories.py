@@ -36,7 +36,9 @@ from mulin.core.workbench import (
     serve_list,
 )
 
-CORRECTIONS, PAIRS, VERSIONS = 10, 5, VERSIONS_KEPT + 2
+CORRECTIONS = 10
+PAIRS = 5
+VERSIONS = VERSIONS_KEPT + 2
 
 
 @dataclass(frozen=True)
@@ -74,7 +76,8 @@ def _list_categories_classifier_confuses(table: dict[tuple[str, str], int]) -> l
 @declare_page_access(verb="office.see")
 def list_matter_categories(request: Request) -> HttpResponse:
     """Show the categories with their suggestion accuracy, recent corrections and classifier versions."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     versions = list(Learnt.objects.defer("data").order_by("-version")[:VERSIONS])
     current = next((row for row in versions if row.in_use), None) or Learnt.objects.filter(in_use=True).first()
     table = parse_confusion_matrix(current) if current else {}

@@ -250,10 +250,8 @@ def _serve_receipt_reprint_form(request: Request, stack: uuid.UUID) -> HttpRespo
         raise Http404
 
     def reprint_receipts(form: ReprintForm) -> HttpResponse:
-        wanted, key = (
-            sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"]),
-            form.cleaned_data["key"],
-        )
+        wanted = sort_receipts_for_delivery(numbers, named_only=form.cleaned_data["named_only"])
+        key = form.cleaned_data["key"]
         if not wanted:
             raise Refusal(_("这几张都是匿名的，没有要印的。"))
         made = receipts.issue_receipts_for_printing(

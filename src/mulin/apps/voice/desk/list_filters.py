@@ -79,7 +79,8 @@ def _is_filtered_to_open_matters(request: Request) -> bool:
 
 def list_staff_matters(request: Request, now: datetime) -> QuerySet[Matter]:
     """Return the matters of the viewer's places: by deadline if filtered to running ones, else newest first."""
-    viewer, running = request.viewer, _is_filtered_to_open_matters(request)
+    viewer = request.viewer
+    running = _is_filtered_to_open_matters(request)
     rows = list_visible_matters(viewer, MatterFilters(), now=now).filter(viewer.build_scope_filter("voice.read"))
     return rows.order_by(F("due_at").asc(nulls_last=True), "-pk") if running else rows
 

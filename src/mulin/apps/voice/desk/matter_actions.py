@@ -42,7 +42,9 @@ class MatterActions:
     """The actions on one matter for one viewer, grouped by the permission that they need."""
 
     def __init__(self, request: Request, matter: Matter, now: datetime) -> None:
-        self.request, self.matter, self.viewer = request, matter, request.viewer
+        self.request = request
+        self.matter = matter
+        self.viewer = request.viewer
         # The keyword arguments that every action on a matter takes.
         self.kwargs: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
         self.is_holder = str(matter.holder.uuid) in self.viewer.groups
@@ -77,7 +79,8 @@ class MatterActions:
             matter = find_matter_by_number(self.kwargs["number"])
             return "" if matter and gate.has_permission(self.viewer, "work", matter) else reverse("voice:unit")
 
-        hotline_due, note = self.matter.ticket_due_at, action.note
+        hotline_due = self.matter.ticket_due_at
+        note = action.note
         if hotline_due and name in DATE_SETTING_ACTIONS:
             note = (
                 _("热线的时限是 %(day)s：更晚的日子和挂起都不改变它。") % {"day": format_deadline(hotline_due)}
@@ -112,11 +115,10 @@ class MatterActions:
         return call_with_fields
 
     def _build_supervision_actions(self) -> Actions:
-        live, watched = self.matter.phase in LIVE, bool(getattr(self.matter, "watched", False))
-        follow_up, supervise = (
-            partial(Action, group=_("跟进")),
-            self._run_with_all_fields(reminders.supervise_matter),
-        )
+        live = self.matter.phase in LIVE
+        watched = bool(getattr(self.matter, "watched", False))
+        follow_up = partial(Action, group=_("跟进"))
+        supervise = self._run_with_all_fields(reminders.supervise_matter)
         note = _("督办要求公开，到检查日期会列入街道的待办。")
         return {
             "urge": follow_up(
@@ -153,7 +155,8 @@ class MatterActions:
         return {"reply": reply}
 
     def _build_matter_dispatch_actions(self) -> Actions:
-        matter, follow_up = self.matter, partial(Action, group=_("跟进"))
+        matter = self.matter
+        follow_up = partial(Action, group=_("跟进"))
         steers = matter.phase == Phase.RETURNED and gate.has_permission(self.viewer, reminders.STEER, matter)
 
         def review_extension(form: Any) -> None:
@@ -206,7 +209,8 @@ class MatterActions:
             messages.success(self.request, message)
 
     def _build_acceptance_actions(self) -> Actions:
-        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
+        matter = self.matter
+        unit_action = partial(Action, group=self.unit_group)
 
         def save_commitment(form: Any) -> None:
             data = form.cleaned_data
@@ -271,7 +275,8 @@ class MatterActions:
         return {"deliver": finish}
 
     def _build_delivery_actions(self) -> Actions:
-        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
+        matter = self.matter
+        unit_action = partial(Action, group=self.unit_group)
 
         def read_text_and_photos(form: Any) -> dict[str, Any]:
             data = form.cleaned_data
@@ -297,7 +302,8 @@ class MatterActions:
         }
 
     def _build_defer_or_decline_actions(self) -> Actions:
-        matter, unit_action = self.matter, partial(Action, group=self.unit_group)
+        matter = self.matter
+        unit_action = partial(Action, group=self.unit_group)
         return {
             "plan": unit_action(
                 _("列入计划"),

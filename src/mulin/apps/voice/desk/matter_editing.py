@@ -20,7 +20,9 @@ from mulin.core.workbench import Action
 def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, Action]:
     """Return the actions that edit, merge or split a matter; `kwargs` has its `number`, `by` and `now`."""
     edit_action = partial(Action, group=_("整理"))
-    merged, by, now = matter.phase == Phase.MERGED, kwargs["by"], kwargs["now"]
+    merged = matter.phase == Phase.MERGED
+    by = kwargs["by"]
+    now = kwargs["now"]
 
     def run_with_all_fields(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(**kwargs, **form.cleaned_data)
@@ -33,7 +35,8 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
         )
 
     def unlink_voice(form: Any) -> None:
-        voice, reason = parse_register_number(form.cleaned_data["number"]), form.cleaned_data["reason"]
+        voice = parse_register_number(form.cleaned_data["number"])
+        reason = form.cleaned_data["reason"]
         linking.unlink_voice_from_matter(voice=voice, matter=matter.thread.number, reason=reason, by=by, now=now)
 
     return {

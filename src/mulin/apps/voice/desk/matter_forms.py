@@ -108,7 +108,9 @@ def build_matter_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
 
 def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
-    text, path, own_number = f"{matter.title} {matter.description}", matter.place_path, matter.thread.number
+    text = f"{matter.title} {matter.description}"
+    path = matter.place_path
+    own_number = matter.thread.number
     is_new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
     similar = (
         find_similar_items(text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own_number, public=True)

@@ -38,7 +38,8 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, BulkAction, Link, Listing, ListTab, redirect_for_empty_selection, serve_list
 
 WEEKS = 12
-BAR_HEIGHT, BAR_STEP = 32, 11
+BAR_HEIGHT = 32
+BAR_STEP = 11
 
 
 def _build_list_tabs(rows: QuerySet[Matter], viewer: Viewer, now: datetime) -> list[ListTab]:
@@ -164,14 +165,16 @@ def _build_overdue_matters_table(rows: QuerySet[Matter], now: datetime) -> list[
 def show_staff_matter_list(request: Request) -> HttpResponse:
     """Show the staff list of matters with its tabs, filters, bulk actions and export."""
     translate_legacy_query(request, {"number": "opened_at", "holder": "holder__name"})
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     visible = list_staff_matters(request, now)
     rows = annotate_matter_list(visible)
     ticked = rows.filter(thread__number__in=read_selected_reference_numbers(request))
     if request.GET.get("do") == "print":
         return _print_matters(list(ticked)) if ticked else redirect_for_empty_selection(request, "n")
     places = list(list_permitted_places(viewer, "voice.read")[:2])
-    grids, columns = GridListing(request, "voice.read"), build_matter_list_columns(now, communities=len(places) > 1)
+    grids = GridListing(request, "voice.read")
+    columns = build_matter_list_columns(now, communities=len(places) > 1)
     listing = Listing(
         title=_("事项"),
         subtitle=places[0].title if places else "",

@@ -53,7 +53,8 @@ def build_progress_steps(matter: Matter, lines: Sequence[HistoryLine], now: date
     def format_entry_day(*verbs: str) -> str:
         return next((format_short_date(last[verb]) for verb in verbs if verb in last), "")
 
-    current, began = _CURRENT_STEP[matter.phase], last.get("reopened", to_local_date(matter.opened_at))
+    current = _CURRENT_STEP[matter.phase]
+    began = last.get("reopened", to_local_date(matter.opened_at))
     explained = "explained" in last and current > 4
     running = _("第 %(n)s 天") % {"n": (to_local_date(now) - began).days + 1} if current == 3 else ""
     unsolved = matter.outcome not in {Outcome.NONE, Outcome.SOLVED}
@@ -104,7 +105,8 @@ def _build_unit_next_step(matter: Matter, viewer: Viewer, offered: set[str], now
     }[Phase(matter.phase)]
     if own or (step in offered and not viewer.can("voice.read", matter.place_path)):
         return NextStep(ours, step, mine=True)
-    text, late = theirs % unit, bool(matter.due_at and matter.due_at <= now)
+    text = theirs % unit
+    late = bool(matter.due_at and matter.due_at <= now)
     if late and "urge" in offered:
         return NextStep(text + _("已经逾期，可以催办。"), "urge")
     if step in offered:

@@ -62,7 +62,8 @@ def _list_history_tabs(
 def _build_matter_context(request: Request, matter: Matter, next_step: NextStep, now: datetime) -> dict[str, Any]:
     viewer = request.viewer
     is_staff = viewer.can("voice.read", matter.place_path)
-    voices, lines = list_linked_voices(matter), build_thread_history(matter.thread)
+    voices = list_linked_voices(matter)
+    lines = build_thread_history(matter.thread)
     speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
     corrections = history.load_correction_details(matter.thread, lines) if is_staff else None
     items = [
@@ -150,7 +151,9 @@ def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[st
 
 
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
-    viewer, now, matter = request.viewer, timezone.now(), find_matter_by_number(number)
+    viewer = request.viewer
+    now = timezone.now()
+    matter = find_matter_by_number(number)
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
     actions = MatterActions(request, matter, now).build_permitted_actions()
@@ -161,7 +164,8 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     follow_ups = _list_follow_up_links(matter, viewer)
     progress = compute_matter_next_step(matter, viewer, actions, now, rings=bool(follow_ups))
     progress = find_assisting_unit_next_step(matter, viewer, actions) or progress
-    is_staff, menu_group = url_name == "voice:matter_desk", _("整理") if "edit" in actions else _("跟进")
+    is_staff = url_name == "voice:matter_desk"
+    menu_group = _("整理") if "edit" in actions else _("跟进")
     finishes_here = not is_staff and _is_unit_ready_to_finish(matter, viewer, actions)
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(

@@ -134,7 +134,9 @@ class ChatForm(PasteForm):
 
 def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
     """Record all ticked chat messages as voices, or none, and return their numbers."""
-    data, numbers, reports = form.cleaned_data, [], form.list_reports()
+    data = form.cleaned_data
+    numbers = []
+    reports = form.list_reports()
     require(reports, _("还没有勾选。请勾出要登记的消息。"))
     screenshots = photos.read_uploaded_photos(data)
     with write_to_register(by=by, now=now):
@@ -162,7 +164,8 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
 @declare_page_access(verb="voice.record", post=True)
 def paste_group_chat(request: Request) -> HttpResponse:
     """Let a worker paste a group chat, tick messages and record them as voices, then return to the intake page."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     subject = ActionSubject(title=_("登记诉求"), url=reverse("voice:intake"))
 
     def build_form(*sent: Any, **more: Any) -> ChatForm:

@@ -106,7 +106,8 @@ def list_petitions(request: Request) -> HttpResponse:
 @declare_page_access(verb="matter.open", post=True)
 def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
     """Show and process the form that registers a waiting voice as a petition."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
     gate.require_permission(viewer, "matter.open", voice)
 
@@ -164,7 +165,8 @@ def _build_petition_timeline(row: Petition, letters: Sequence[queries.PetitionLe
     number = row.voice.thread.number
     items = [TimelineItem(to_local_date(row.voice.heard_at), _("收到信访"), quote=row.voice.words.text, icon="inbox")]
     for order, letter in enumerate(letters, 1):
-        href, text = reverse("voice:petition_letter", args=[number, order]), "\n".join(letter.paragraphs)
+        href = reverse("voice:petition_letter", args=[number, order])
+        text = "\n".join(letter.paragraphs)
         items.append(TimelineItem(letter.day, letter.title, text=text, href=href, icon="file-text"))
         if letter.served_on:
             late = ngettext("逾期 %(n)s 天", "逾期 %(n)s 天", letter.late) % {"n": letter.late} if letter.late else ""
@@ -208,7 +210,8 @@ def edit_petition_time_limits(request: Request) -> HttpResponse:
     current = queries.get_petition_time_limits(timezone.localdate())
 
     def save_petition_time_limits(form: PetitionLimitsForm) -> None:
-        data, by = form.cleaned_data, request.viewer
+        data = form.cleaned_data
+        by = request.viewer
         days = rules.PetitionLimits(*(data[name] for name in rules.PetitionLimits._fields))
         actions.set_petition_time_limits(
             limits=days, starts_on=data["starts_on"], source=data["source"], by=by, now=timezone.now()

@@ -22,7 +22,8 @@ from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_recor
 
 
 def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineItem:
-    later, ended = row.starts_on > today, row.ends_on is not None and row.ends_on < today
+    later = row.starts_on > today
+    ended = row.ends_on is not None and row.ends_on < today
     return TimelineItem(
         None if row.starts_on == FIRST_RULES else row.starts_on,
         f"{response_classes.get_response_class_name(row)} · {response_classes.format_response_time(row)}",
@@ -37,16 +38,16 @@ def _build_version_timeline_item(row: ResponseClass, today: date) -> TimelineIte
 def edit_response_class(request: Request, code: str) -> HttpResponse:
     """Show a response class's versions and let the office add one from a date on."""
     now = timezone.now()
-    today, rows = to_local_date(now), list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
+    today = to_local_date(now)
+    rows = list(ResponseClass.objects.filter(code=code).order_by("-starts_on"))
     if not rows:
         raise Http404
-    names, current = (
-        [*ResponseClassValues.__dataclass_fields__],
-        next((row for row in rows if row.starts_on <= today), rows[-1]),
-    )
+    names = [*ResponseClassValues.__dataclass_fields__]
+    current = next((row for row in rows if row.starts_on <= today), rows[-1])
 
     def save_new_version(form: ResponseClassForm) -> None:
-        data, by = form.cleaned_data, request.viewer
+        data = form.cleaned_data
+        by = request.viewer
         version = ResponseClassValues(**{name: data[name] for name in names})
         add_response_class_version(
             code=code, version=version, starts_on=data["starts_on"], source=data["source"], by=by, now=now

@@ -59,7 +59,8 @@ def _format_assignment_route_category(row: Route) -> str:
 def list_assignment_routes(request: Request) -> HttpResponse:
     """List current and future rules for routing matters to units, with their gaps and the form for adding one."""
     now = timezone.now()
-    today, by = to_local_date(now), request.viewer
+    today = to_local_date(now)
+    by = request.viewer
     places = Place.objects.filter(kind__in=KINDS).filter(by.build_scope_filter(VERB, "path")).order_by("path")
     answering = list_responsible_units().order_by("place_path", "name")
     rows = Route.objects.exclude(ends_on__lt=today).select_related("place", "unit")

@@ -51,7 +51,8 @@ COLUMNS = (
 @declare_page_access(verb=VERB, post=True)
 def show_deadline_and_rate_settings(request: Request) -> HttpResponse:
     """List today's response classes and let the office change the minimum sample for showing a rate."""
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     today = to_local_date(now)
     least = RateRule.objects.filter(starts_on__lte=today).order_by("-starts_on").first()
     change_least = Action(

@@ -71,7 +71,8 @@ def prepend_saved_reply(sent: QueryDict) -> QueryDict:
     """Return the POST data with the chosen saved reply placed before the typed text."""
     data = sent.copy()
     if chosen := data.get("sentence"):
-        data["text"], data["sentence"] = f"{chosen}\n{data.get('text', '')}".strip(), ""
+        data["text"] = f"{chosen}\n{data.get('text', '')}".strip()
+        data["sentence"] = ""
     return data
 
 

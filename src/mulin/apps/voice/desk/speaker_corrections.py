@@ -27,7 +27,8 @@ class SpeakerForm(CorrectPersonForm):
 @declare_page_access(verb="voice.record", post=True)
 def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     """Show the form that attributes a voice to another speaker, with the consequences of doing so."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     rows = Voice.objects.select_related("thread", "words", "place", "speaker__place", "speaker_group")
     voice = gate.get_visible_or_404(rows, viewer, "read", thread__number=number)
     gate.require_permission(viewer, "voice.record", voice)

@@ -63,7 +63,8 @@ def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: dateti
     Unclear
         Several may be meant, which the form then asks.
     """
-    name, phone = form.cleaned_data["name"].strip(), form.cleaned_data["phone"]
+    name = form.cleaned_data["name"].strip()
+    phone = form.cleaned_data["phone"]
     if not name:
         return Speaker(phone=phone) if phone else ANONYMOUS
     unit = find_unit_by_name(name, place)

@@ -59,7 +59,8 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
 
     @transaction.atomic
     def save_reply(form: TicketReplyForm) -> None:
-        data, known = form.cleaned_data, next(build_ticket_replies([voice]))
+        data = form.cleaned_data
+        known = next(build_ticket_replies([voice]))
         text = "" if data["text"].strip() == known.draft else data["text"]
         if text.split() != (known.text.split() if known.edited else []):
             tickets.save_ticket_reply(**call, text=text, key=data["key"])
@@ -157,7 +158,8 @@ def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> li
 @declare_page_access(verb="voice.read", post=True)
 def list_hotline_tickets(request: Request) -> HttpResponse:
     """List the hotline tickets, those still awaiting a reply first."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     replies: dict[int, HotlineReply] = {}
 
     def load_replies(shown: list[Voice]) -> list[Voice]:
@@ -165,7 +167,8 @@ def list_hotline_tickets(request: Request) -> HttpResponse:
         return shown
 
     order = (F("replied_at").desc(nulls_first=True), F("ticket_due_at").asc(nulls_last=True), "-pk")
-    rows, owed = list_tickets(viewer).order_by(*order), Q(replied_at=None, ticket_due_at__isnull=False)
+    rows = list_tickets(viewer).order_by(*order)
+    owed = Q(replied_at=None, ticket_due_at__isnull=False)
     states = {"owed": owed, "late": owed & Q(ticket_due_at__lte=now), "replied": Q(replied_at__isnull=False)}
     labels = {"owed": _("待回复"), "late": _("逾期"), "replied": _("已回复")}
     records = viewer.can_somewhere("voice.record")

@@ -52,7 +52,8 @@ RATE_MONTHS = 3  # months of the three rates
 @declare_page_access(unit=True)
 def show_unit_home(request: Request) -> HttpResponse:
     """List a unit's matters, earliest deadline first, with a warning about those that will soon be overdue."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     groups = list_units_by_uuid(viewer.groups)
     units = tuple(row.pk for row in groups)
     rows = annotate_matter_list(list_unit_matters(units, past=any(request.GET.getlist("state"))))
@@ -118,7 +119,8 @@ def show_unit_home(request: Request) -> HttpResponse:
 @declare_page_access(unit=True, post=True)
 def submit_unit_voice(request: Request) -> HttpResponse:
     """Let a unit submit a voice of its own, and list its earlier voices with their status."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     unit = Group.objects.filter(uuid__in=viewer.groups).select_related("place").order_by("pk").first()
     if unit is None:
         raise Http404

@@ -47,7 +47,10 @@ class VoiceActions:
     """The actions on one voice for one viewer, with the similar items and suggestions shown while it waits."""
 
     def __init__(self, request: Request, voice: Voice, now: datetime) -> None:
-        self.request, self.voice, self.now, self.viewer = request, voice, now, request.viewer
+        self.request = request
+        self.voice = voice
+        self.now = now
+        self.viewer = request.viewer
         self.number = voice.thread.number
         self.back = request.POST.get("back") or request.GET.get("back", "")
         self.waits = voice.state == Voice.State.WAITING
@@ -134,7 +137,9 @@ class VoiceActions:
         return run_and_redirect
 
     def _build_new_matter_form(self, *form_args: Any) -> OpenMatterForm:
-        voice, today, units = self.voice, to_local_date(self.now), list_units_for_place(self.voice.place_path)
+        voice = self.voice
+        today = to_local_date(self.now)
+        units = list_units_for_place(self.voice.place_path)
         # The problem's location decides which units are responsible, wherever the speaker lives.
         location_path = voice.spot.path if voice.spot else voice.place_path
         if not location_path.startswith(voice.place_path):
@@ -203,7 +208,8 @@ class VoiceActions:
         return message, reverse("voice:matter_desk", args=[self.number])
 
     def _link_to_matter(self, data: dict[str, Any]) -> tuple[str, str]:
-        into, by = parse_register_number(data["number"]), self.viewer
+        into = parse_register_number(data["number"])
+        by = self.viewer
         linking.link_voice_to_matter(
             voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now
         )

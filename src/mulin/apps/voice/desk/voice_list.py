@@ -55,7 +55,8 @@ OLD_SORTS = {"number": "thread__number", "due": "due_at", "place": "place_path",
 
 
 def _build_voice_text_cell(voice: Any) -> Cell:
-    number, same = voice.thread.number, getattr(voice, "same", 1)
+    number = voice.thread.number
+    same = getattr(voice, "same", 1)
     tags = [(_("紧急：%(kind)s") % {"kind": voice.danger_label}, "urgent")] if voice.danger else []
     tags += [(_("录音未听"), "urgent")] if voice.unheard_since else []
     tags += [(_("有补充"), "gold")] if voice.added_since else []
@@ -149,7 +150,9 @@ PAGES = {
 def list_waiting_voices(request: Request) -> HttpResponse:
     """List the waiting voices, one row per identical text; a bulk form acts on the voices that its page showed."""
     translate_legacy_query(request, OLD_SORTS)
-    viewer, now, name = request.viewer, timezone.now(), get_requested_action(request)
+    viewer = request.viewer
+    now = timezone.now()
+    name = get_requested_action(request)
     waiting = (
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
         .defer(None)

@@ -125,7 +125,8 @@ def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[t
 @declare_page_access(verb="voice.read", post=True)
 def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
     """Show a voice and its actions; when going through the list in turn, open the acceptance form (受理) at once."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     voice = get_staff_voice_or_404(viewer, number)
     voice_actions = VoiceActions(request, voice, now)
     actions = voice_actions.build_permitted_actions()

@@ -17,7 +17,8 @@ from mulin.core.forms.fields import PhoneField, TickedKeysField, TokenForm
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Attachment
 
-REPLACE, TAKE_BACK = "replace", "back"
+REPLACE = "replace"
+TAKE_BACK = "back"
 
 
 class CorrectionForm(TokenForm):

@@ -105,7 +105,8 @@ class UnitField(forms.ChoiceField):
 
     def __init__(self, *, empty: Any, **kwargs: Any) -> None:
         super().__init__(label=_("承办单位"), **kwargs)
-        self.empty, self.units = empty, {}
+        self.empty = empty
+        self.units = {}
 
     def set_unit_choices(self, units: Sequence[Group], first: Sequence[tuple[str, Any]] = ()) -> None:
         """Set the units that this field offers; `first` are leading choices that stand for no unit."""

@@ -38,7 +38,8 @@ class TicketForm(TokenForm):
 
     def read_ticket(self) -> HotlineTicket:
         """Return the ticket of a valid form."""
-        data, day = self.cleaned_data, self.cleaned_data["due_on"]
+        data = self.cleaned_data
+        day = self.cleaned_data["due_on"]
         due = day and (datetime.combine(day, data["due_time"], ZONE) if data["due_time"] else end_of_day(day))
         return HotlineTicket(data["ticket"], due, data["handed_at"], data["confidential"])
 

@@ -38,8 +38,11 @@ _HASH = re.compile(r"[0-9a-f]{24}")
 _ANYBODY = re.compile(r"(?:匿名|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|无名氏")  # no name tells who
 _WHOLE = re.compile(r"(\d+|\d{1,3}(?:,\d{3})+)(?:\.0+)?")
 MINUTE = timedelta(minutes=1)
-LONG_AGO, NOTHING = datetime(1900, 1, 1, tzinfo=ZONE), "-"  # what no voice has
-SHORTEST_TICKET, LONGEST_TICKET = 6, 60
+# what no voice has
+LONG_AGO = datetime(1900, 1, 1, tzinfo=ZONE)
+NOTHING = "-"
+SHORTEST_TICKET = 6
+LONGEST_TICKET = 60
 
 
 def normalize_ticket_number(number: str) -> str:
@@ -193,10 +196,8 @@ class KnownMessage(NamedTuple):
 
     def compare_message(self, one: ImportedMessage) -> MatchResult:
         """Return whether an imported message is this one, this one with changed text, or a different one."""
-        known, said = (
-            self.words in {None, one.said, normalize_for_comparison(one.nameless_words)},
-            normalize_ticket_number(one.number),
-        )
+        known = self.words in {None, one.said, normalize_for_comparison(one.nameless_words)}
+        said = normalize_ticket_number(one.number)
         undated = self.heard is None or one.minute is None
         if (
             said

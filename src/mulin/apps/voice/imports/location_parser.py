@@ -23,7 +23,8 @@ class LocationResolver:
     """A resolver of a list's locations; `community` is the fallback place for rows that name none."""
 
     def __init__(self, *, by: Viewer, community: Place | None) -> None:
-        self._by, self._otherwise = by, community
+        self._by = by
+        self._otherwise = community
         self._doors: dict[tuple[str, str], Place | None] = {}
         self._atlas = PlaceIndex(doors=False)
         known = self._atlas.by_path.values()

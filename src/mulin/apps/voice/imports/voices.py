@@ -59,13 +59,15 @@ _AFTER_NOON = re.compile(r"(?<![\d:])(?:1[3-9]|2[0-3]|0):\d\d")  # as only a 24-
 _SECRECY = re.compile(r".{0,4}?(?:是否)?(?:要求|需要)?(?:保密|匿名)(?:要求|标[志记识]|工单)?")
 _NO_SECRET = frozenset({"不保密", "非保密", "无需保密", "不需要", "公开", "实名", "不匿名", *NO, *EMPTY_WORDS})
 _REPLIES = ("答复内容", "回复内容", "答复意见", "办理结果", "处理结果", "办理情况", "处理情况", "答复", "回复")
-SECRET, REPLY = "secret", "reply"
+SECRET = "secret"  # noqa: S105 - the name of a field
+REPLY = "reply"
 SPREADSHEET_PRECISION = 15  # of a number that a spreadsheet keeps
 
 
 def join_title_and_text(title: str, words: str) -> str:
     """Join a message's title and text, omitting the title if the text already contains it."""
-    title, words = title.strip(), re.sub(r"(?<![ \t])[ \t]*\n\s*", "\n", words).strip()
+    title = title.strip()
+    words = re.sub(r"(?<![ \t])[ \t]*\n\s*", "\n", words).strip()
     return words if title in words else f"{title}\n{words}".strip()
 
 
@@ -153,7 +155,8 @@ class VoicesImport:
     """The importer of external reports, which skips those already in the register."""
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now = by, now
+        self._by = by
+        self._now = now
         self._whereabouts = LocationResolver(by=by, community=community)
         self._rows: list[ImportedMessage] = []
         self._seen: dict[str, list[KnownMessage]] = {}
@@ -168,16 +171,20 @@ class VoicesImport:
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, for rounded ticket numbers and the clock format."""
-        self._whole, self._rounded = sheet, find_rounded_ticket_number_rows(sheet, mapped)
+        self._whole = sheet
+        self._rounded = find_rounded_ticket_number_rows(sheet, mapped)
         self._twenty_four = _has_24_hour_clock(sheet, mapped)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate a list or one batch of it, and return the import plan with all problems found."""
         if self._whole is None:
             self.scan_whole_list(sheet, mapped)
-        self._rows, self._seen = [], defaultdict(list)
+        self._rows = []
+        self._seen = defaultdict(list)
         self._alike = _collect_earlier_identical_rows(self._whole or sheet, sheet, mapped)
-        self._still_waiting, self._unread, self._changed = [], [], []
+        self._still_waiting = []
+        self._unread = []
+        self._changed = []
         column = find_ticket_handover_time_column(sheet.head)
         self._handed = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
         plan = validate_import_rows(
@@ -199,7 +206,8 @@ class VoicesImport:
         return plan
 
     def _add_ticket_details(self, one: ImportedMessage, row: ImportRow) -> ImportedMessage:
-        handed, wish = parse_handover_time(self._handed.get(row.line, "")), row.text(SECRET)
+        handed = parse_handover_time(self._handed.get(row.line, ""))
+        wish = row.text(SECRET)
         due = parse_ticket_deadline(row.text("due"), handed or one.heard)
         self._unread += [row.line] if row.text("due") and due is None and not one.closed else []
         return replace(one, handed=handed, due=due, secret=wish == SECRET, confidential=bool(wish))
@@ -234,7 +242,8 @@ class VoicesImport:
                 )
             return "same"
         row.parse_field("words", "", _clean_report_text, text)
-        day, time = row.text("day"), row.text("time")
+        day = row.text("day")
+        time = row.text("time")
         heard = row.parse_field(_choose_date_field(day, time), None, self._parse_report_time, day, time)
         found = row.parse_field(
             "community", None, self._whereabouts.resolve_location, *map(row.text, ("community", "where", "door"))
@@ -328,7 +337,8 @@ def _build_duplicate_row_key(texts: Mapping[str, str]) -> tuple[str, ...]:
 def _collect_earlier_identical_rows(whole: Sheet, part: Sheet, mapped: Mapped) -> dict[tuple[str, ...], list[str]]:
     """Collect the times of rows in earlier batches that say the same as rows of this batch."""
     found: dict[tuple[str, ...], list[str]] = defaultdict(list)
-    column, first = mapped["words"], part.lines[0].number if part.lines else 0
+    column = mapped["words"]
+    first = part.lines[0].number if part.lines else 0
     here = {line.cells[column].text for line in part.lines}
     for line in takewhile(lambda line: line.number < first, whole.lines):
         if line.cells[column].text in here:

@@ -46,9 +46,11 @@ def map_voices_to_evaluation_deadlines(matter: Matter) -> dict[str, OwnDeadline]
     if (report := reports.values_list("at", "payload").first()) is None:
         return {}
     window_ends = datetime.fromisoformat(json.loads(report[1])["window_ends"])
-    latest, open_days = window_ends + timedelta(days=UNTOLD_DAYS), OpenDays()
+    latest = window_ends + timedelta(days=UNTOLD_DAYS)
+    open_days = OpenDays()
     links = VoiceLink.objects.filter(matter=matter, undone_at=None, judges=True)
-    speakers, ends = {}, {}
+    speakers = {}
+    ends = {}
     for number, voice, first, rung_round, declined_at in links.values_list(
         "voice__thread__number", "voice", "same_as", "rung_round", "declined_at"
     ):

@@ -17,7 +17,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import choose_localized_name
 from mulin.engines.text import Model, categorise
 
-KEY, IN_USE = "mulin.categories", "mulin.categories.in-use"
+KEY = "mulin.categories"
+IN_USE = "mulin.categories.in-use"
 
 
 def list_categories_on_date(day: date) -> list[Category]:
@@ -70,7 +71,8 @@ def get_category_name(code: str) -> str:
 
 def match_hotline_category(text: str) -> str:
     """Return the code for a hotline's category name, matched by name or else keywords; "" unless just one fits."""
-    rows, typed = [row for row in get_all_categories().values() if row.now], "".join(text.split()).lower()
+    rows = [row for row in get_all_categories().values() if row.now]
+    typed = "".join(text.split()).lower()
     if len(typed) < 2:
         return ""
     for fitting in (

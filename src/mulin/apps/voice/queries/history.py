@@ -137,7 +137,8 @@ def build_entry_timeline(
         wording = _choose_timeline_entry_wording(line)
         files = [(one, reverse("photo", args=[one.uuid])) for one in line.photos]
         photos = [(url, one.caption or _("办理的照片")) for one, url in files if one.content_type == "image/jpeg"]
-        title, text = _build_entry_title(line, wording), "" if line.verb == "opened" else line.text
+        title = _build_entry_title(line, wording)
+        text = "" if line.verb == "opened" else line.text
         if corrections is not None and line.verb in CORRECTION_EVENT_TYPES:
             text = "\n".join(filter(None, [text, *corrections.describe(line.facts)]))
             photos += corrections.list_removed_photos(line.facts)

@@ -172,10 +172,8 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
     """Build list rows from tuples of the `ROW_FIELDS` fields."""
     found = []
     for *shown, start, end, holder, english, path in rows:
-        nearness, how_far = (
-            deadlines.classify_deadline(end, start=start, now=now),
-            status_labels.get_public_status(*shown[2:4]),
-        )
+        nearness = deadlines.classify_deadline(end, start=start, now=now)
+        how_far = status_labels.get_public_status(*shown[2:4])
         found.append(
             MatterRow._make(
                 (*shown, choose_localized_name(holder, english), nearness, to_last_second(end), how_far, path)

@@ -45,7 +45,8 @@ def count_printed_paper_forms(viewer: Viewer) -> list[dict[str, Any]]:
     rows = gate.filter_visible(Sheet.objects.all(), viewer, "list").values("place", "form")
     counted = rows.annotate(printed=Count("pk"), back=Count("pk", filter=Q(typed_at__isnull=False)))
     found = list(counted.order_by("place__name", "place", "form")[:MAX_SUMMARY_ROWS])
-    names, places = dict(Sheet.Form.choices), Place.objects.in_bulk([row["place"] for row in found])
+    names = dict(Sheet.Form.choices)
+    places = Place.objects.in_bulk([row["place"] for row in found])
     return [{**row, "name": names[row["form"]], "where": places[row["place"]].title} for row in found]
 
 

@@ -106,7 +106,9 @@ def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:
                 PetitionLetter(str(rules.LETTERS[line.verb]), line.payload["sender"], state.since, said, state.due_on)
             )
         elif line.verb == rules.SERVED:
-            last, day = found[-1], date.fromisoformat(line.payload["on"])
-            last.served_on, last.way = day, str(rules.SERVICE_METHODS[line.payload["way"]])
+            last = found[-1]
+            day = date.fromisoformat(line.payload["on"])
+            last.served_on = day
+            last.way = str(rules.SERVICE_METHODS[line.payload["way"]])
             last.late = max(0, (day - (last.due_on or day)).days)
     return found

@@ -15,7 +15,9 @@ from mulin.apps.voice.rules.matter import JUDGING, Phase
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, get_community_path, list_communities
 
-RUNNING, JUDGED, CLOSED = "running", "judging", "closed"
+RUNNING = "running"
+JUDGED = "judging"
+CLOSED = "closed"
 CHUNK = 500
 
 
@@ -46,7 +48,8 @@ def serialize_matter(matter: Matter, near: dict[str, Place]) -> dict[str, Any]:
     The location is given only down to the community: a door or building could identify the speaker.
     """
     home = get_community_path(matter.place_path)
-    place, holder = near.get(home), matter.holder
+    place = near.get(home)
+    holder = matter.holder
     return {
         "number": matter.thread.number,
         "title": matter.title,

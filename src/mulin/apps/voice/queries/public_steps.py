@@ -24,7 +24,8 @@ class PublicStep(NamedTuple):
 
 
 def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
-    name, holder = _("有人接"), {"holder": matter.holder.title}
+    name = _("有人接")
+    holder = {"holder": matter.holder.title}
     waiting = {
         Phase.OPEN: _("%(holder)s在安排") % holder,
         Phase.ASKED: _("等%(holder)s答应") % holder,

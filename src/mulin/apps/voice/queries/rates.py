@@ -17,7 +17,8 @@ from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
 from mulin.apps.voice.rules.state import RoundResult
 
-KEY, SECONDS = "mulin.rate-rules", 60
+KEY = "mulin.rate-rules"
+SECONDS = 60
 JUDGED = (RoundResult.SOLVED, RoundResult.NOT_SOLVED, RoundResult.EXPLAINED, RoundResult.AGAIN)
 PARTS = ("all", "good", "rest", "silent")
 COUNTED = ("all", "good", "silent")
@@ -93,7 +94,8 @@ def build_rate_conditions(which: RateKind, now: datetime, until: datetime | None
         silent = nothing & Q(answer_due__lte=until or now)
         return {"all": over, "good": good, "silent": silent, "rest": Q(answered_at__gte=F("answer_due")) | silent}
     if which is RateKind.SOLVED:
-        judged, good = Q((f"{result}__in", [*map(str, JUDGED)])), Q((result, str(RoundResult.SOLVED)))
+        judged = Q((f"{result}__in", [*map(str, JUDGED)]))
+        good = Q((result, str(RoundResult.SOLVED)))
         return {"all": judged, "good": good, "rest": judged & ~good, "silent": Q((result, str(RoundResult.UNJUDGED)))}
     ended = ~Q((result, str(RoundResult.RUNNING)))
     # Whoever left the question out is neither satisfied nor dissatisfied.

@@ -13,7 +13,8 @@ from mulin.apps.voice.defaults import LOCAL
 from mulin.apps.voice.models import Matter, ResponseClass
 from mulin.core.i18n.language import choose_localized_name
 
-KEY, SECONDS = "mulin.response-classes", 60
+KEY = "mulin.response-classes"
+SECONDS = 60
 
 
 class ResponseClassInfo(NamedTuple):

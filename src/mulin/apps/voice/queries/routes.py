@@ -25,10 +25,13 @@ from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import list_communities
 from mulin.core.refusals import Refusal
 
-KEY, SECONDS = "mulin.routes", 60
+KEY = "mulin.routes"
+SECONDS = 60
 AssignmentReason = Mapping[str, str]  # "by" says what decided; the rest are its values
 
-TABLE, FALLBACK, MEETING = "table", "fallback", "meeting"
+TABLE = "table"
+FALLBACK = "fallback"
+MEETING = "meeting"
 SUPPLIER = "supplier"
 
 
@@ -179,7 +182,8 @@ def suggest_responsible_units(
 
 def find_categories_lacking_unit(categories: Iterable[tuple[str, object]], *, day: date) -> list[RouteGap]:
     """Return the categories for which some communities have no responsible unit."""
-    ways, places = list_assignment_routes_in_force(day), list(list_communities())
+    ways = list_assignment_routes_in_force(day)
+    places = list(list_communities())
     found = []
     for code, name in categories:
         missing = [place for place in places if choose_assignment_route(ways, place.path, code) is None]

@@ -34,7 +34,8 @@ from mulin.core.places.geometry import E7
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 
-OPEN, CLOSED = "open", "closed"
+OPEN = "open"
+CLOSED = "closed"
 ENDED = (Voice.State.ANSWERED, Voice.State.REFERRED, Voice.State.MISTAKE)
 MAX_DESCRIPTION_LENGTH = 4000  # characters of a description, by the specification
 

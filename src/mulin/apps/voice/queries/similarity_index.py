@@ -197,7 +197,8 @@ class OpenTextIndex:
                 threads = list(later.distinct()[: MAX_INLINE_TEXTS + 1])
                 if len(threads) <= MAX_INLINE_TEXTS:
                     memory.reload_threads(threads)
-                    memory.seq, memory.head = seq, head
+                    memory.seq = seq
+                    memory.head = head
                     return
             else:
                 self._memory = None

@@ -88,7 +88,8 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
         )
         if voice.where or voice.spot or point:
             near = describe_nearest_building((voice.lon_e7, voice.lat_e7)) if voice.lat_e7 and voice.lon_e7 else ""
-            name, at_home = "", False
+            name = ""
+            at_home = False
             if voice.spot:
                 name = "" if build_name_key(voice.spot.title) in build_name_key(voice.where) else voice.spot.title
                 at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
@@ -120,7 +121,8 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
 
     They are built once and cached, so callers run only copies of them.
     """
-    no, none = Value(value=False), Value(0)
+    no = Value(value=False)
+    none = Value(0)
     no_file = [Cast(Value(None), field) for field in FILE_COLUMNS.values()]
     judged = Evaluation.objects.values_list(
         _build_sql_text_literal("judged"), "voice", "at", "comment__text", "solved", "for_unit", "round", *no_file
@@ -146,7 +148,8 @@ def _build_supplement_querysets() -> tuple[QuerySet[Any, Any], ...]:
 
 def _load_supplement_rows(voices: Iterable[int], matter: int | None) -> list[_SupplementRow]:
     """Return the latest additions to these voices, and their evaluations of the matter, in one query."""
-    keys, (judged, added, *files) = list(voices), _build_supplement_querysets()
+    keys = list(voices)
+    (judged, added, *files) = _build_supplement_querysets()
     rows = judged.filter(voice__in=keys, matter=matter).union(
         added.filter(voice__in=keys), *(one.filter(thread__voice__in=keys) for one in files), all=True
     )
@@ -185,13 +188,12 @@ def _build_voice_supplements(
     for row in rows:
         if row.kind in {"photo", "aloud"}:
             continue
-        sent, text = photos.pop((row.voice, row.at), ()), row.text if staff or row.for_unit else ""
+        sent = photos.pop((row.voice, row.at), ())
+        text = row.text if staff or row.for_unit else ""
         if text or sent:
             number = voices[row.voice].thread.number
-            presses, recording = (
-                matter is not None and _supplement_explains_why_unsolved(row, matter),
-                later.pop((row.voice, row.at), None),
-            )
+            presses = matter is not None and _supplement_explains_why_unsolved(row, matter)
+            recording = later.pop((row.voice, row.at), None)
             yield Supplement(row.at, _describe_supplement_kind(row), text or "", number, sent, presses, recording)
     for row in aloud:  # the first, and those of a judgement of another matter
         if whole if row.text == REPORT_RECORDING else (row.voice, row.at) in later:

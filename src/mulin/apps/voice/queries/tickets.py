@@ -154,7 +154,8 @@ def _pick_steps_for_hotline_reply(steps: Sequence[_ReplyStep], matter: Matter | 
 def _find_caller_evaluation(link: VoiceLink, given: Iterable[tuple[Evaluation, int]]) -> Evaluation | None:
     """Return the caller's evaluation of the current round, or the negative one that reopened the matter."""
     hers = [one for one, head in given if head == (link.same_as_id or link.voice_id)]
-    last, matter = hers[-1] if hers else None, link.matter
+    last = hers[-1] if hers else None
+    matter = link.matter
     if last is None or last.round == matter.round:
         return last
     return last if last.round == matter.round - 1 and matter.phase in LIVE and not last.solved else None
@@ -203,7 +204,8 @@ class _ReplyData:
 
     def build_reply(self, voice: Voice) -> HotlineReply:
         link = self.links.get(voice.pk) if voice.state == Voice.State.LINKED else None
-        matter, own = link.matter if link else None, self.own.get(voice.thread_id, [])
+        matter = link.matter if link else None
+        own = self.own.get(voice.thread_id, [])
         every = (
             self.shared.get(matter.thread_id, [])
             if matter

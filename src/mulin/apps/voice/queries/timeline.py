@@ -348,7 +348,8 @@ def _describe_actor_for_unit(line: EntryData, told: dict[str, str], worker: str)
     names = {"unit": told.get(line.on_behalf_of, ""), "worker": worker}
     if "relayed" not in line.payload:
         return _("%(unit)s（%(worker)s代记）") % names
-    by, at = line.payload["relayed"]["by"], datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
+    by = line.payload["relayed"]["by"]
+    at = datetime.fromisoformat(line.payload["relayed"]["at"]).astimezone(ZONE)
     said = told.get(by, "").rpartition(" · ")[2] or str(UNIT_ROLES.get(by, ""))
     names |= {"said": said, "at": f"{format_short_date(at.date())} {at:%H:%M}"}
     return _("%(unit)s（%(said)s %(at)s 说的，%(worker)s代记）") % names

@@ -68,7 +68,8 @@ def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
 
 def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterState:
     """Move a commitment to an earlier date, which needs no approval."""
-    promise, day = _get_open_commitment(state, entry), parse_entry_date(entry.payload["due"])
+    promise = _get_open_commitment(state, entry)
+    day = parse_entry_date(entry.payload["due"])
     require(day < promise.due, _("这一天不比原来的早。"))
     after = _replace_commitment(state, replace(promise, wanted=None).with_due_date(day))
     return replace(after, due=_compute_commitment_deadline(after, entry))

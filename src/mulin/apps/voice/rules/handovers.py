@@ -51,7 +51,8 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
     """Make the unit that accepted a handover responsible for the matter; the deadline is unchanged."""
     payload = entry.payload
     require(state.handover and payload["to"] == state.handover, _("没有人申请转派这个事项。"))
-    level, owners = max(state.level, payload["level"]), state.owners | {state.holder, payload["to"]}
+    level = max(state.level, payload["level"])
+    owners = state.owners | {state.holder, payload["to"]}
     return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, owners=owners, handover="")
 
 

@@ -122,7 +122,9 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
         voice not in state.judged or "back_to" in entry.payload,
         _("这位反映人已经评过了，不能单独移走，免得不满意的话被拿掉。要是当初合并错了，请取消合并。"),
     )
-    start, due = state.clock_start, state.due  # now runs from the oldest remaining voice
+    # now runs from the oldest remaining voice
+    start = state.clock_start
+    due = state.due
     if "clock_start" in entry.payload:
         start = parse_entry_datetime(entry.payload["clock_start"])
         due = parse_entry_datetime(entry.payload["due"]) if "due" in entry.payload else due
@@ -167,9 +169,12 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     require(state.phase in ANSWERING, _("现在不能列入计划：这件事不在办理中。"))
     require(not state.open_promises, _("已经有承诺在办，不能改成列入计划；需要时请申请延期。"))
     payload = entry.payload
-    owners, due, proposal = state.owners | {state.holder}, parse_entry_date(payload["due"]), state.proposal
+    owners = state.owners | {state.holder}
+    due = parse_entry_date(payload["due"])
+    proposal = state.proposal
     if "until" in payload:  # a later day than the unit may set by itself
-        due, proposal = parse_entry_date(payload["until"]), due
+        proposal = due
+        due = parse_entry_date(payload["until"])
     return replace(
         state, phase=Phase.PLANNED, milestone=payload["text"], due=end_of_day(due), owners=owners, proposal=proposal
     )

@@ -8,7 +8,9 @@ from datetime import date, datetime
 from mulin.apps.voice.rules.rates import list_months_backwards_from
 from mulin.core.dates import start_of_day
 
-FIRST_YEAR, LAST_YEAR, MONTHS = 2000, 2999, 12
+FIRST_YEAR = 2000
+LAST_YEAR = 2999
+MONTHS = 12
 
 
 @dataclass(frozen=True)

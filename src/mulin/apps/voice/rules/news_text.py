@@ -18,7 +18,8 @@ from mulin.core.publications.news import choose_wording, ensure_full_stop, forma
 from mulin.core.records.writing import EntryData
 
 Tone = Literal["good", "late", ""]
-MAX_QUESTION_TITLE_LENGTH, MAX_DECK_LENGTH = 16, 18  # characters; a longer title is no question
+MAX_QUESTION_TITLE_LENGTH = 16  # a longer title is no question
+MAX_DECK_LENGTH = 18
 
 
 class CommitmentStatus(NamedTuple):
@@ -118,11 +119,9 @@ Payload = dict[str, Any]
 
 
 def _narrate_commitment(key: str, on: date, fact: Payload) -> str:
-    owner, what, due = (
-        fact["owner_name"],
-        fact["what"].rstrip("。"),
-        format_chinese_date(parse_entry_date(fact["due"]), on),
-    )
+    owner = fact["owner_name"]
+    what = fact["what"].rstrip("。")
+    due = format_chinese_date(parse_entry_date(fact["due"]), on)
     if fact.get("late"):
         return f"过了{due}，{owner}才答应办这一样：{what}。"
     return choose_wording(
@@ -139,10 +138,8 @@ def _narrate_commitment(key: str, on: date, fact: Payload) -> str:
 def _narrate_date_change(_key: str, on: date, fact: Payload) -> str:
     if "was" not in fact:
         return ""
-    was, due = (
-        format_chinese_date(parse_entry_date(fact["was"]), on),
-        format_chinese_date(parse_entry_date(fact["due"]), on),
-    )
+    was = format_chinese_date(parse_entry_date(fact["was"]), on)
+    due = format_chinese_date(parse_entry_date(fact["due"]), on)
     return f"{format_chinese_date(on)}说定了新的日子：原来答应{was}，现在{due}。"
 
 
@@ -167,7 +164,8 @@ def _narrate_progress(key: str, on: date, fact: Payload) -> str:
 
 
 def _narrate_reopening(key: str, on: date, fact: Payload) -> str:
-    judged, holder = bool(fact["share"][1]), fact["holder_name"]
+    judged = bool(fact["share"][1])
+    holder = fact["holder_name"]
     if not judged:
         return f"可是没有解决。重新来过，往上一级，归{holder}。"
     return choose_wording(
@@ -234,7 +232,8 @@ def write_matter_story(
     `history` has the entries as written where `lines` leaves out steps that were taken back.
     """
     opened = next(line for line in lines if line.verb == "opened")
-    on, about = format_chinese_date(to_local_date(opened.at)), ensure_full_stop(description)
+    on = format_chinese_date(to_local_date(opened.at))
+    about = ensure_full_stop(description)
     several = f"说这件事的，前后有{format_chinese_count(voices)}位邻居。" if voices > 1 else ""
     paragraphs = [
         choose_wording(
@@ -254,7 +253,8 @@ def write_matter_story(
     turn = next(line for line in reversed(lines) if line.verb in DECK_BUILDERS)
     deck, weight = DECK_BUILDERS[turn.verb](turn.payload, (to_local_date(turn.at) - to_local_date(opened.at)).days)
     if overdue:
-        deck, weight = (f"{deck}，又晚了" if turn.verb == "reopened" else "过了日子，还没有办完"), max(weight, 5)
+        deck = f"{deck}，又晚了" if turn.verb == "reopened" else "过了日子，还没有办完"
+        weight = max(weight, 5)
     elif owed := _describe_next_commitment(history or lines, today):
         deck, weight = owed
     state = OUTCOMES.get(turn.payload.get("outcome", ""), deck or "还在办")

@@ -13,7 +13,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-SINGLE, MULTI, STRING, MOMENT = "singlevaluelist", "multivaluelist", "string", "datetime"
+SINGLE = "singlevaluelist"
+MULTI = "multivaluelist"
+STRING = "string"
+MOMENT = "datetime"
 MAX_ANSWER_LENGTH = 200  # characters of one answer
 
 Text = str | Promise
@@ -42,12 +45,10 @@ class Open311Service:
 
 
 LOCAL_SERVICE_GROUP = gettext_lazy("本街道自己加的")
-_HOME, _AROUND, _CARE, _COMMON = (
-    gettext_lazy("住的地方"),
-    gettext_lazy("环境和出行"),
-    gettext_lazy("照顾和办事"),
-    gettext_lazy("大家共有的"),
-)
+_HOME = gettext_lazy("住的地方")
+_AROUND = gettext_lazy("环境和出行")
+_CARE = gettext_lazy("照顾和办事")
+_COMMON = gettext_lazy("大家共有的")
 _SINCE = ServiceAttribute(
     "since", MOMENT, gettext_lazy("什么时候开始的"), hint=gettext_lazy("像 2026-11-24T08:00:00+08:00")
 )

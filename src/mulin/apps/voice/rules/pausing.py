@@ -30,7 +30,8 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     """Pause a matter's clock until a date, within its response class's total pause allowance."""
     require(state.phase in ANSWERING and state.due, _("这件事现在没有在走的时限。"))
     require(state.paused_until is None, _("事项已经挂起。"))
-    until, due = parse_entry_date(entry.payload["until"]), state.due
+    until = parse_entry_date(entry.payload["until"])
+    due = state.due
     require(end_of_day(until) > entry.at, _("挂起的截止日期已经过了。"))
     days = deadlines.count_pause_days(entry.at, until)
     if state.pause_limit is not None and state.paused_days + days > state.pause_limit:
@@ -73,7 +74,9 @@ def _shift_commitment_dates(state: MatterState, entry: EntryData) -> MatterState
 def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     """Resume a matter's paused clock, giving back the unused days of the pause."""
     require(state.paused_until, _("事项没有挂起。"))
-    until, due, days = state.paused_until or entry.at.date(), state.due, state.paused_days
+    until = state.paused_until or entry.at.date()
+    due = state.due
+    days = state.paused_days
     if due is not None and end_of_day(until) > entry.at:
         if "due" not in entry.payload:
             due = deadlines.shorten_legacy_deadline(due, at=entry.at, until=until)

@@ -18,14 +18,12 @@ from mulin.core.laws import Provision
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
-RECEIVED, ACCEPTED, DECLINED, EXTENDED, ANSWERED, SERVED = (
-    "petition_received",
-    "petition_accepted",
-    "petition_declined",
-    "petition_extended",
-    "petition_answered",
-    "petition_served",
-)
+RECEIVED = "petition_received"
+ACCEPTED = "petition_accepted"
+DECLINED = "petition_declined"
+EXTENDED = "petition_extended"
+ANSWERED = "petition_answered"
+SERVED = "petition_served"
 LETTERS = {
     ACCEPTED: _("受理告知书"),
     DECLINED: _("不予受理告知书"),
@@ -136,7 +134,8 @@ def compute_petition_state_from_entries(lines: Sequence[EntryData]) -> PetitionS
     first = next((line.payload for line in lines if line.verb == RECEIVED), None)
     if first is None:
         raise Refusal(str(_("这条诉求没有登记为信访事项。")))
-    limits, day = PetitionLimits(*first["limits"]), date.fromisoformat(first["on"])
+    limits = PetitionLimits(*first["limits"])
+    day = date.fromisoformat(first["on"])
     state = PetitionState(limits, RECEIVED, day, day + timedelta(days=limits.tell_days))
     for line in lines:
         state = apply_petition_entry(state, line)

@@ -16,7 +16,8 @@ from mulin.core.parsing import normalize_input
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
-TICKET_DUE_SET, TICKET_REPLY_SAVED = "ticket_due_set", "ticket_reply_saved"  # entries: of the matter, and of the voice
+TICKET_DUE_SET = "ticket_due_set"  # an entry of the matter
+TICKET_REPLY_SAVED = "ticket_reply_saved"  # an entry of the voice
 _TELEPHONE = re.compile(r"(?<!\d)(?:1[3-9]\d[ -]?\d{4}[ -]?\d{4}|0\d{2,3}[ -]?\d{7,8}|\d{17}[\dXx])(?!\d)")
 _GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|先生|女士)?|.")
 
@@ -67,7 +68,8 @@ def restore_matter_own_deadline(state: MatterState | None) -> MatterState | None
 
 def cap_with_hotline_deadline(before: MatterState | None, after: MatterState) -> MatterState:
     """Cap a new state's deadline at the hotline's, keeping escalation steps so that nobody is notified twice."""
-    own, limit = after.due, after.limit
+    own = after.due
+    limit = after.limit
     if own is not None and limit is not None and limit < own:
         after = replace(after, due=limit, unlimited=own)
     if before is None or not (before.unlimited or after.unlimited):

@@ -110,14 +110,13 @@ def _record_resident_voice(
 @declare_page_access(everybody=True, post=True)
 def submit_resident_voice(request: Request) -> HttpResponse:
     """Show the form in which a resident submits a voice, record it and redirect to its receipt."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
-    matter, facility, meeting, submission_kind = (
-        _find_matter_to_join(request),
-        _find_referring_map_facility(request),
-        _find_meeting_for_submission(request),
-        request.GET.get("send", ""),
-    )
+    matter = _find_matter_to_join(request)
+    facility = _find_referring_map_facility(request)
+    meeting = _find_meeting_for_submission(request)
+    submission_kind = request.GET.get("send", "")
     initial: dict[str, object] = {}
     if matter:
         initial = {"community": find_community_of_path(matter.place_path), "words": _("我这里也一样。")}

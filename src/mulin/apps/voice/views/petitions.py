@@ -60,7 +60,8 @@ def download_petition_letter(request: Request, number: str, order: int) -> HttpR
         address = voice.address or format_full_address(voice.speaker.place if voice.speaker else voice.place)
     if not 1 <= order <= len(issued):
         raise Http404
-    one, speaker = issued[order - 1], voice.speaker or voice.speaker_group
+    one = issued[order - 1]
+    speaker = voice.speaker or voice.speaker_group
     name = (speaker.name if speaker else voice.speaker_name)[:100] or "信访人"
     sheet = typeset.Letter(
         sender=one.sender,

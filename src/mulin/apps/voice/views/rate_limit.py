@@ -25,7 +25,8 @@ def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime
     viewer = request.viewer
     if viewer.can_somewhere("voice.record"):
         return False
-    sender, address = viewer.person or viewer.ref, rate_limits.get_client_ip(request)
+    sender = viewer.person or viewer.ref
+    address = rate_limits.get_client_ip(request)
     words = "" if sender else form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if not sender and (recording := form.cleaned_data.get("recording")):
         words += recording.sha256

@@ -67,7 +67,9 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         return redirect("voice:slip", number=number)  # reopened from the browser's history, weeks later
 
     voice, secret = _get_voice_and_secret(request, number)
-    viewer, matter, similar = request.viewer, None, []
+    viewer = request.viewer
+    matter = None
+    similar = []
     if voice.state == Voice.State.LINKED:
         matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread").first()
     elif voice.state == Voice.State.WAITING and voice.words.shredded_at is None:
@@ -297,7 +299,8 @@ def _handle_supplement_form(
     request: Request, number: str, context_key: str, success_message: str, action: Callable[..., object]
 ) -> HttpResponse:
     viewer, voice = _get_viewer_and_own_voice(request, number)
-    form, now = SupplementForm(request.POST or None, request.FILES or None), timezone.now()
+    form = SupplementForm(request.POST or None, request.FILES or None)
+    now = timezone.now()
     if request.method == "POST" and form.is_valid() and not reject_over_daily_limit(request, form, now=now):
         data = form.cleaned_data
         with refusal_as_form_error(form, "text", files="photos"):

@@ -23,7 +23,8 @@ PLAYBACK_LOG_WINDOW = timedelta(minutes=2)  # a player asks for one recording in
 
 
 def _log_playback(viewer: Viewer, voice: Voice, now: datetime) -> None:
-    subject, purpose = voice.speaker.uuid if voice.speaker else voice.uuid, gettext_noop("听录音")
+    subject = voice.speaker.uuid if voice.speaker else voice.uuid
+    purpose = gettext_noop("听录音")
     earlier = Look.objects.filter(subject=subject, viewer=viewer.ref, purpose=purpose, at__gt=now - PLAYBACK_LOG_WINDOW)
     if viewer.ref and not earlier.exists():  # whoever is not signed in holds her slip
         write_access_log_rows(subjects=[subject], field="words", purpose=purpose, by=viewer, now=now)

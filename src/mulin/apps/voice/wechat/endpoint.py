@@ -37,8 +37,11 @@ log = logging.getLogger(__name__)
 
 def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None:
     """Return a text, image or audio message from WeChat's fields, or None for any other type."""
-    openid, message_id, kind = fields["FromUserName"], fields.get("MsgId", ""), fields.get("MsgType", "")
-    text, media_id = strip_unstorable_characters(fields.get("Content", "")), fields.get("MediaId", "")
+    openid = fields["FromUserName"]
+    message_id = fields.get("MsgId", "")
+    kind = fields.get("MsgType", "")
+    text = strip_unstorable_characters(fields.get("Content", ""))
+    media_id = fields.get("MediaId", "")
     if not message_id:
         raise BadMessageError
     if kind == "text" and text and not text.startswith(STICKER, 1):
@@ -101,7 +104,9 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
 @never_cache
 def receive_wechat_callback(request: Request) -> HttpResponse:
     """Echo WeChat's verification of the server URL, or process and answer a message."""
-    envelope, now, query = get_official_account_or_404().envelope, timezone.now(), request.GET.dict()
+    envelope = get_official_account_or_404().envelope
+    now = timezone.now()
+    query = request.GET.dict()
     if envelope is None:
         raise Http404
     try:

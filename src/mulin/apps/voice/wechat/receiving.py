@@ -73,7 +73,8 @@ def _find_sender_recent_waiting_voice(sender: links.Sender, person: Person | Non
 
 
 def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[MessageOutcome, str]:
-    sender, text = links.hash_openid(message.openid), message.text
+    sender = links.hash_openid(message.openid)
+    text = message.text
     card = links.find_linked_card(sender)
     person = card.person if card else None
     by = build_login_viewer(person.login, today=to_local_date(now), powers=False) if person else ANONYMOUS
@@ -108,7 +109,9 @@ def _store_wechat_message(message: IncomingMessage, now: datetime) -> tuple[Mess
         ).voice
         if person is None:
             links.link_receipt_to_wechat(sender, voice, now)
-    row.voice, row.media_type, row.media_key = voice, message.media_type, message.media_id
+    row.voice = voice
+    row.media_type = message.media_type
+    row.media_key = message.media_id
     row.save()
     if message.media_type:
         jobs.enqueue_job(media.JOB, by=SYSTEM, now=now, facts={"message": row.pk})

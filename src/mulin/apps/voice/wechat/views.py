@@ -24,7 +24,8 @@ from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.notifications.official_account import get_official_account_or_404
 from mulin.core.web.pages import Request, declare_page_access
 
-ASKED, SENDER = "wechat.asked", "wechat.sender"  # session keys: the authorisation under way, and whom it found
+ASKED = "wechat.asked"  # session key: the authorisation under way
+SENDER = "wechat.sender"  # session key: whom it found
 AUTHORISATION_TIMEOUT = timedelta(minutes=10)  # to come back from WeChat
 SESSION_LENGTH = timedelta(hours=2)  # signing in again takes one press, so a visit need not outlast its link for long
 
@@ -53,7 +54,8 @@ def _sign_in_with_wechat_links(request: Request, sender: links.Sender) -> bool:
 @never_cache
 def sign_in_with_wechat(request: Request) -> HttpResponse:
     """Redirect to WeChat's authorisation and handle the return; with `link`, only identify the user for linking."""
-    account, now = get_official_account_or_404(), timezone.now()
+    account = get_official_account_or_404()
+    now = timezone.now()
     if "state" not in request.GET:
         state = secrets.token_hex(16)
         request.session[ASKED] = {
@@ -111,7 +113,8 @@ def manage_wechat_links(request: Request) -> HttpResponse:
     get_official_account_or_404()
     now = timezone.now()
     sender = _get_session_wechat_user(request, now)
-    card, receipts = links.find_linked_card(sender), list(links.list_linked_receipts(sender))
+    card = links.find_linked_card(sender)
+    receipts = list(links.list_linked_receipts(sender))
     shown = _find_session_card(request)
     new_card = shown if shown != card else None
     new_receipts = [voice for voice in _list_session_receipts(request) if voice not in receipts]

@@ -63,7 +63,8 @@ def log_access(*, subjects: Iterable[UUID], field: str, purpose: str, by: Viewer
 
 def hash_access_log_rows(looks: Iterable[Look]) -> tuple[int, str]:
     """Return the number of access log rows and the hash over all of them in order."""
-    total, count = hashlib.sha256(), 0
+    total = hashlib.sha256()
+    count = 0
     for row in looks:
         line = {
             "id": row.pk,
@@ -125,7 +126,8 @@ def seal_access_log_hour(hour: datetime, *, now: datetime) -> LookSeal | None:
             previous=chain.head,
             hash=canon.compute_chain_hash(chain.head, text),
         )
-        chain.seq, chain.head = seq, seal.hash
+        chain.seq = seq
+        chain.head = seal.hash
         chain.save(update_fields=["seq", "head"])
     return seal
 
@@ -163,7 +165,8 @@ def delete_expired_access_log(seals: Sequence[LookSeal], *, now: datetime) -> in
     a register entry records the deletion. A seal that does not match its rows is left alone, with all later
     ones: tampered data is evidence.
     """
-    gone, done = 0, []
+    gone = 0
+    done = []
     with transaction.atomic():
         _lock_access_log(alone=True)
         for seal in seals:

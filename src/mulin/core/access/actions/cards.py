@@ -89,7 +89,8 @@ def unlock_card(card: Card, *, by: Viewer, now: datetime) -> None:
     require_permission_or_system(by, "card.issue", card.person.place_path)
     with open_access_register_transaction(card.person.place_path, by=by, now=now) as acts:
         if Card.objects.filter(pk=card.pk, revoked_at=None, failures__gt=0).update(failures=0, locked_at=None):
-            card.failures, card.locked_at = 0, None
+            card.failures = 0
+            card.locked_at = None
             acts.add_entry("card.unlocked", card=str(card.uuid))
 
 

@@ -103,7 +103,8 @@ def update_grid(
         row = Grid.objects.filter(pk=grid.pk).first()
         if row is None or (based_on and compute_grid_edit_fingerprint(row) != based_on):
             raise Changed(_("您打开以后，有人改过这个网格。您写的还在，请对照新的内容再保存一次。"))
-        row.worker, row.phone = worker, phones.clean_phone_number(phone, stored=[row.phone])
+        row.worker = worker
+        row.phone = phones.clean_phone_number(phone, stored=[row.phone])
         return _validate_and_save_grid(row, name, places, now)
 
 

@@ -28,7 +28,9 @@ class _FastPasswordHasher(Argon2PasswordHasher):
     its request. The usual hasher verifies these too, because the costs are stored in the hash.
     """
 
-    time_cost, memory_cost, parallelism = 1, 4096, 1
+    time_cost = 1
+    memory_cost = 4096
+    parallelism = 1
 
 
 def list_logins_without_password(by: Viewer) -> QuerySet[Login]:

@@ -113,7 +113,8 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
             raise BadLogin(_("这位居民已经有登录了。"))
         if login.person is not None:
             end_sessions(login)  # one of them may have been opened with the previous resident's card
-        login.person, login.resident = None, person
+        login.person = None
+        login.resident = person
         login.save(update_fields=["person", "resident"])
         acts.add_entry("login.linked", login=str(login.uuid))
 

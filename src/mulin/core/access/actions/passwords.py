@@ -105,7 +105,8 @@ def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str 
     with open_access_register_transaction(login.home, by=by, now=now) as acts:
         if claim_form_token(key, now=now) is not None:
             raise ShownOnce
-        login.password, login.first_until = hashed, now + INITIAL_PASSWORD_LIFETIME
+        login.password = hashed
+        login.first_until = now + INITIAL_PASSWORD_LIFETIME
         login.save(update_fields=["password", "first_until"])
         end_sessions(login)
         acts.add_entry("password.first", login=str(login.uuid))

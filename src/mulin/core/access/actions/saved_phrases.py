@@ -13,7 +13,8 @@ from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.refusals import require
 
-MOST, LONGEST = 30, 300
+MOST = 30
+LONGEST = 300
 
 
 def _update_saved_phrases(by: Viewer, change: Callable[[list[str]], Iterable[str]]) -> None:

@@ -37,7 +37,8 @@ def move_consent_to_correct_person(*, consent: Consent, person: Person, by: View
         gate.require_permission(by, "people.edit", was)
         require(consent.withdrawn_at is None, _("这一项已经收回了。"))
         require(was != person, _("记的就是这一位。"))
-        purpose, subject = consent.purpose, consent.subject
+        purpose = consent.purpose
+        subject = consent.subject
         moved = record_consent(person=person, purpose=purpose, wording=consent.wording, subject=subject, by=by, now=now)
         Consent.objects.filter(pk=consent.pk).update(withdrawn_at=now)
         if not queries.has_consented(was, purpose, now=now, subject=subject):  # another consent may still hold

@@ -70,8 +70,10 @@ def _build_account_name_cell(login: Login) -> Cell:
 @declare_page_access(verb="access.manage")
 def list_accounts(request: Request) -> HttpResponse:
     """List the accounts with their roles; residents' and disabled accounts only on request."""
-    viewer, today = request.viewer, to_local_date(timezone.now())
-    closed, residents = bool(request.GET.get("closed")), Login.Kind.RESIDENT in request.GET.getlist("kind")
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
+    closed = bool(request.GET.get("closed"))
+    residents = Login.Kind.RESIDENT in request.GET.getlist("kind")
     holders = RoleGrant.objects.current(today)
     links = [
         Link(_("导入楼栋房屋"), reverse("imports:places"), "upload"),
@@ -128,7 +130,8 @@ def render_initial_password_printout(request: Request, login: Login, first: str)
 @never_cache
 def create_account(request: Request, kind: str) -> HttpResponse:
     """Create a staff or unit account, and respond with its initial password."""
-    viewer, staff = request.viewer, kind == "staff"
+    viewer = request.viewer
+    staff = kind == "staff"
     action = Action(
         _("新增工作人员") if staff else _("新增单位账号"),
         lambda form: render_initial_password_printout(request, *_create_login_from_form(form, viewer)),
@@ -145,7 +148,8 @@ def create_account(request: Request, kind: str) -> HttpResponse:
 
 
 def _create_login_from_form(form: StaffLoginForm | UnitLoginForm, viewer: Viewer) -> tuple[Login, str]:
-    data, now = form.cleaned_data, timezone.now()
+    data = form.cleaned_data
+    now = timezone.now()
     with write_to_register(by=viewer, now=now):
         if isinstance(form, StaffLoginForm):
             login = actions.create_staff_login(

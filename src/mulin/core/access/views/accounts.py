@@ -87,7 +87,8 @@ def _build_account_detail_page(row: Login, default_post: str = "") -> Record:
 
 
 def _build_account_actions(request: Request, row: Login) -> dict[str, Action]:
-    by, now = request.viewer, timezone.now()
+    by = request.viewer
+    now = timezone.now()
     staff = row.kind == Login.Kind.STAFF
 
     def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:

@@ -62,7 +62,8 @@ def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
     """Download a new sign-in card or its PIN letter as PDF, from the secrets that the issuing page posts."""
     viewer = request.viewer
     row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "print", uuid=card)
-    token, pin = request.POST.get("token", ""), tokens.normalize_pin(request.POST.get("pin", ""))
+    token = request.POST.get("token", "")
+    pin = tokens.normalize_pin(request.POST.get("pin", ""))
     # The secrets are not stored, so the page posts them back; the token proves it is that page.
     if row.token_mac not in tokens.compute_macs_for_all_keys("card", token) or not tokens.is_well_formed_pin(pin):
         raise Http404
@@ -83,7 +84,8 @@ def download_card_pdf(request: Request, card: UUID, what: str) -> HttpResponse:
 @declare_page_access(verb="card.issue", post=True)
 def revoke_or_unlock_card(request: Request, card: UUID, what: str) -> HttpResponse:
     """Revoke a neighbour card, or unlock it for five more PIN attempts."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Card.objects.select_related("person__place"), viewer, "read", uuid=card)
     gate.require_permission(viewer, "card.issue", row.person)
     if what == "revoke":

@@ -53,7 +53,8 @@ from mulin.core.workbench import (
 
 ROWS = 25
 PRINT_WINDOW = timedelta(hours=2)  # so long the worker who handed out a copy may print it
-Kind, State = DataRequest.Kind, DataRequest.State
+Kind = DataRequest.Kind
+State = DataRequest.State
 
 
 def _build_data_request_status_cell(row: DataRequest) -> Cell:
@@ -107,11 +108,10 @@ def show_data_request_list(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.edit", post=True)
 def add_data_request(request: Request, uuid: UUID) -> HttpResponse:
     """Record a resident's data request of the given `kind`; without one, redirect to the resident's record."""
-    viewer, now = request.viewer, timezone.now()
-    person, kind = (
-        get_person_or_404(viewer, uuid, "people.edit", guests=True),
-        request.POST.get("kind") or request.GET.get("kind", ""),
-    )
+    viewer = request.viewer
+    now = timezone.now()
+    person = get_person_or_404(viewer, uuid, "people.edit", guests=True)
+    kind = request.POST.get("kind") or request.GET.get("kind", "")
     if kind not in Kind.values:
         return redirect("people:person", uuid)
 
@@ -188,7 +188,8 @@ def _list_data_request_history(row: DataRequest) -> list[TimelineItem]:
 
 def _build_data_request_detail_page(row: DataRequest, viewer: Viewer, now: datetime) -> Record:
     def build_data_request_context() -> dict[str, Any]:
-        wrong, is_open = Correction.from_request(row), row.state == State.OPEN and row.person is not None
+        wrong = Correction.from_request(row)
+        is_open = row.state == State.OPEN and row.person is not None
         return {
             "row": row,
             "wrong": wrong,
@@ -216,7 +217,8 @@ def _build_data_request_detail_page(row: DataRequest, viewer: Viewer, now: datet
 
 
 def _build_data_request_actions(row: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
-    is_open, wrong = row.state == State.OPEN and row.person is not None, Correction.from_request(row)
+    is_open = row.state == State.OPEN and row.person is not None
+    wrong = Correction.from_request(row)
     by_hand = wrong is not None and wrong.field == "other"
     found = {
         "give": Action(
@@ -285,10 +287,13 @@ def _has_answer_letter(row: DataRequest) -> bool:
 @never_cache
 def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
     """Show a data request and its answer; for an erasure, also what is deleted and what is kept."""
-    row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
+    row = _get_data_request_or_404(request, uuid)
+    viewer = request.viewer
+    now = timezone.now()
     papers = _list_answer_document_links(row, viewer, now)
     step = {Kind.COPY: "give", Kind.CORRECTION: "correct", Kind.ERASURE: "erase"}[Kind(row.kind)]
-    record, answers = _build_data_request_detail_page(row, viewer, now), _build_data_request_actions(row, viewer, now)
+    record = _build_data_request_detail_page(row, viewer, now)
+    answers = _build_data_request_actions(row, viewer, now)
     return serve_record(request, record, answers, next_step=papers[0] if papers else step, links=papers)
 
 
@@ -296,11 +301,11 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
 @never_cache
 def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     """Serve a data request's actions at their former URLs."""
-    row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
-    record, action = (
-        _build_data_request_detail_page(row, viewer, now),
-        _build_data_request_actions(row, viewer, now).get(what),
-    )
+    row = _get_data_request_or_404(request, uuid)
+    viewer = request.viewer
+    now = timezone.now()
+    record = _build_data_request_detail_page(row, viewer, now)
+    action = _build_data_request_actions(row, viewer, now).get(what)
     if action is None:
         raise Http404
     if request.method != "POST" and not action.offered:
@@ -312,7 +317,9 @@ def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpRe
 @never_cache
 def download_personal_data_copy(request: Request, uuid: UUID, form: str = "html") -> HttpResponse:
     """Let the worker who granted a copy request download the resident's data for two hours; log the access."""
-    row, viewer, now = _get_data_request_or_404(request, uuid), request.viewer, timezone.now()
+    row = _get_data_request_or_404(request, uuid)
+    viewer = request.viewer
+    now = timezone.now()
     if row.person is None or not _may_print_personal_data_copy(row, viewer, now):
         raise Http404
     parts = personal_data.collect_personal_data(row.person)

@@ -28,10 +28,13 @@ from mulin.core.web.submit import refusal_as_message
 @never_cache
 def print_initial_passwords(request: Request) -> HttpResponse:
     """Print initial passwords for all who have none, or reprint those of one place if lost or expired."""
-    viewer, now, form = request.viewer, timezone.now(), IdempotentForm(request.POST or None)
+    viewer = request.viewer
+    now = timezone.now()
+    form = IdempotentForm(request.POST or None)
     held = RoleGrant.objects.current(to_local_date(now)).select_related("place")
     rows = list(actions.list_logins_without_password(viewer).prefetch_related(Prefetch("role_grants", held)))
-    new, printed = [row for row in rows if not row.first_until], [row for row in rows if row.first_until]
+    new = [row for row in rows if not row.first_until]
+    printed = [row for row in rows if row.first_until]
     if request.method != "POST":
         places = [
             (name, list(some))

@@ -46,7 +46,8 @@ def download_my_access_log(request: Request) -> HttpResponse:
 @declare_page_access(verb="people.read")
 def download_resident_access_log(request: Request, uuid: UUID) -> HttpResponse:
     """Download a resident's access log as a PDF, to print at the counter for a person without a phone."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     person = gate.get_visible_or_404(Person.objects.all(), viewer, "read", uuid=uuid)
     return access_log_pdf.render_access_log_pdf(
         person, now=now, complete=may_see_sensitive_data(request.viewer, person)

@@ -66,7 +66,8 @@ def show_my_data_section(request: Request, name: str) -> HttpResponse:
 def download_my_data(request: Request, form: str) -> HttpResponse:
     """Download all of the signed-in resident's data as PDF or JSON."""
     _viewer, person = _get_viewer_and_resident(request)
-    parts, now = personal_data.collect_personal_data(person), timezone.now()
+    parts = personal_data.collect_personal_data(person)
+    now = timezone.now()
     discloses = Disclosure([person.uuid], "everything", gettext_noop("打印给本人"))
     if form == "json":
         return data_request_documents.build_data_copy_json_response(person, parts, now=now, discloses=discloses)
@@ -78,7 +79,8 @@ def download_my_data(request: Request, form: str) -> HttpResponse:
 def withdraw_my_consent(request: Request) -> HttpResponse:
     """Withdraw one of the signed-in resident's consents with a single click."""
     viewer, person = _get_viewer_and_resident(request)
-    purpose, subject = request.POST.get("purpose", ""), request.POST.get("subject", "")
+    purpose = request.POST.get("purpose", "")
+    subject = request.POST.get("subject", "")
     actions.withdraw_consent(person=person, purpose=purpose, subject=subject, by=viewer, now=timezone.now())
     messages.success(request, _("收回了，从现在起不再用。"))
     return redirect("access:me")

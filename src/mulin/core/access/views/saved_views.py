@@ -30,7 +30,9 @@ def save_or_delete_list_view(request: Request) -> HttpResponse:
     found = LIST_ADDRESS.fullmatch(request.GET.get("list", ""))
     if found is None or not is_valid_path(found["path"]):
         raise Http404
-    by, path, query = request.viewer, found["path"], found["query"]
+    by = request.viewer
+    path = found["path"]
+    query = found["query"]
     view = list_saved_views(by, path).filter(query=query).first()
     if "delete" in request.GET:
         if view is None:

@@ -40,7 +40,8 @@ def sign_in_with_password(request: Request, kind: str) -> HttpResponse:
     """Show and process the username and password form for staff and units."""
     form = PasswordSignInForm(request.POST or None, initial={"next": request.GET.get("next", "")})
     if form.is_valid():
-        data, now = form.cleaned_data, timezone.now()
+        data = form.cleaned_data
+        now = timezone.now()
         with refusal_as_form_error(form):
             login = actions.sign_in_by_password(
                 username=data["username"], password=data["password"], address=get_client_ip(request), now=now
@@ -132,7 +133,8 @@ def change_password(request: Request) -> HttpResponse:
         return redirect("access:door")
     form = ChangePasswordForm(request.POST or None)
     if form.is_valid():
-        data, now = form.cleaned_data, timezone.now()
+        data = form.cleaned_data
+        now = timezone.now()
         try:
             actions.sign_in_by_password(
                 username=login.username, password=data["old"], address=get_client_ip(request), now=now

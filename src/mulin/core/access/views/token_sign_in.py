@@ -24,8 +24,11 @@ from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 
-CARD, LINK = "access.card", "access.link"
-TRIES, WINDOW = 30, timedelta(minutes=10)  # wrong ones, of one address: a service centre shares one
+CARD = "access.card"
+LINK = "access.link"
+# wrong ones, of one address: a service centre shares one
+TRIES = 30
+WINDOW = timedelta(minutes=10)
 
 
 def _move_token_to_session(request: Request, slot: str, purpose: str, view: str) -> HttpResponse | None:
@@ -50,7 +53,8 @@ def sign_in_with_card(request: Request) -> HttpResponse:
     macs = request.session.get(CARD)
     form = CardSignInForm(request.POST or None, read=bool(macs), initial={"next": request.GET.get("next", "")})
     if form.is_valid():
-        data, now = form.cleaned_data, timezone.now()
+        data = form.cleaned_data
+        now = timezone.now()
         with refusal_as_form_error(form, "pin"):
             here = f"card:{rate_limits.get_client_ip(request)}"
             if not rate_limits.consume_rate_limit_attempt(here, limit=TRIES, window=WINDOW, now=now):

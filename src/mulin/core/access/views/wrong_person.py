@@ -68,7 +68,8 @@ def serve_record_reassignment_page(
 @declare_page_access(verb="people.edit", post=True)
 def reassign_consent_to_right_person(request: Request, uuid: UUID) -> HttpResponse:
     """Reassign a consent to the person who really gave it."""
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     row = gate.get_visible_or_404(Consent.objects.select_related("person__place"), viewer, "read", uuid=uuid)
     gate.require_permission(viewer, "people.edit", row.person)
     return serve_record_reassignment_page(

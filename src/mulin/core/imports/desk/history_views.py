@@ -46,7 +46,8 @@ from mulin.core.workbench import (
 )
 
 TITLE = gettext_lazy("导入记录")
-PAGE_SIZE, MAX_INLINE_UNDO_ROWS = 50, 500
+PAGE_SIZE = 50
+MAX_INLINE_UNDO_ROWS = 500
 COLUMNS = (
     Column(
         gettext_lazy("文件"),
@@ -102,7 +103,8 @@ def _attach_importer_names(rows: list[Import]) -> list[Import]:
 
 
 def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
-    viewer, now = request.viewer, timezone.now()
+    viewer = request.viewer
+    now = timezone.now()
     problems = _list_rejected_row_problems(source, viewer)
     called = get_public_actor_names([source.by, source.undone_by])
     return {

@@ -67,7 +67,8 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
         and not upload.coordinates
         and (told := detect_coordinate_system(sheet.head) or rejected_rows.find_embedded_coordinate_system(sheet))
     ):
-        upload, kind = replace(upload, coordinates=told), with_coordinate_system(kind, told)
+        upload = replace(upload, coordinates=told)
+        kind = with_coordinate_system(kind, told)
         staging.save_upload_metadata(upload)
     return _preview_or_import_worksheet(request, upload, kind, sheet)
 
@@ -76,10 +77,8 @@ def _choose_worksheets_to_import(
     request: Request, upload: staging.StagedUpload, kind: ImportType, names: tuple[str, ...]
 ) -> HttpResponse:
     """Offer the sheets of a workbook, or go on to the next sheet when all are being imported."""
-    offers, wanted = (
-        workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb),
-        request.POST.get("next_sheet"),
-    )
+    offers = workbooks.list_sheet_choices(names, by=request.viewer, verb=kind.verb)
+    wanted = request.POST.get("next_sheet")
     if "all_sheets" in request.POST:
         upload = workbooks.queue_worksheets_for_import(upload, offers)
         wanted = next(iter(upload.waiting), None)
@@ -145,7 +144,8 @@ def _update_upload_options(request: Request, upload: staging.StagedUpload) -> Ht
     """Save the posted sheet, coordinate system or import type with the upload, and redirect to the preview."""
     kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
-        sheet, asked = request.POST.get("sheet", upload.sheet)[:120], request.POST.get("coordinates", "")
+        sheet = request.POST.get("sheet", upload.sheet)[:120]
+        asked = request.POST.get("coordinates", "")
         coordinates = asked if asked in CoordinateSystem else upload.coordinates
         answers = upload.answers if (kind.code, sheet) == (upload.kind, upload.sheet) else {}
         staging.save_upload_metadata(
@@ -277,7 +277,9 @@ def _store_valid_rows(
     choices: remembered_choices.RememberedChoices,
 ) -> tuple[ImportPlan | None, Import | None]:
     """Revalidate and store the valid rows exactly once; no import results if none is valid or the write is refused."""
-    by, now, key = request.viewer, timezone.now(), f"import:{upload.uuid}"
+    by = request.viewer
+    now = timezone.now()
+    key = f"import:{upload.uuid}"
     with refusal_as_message(request):
         with transaction.atomic():
             earlier = idempotency.claim_form_token(key, now=now)
@@ -322,7 +324,8 @@ def _queue_import_job(
     request: Request, upload: staging.StagedUpload, form: ColumnMappingForm, draft: ImportDraft
 ) -> HttpResponse:
     """Queue a long list for import in the background; a double submission creates only one job."""
-    now, place = timezone.now(), form.get_default_community()
+    now = timezone.now()
+    place = form.get_default_community()
     pressed = "".join(sign for sign in request.POST.get("key", "")[:32] if sign.isascii() and sign.isalnum())
     with transaction.atomic():
         job = jobs.enqueue_job(

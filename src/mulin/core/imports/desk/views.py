@@ -72,7 +72,8 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
 
 
 def _stage_upload_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
-    owner, now = request.viewer.ref, timezone.now()
+    owner = request.viewer.ref
+    now = timezone.now()
     return redirect(
         "imports:staged", staging.stage_upload(data, kind=kind.code, owner=owner, name=name or "", now=now).uuid
     )
@@ -137,7 +138,8 @@ def _list_extra_columns_errors_request(kind: ImportType, problems: Sequence[RowP
 def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
     """Download an import's rejected rows with their reasons, to be corrected and uploaded again."""
     upload, kind = get_own_upload_or_404(request, uuid)
-    data, problems = upload.data, staging.load_upload_problems(upload.uuid)
+    data = upload.data
+    problems = staging.load_upload_problems(upload.uuid)
     sheet = rejected_rows.strip_error_column_and_example_rows(
         read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest)
     )

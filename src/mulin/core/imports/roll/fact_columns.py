@@ -15,8 +15,11 @@ from mulin.core.spreadsheet.column_owners import RELATIVES, ColumnOwner, is_cont
 from mulin.core.spreadsheet.fields import analyze_headings
 from mulin.core.spreadsheet.import_field import ImportField
 
-SKIP, READ = "none", "read"
-MOST_QUESTIONS, LONGEST_WORD = 6, 20  # about one column; more unknown words are only counted
+SKIP = "none"
+READ = "read"
+# about one column; more unknown words are only counted
+MOST_QUESTIONS = 6
+LONGEST_WORD = 20
 
 
 def get_viewer_for_resident_lookups(by: Viewer) -> Viewer:
@@ -28,7 +31,8 @@ class FactColumnFinder:
     """A finder that assigns each column to at most one resident attribute, if it is about the row's person."""
 
     def __init__(self, draft: ImportDraft) -> None:
-        self._draft, self._heads = draft, analyze_headings(draft.sheet.head)
+        self._draft = draft
+        self._heads = analyze_headings(draft.sheet.head)
         self._taken = {column for code, column in draft.mapped.items() if code != "door"}  # may be the 户籍地址 too
 
     def has_more(self) -> bool:
@@ -82,7 +86,8 @@ def ask_about_unknown_values(
     draft: ImportDraft, column: int, words: Sequence[str], choices: Iterable[tuple[str, str]]
 ) -> dict[str, str]:
     """Ask what a column's unrecognised values mean and return the answers; if they cannot be asked, report them."""
-    head, offered = draft.sheet.head[column], (*choices, (SKIP, _("不存这一格")))
+    head = draft.sheet.head[column]
+    offered = (*choices, (SKIP, _("不存这一格")))
     # A question quotes its value, so long texts and texts with numbers to be masked are only reported.
     is_askable = all(len(word) <= LONGEST_WORD and mask_identity_numbers_in_text(word) == word for word in words)
     # A column that says who has left is asked about there.

@@ -73,7 +73,8 @@ class GridAssignments:
 
     def check(self, row: ImportRow, who: str, path: str, *, gone: bool) -> None:
         """Refuse a second management grid for one flat; only accepted rows of people who have not left count."""
-        name, self._pending = row.text(GRID), None
+        name = row.text(GRID)
+        self._pending = None
         if not name or gone or path == get_community_path(path):
             return
         first, line = self._homes.get(path, (name, row.line))
@@ -85,10 +86,12 @@ class GridAssignments:
 
     def accept_row_grid(self, row: ImportRow, outcome: str) -> str:
         """Record an accepted row's management grid; a new grid makes an otherwise unchanged row a changed one."""
-        pending, self._pending = self._pending, None
+        pending = self._pending
+        self._pending = None
         if pending is None or not outcome or row.faults:
             return outcome
-        (who, path), name = pending, row.text(GRID)
+        (who, path) = pending
+        name = row.text(GRID)
         self._homes.setdefault(path, (name, row.line))
         grid = self._known.find_grid(path)
         if grid and grid.name_key == normalize_grid_name(name):

@@ -33,8 +33,11 @@ from mulin.core.places.normalization import build_natural_sort_key, collapse_whi
 from mulin.core.places.queries import COMMUNITIES, get_community_path
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-LONGEST_ESTATE, MAX_NAMES_SHOWN, MOST_COMPARED = 40, 8, 200
-BACK, NONE = "back", "none"
+LONGEST_ESTATE = 40
+MAX_NAMES_SHOWN = 8
+MOST_COMPARED = 200
+BACK = "back"
+NONE = "none"
 _ESTATE = re.compile(r"\D{2,12}(?:小区|园|苑|公寓)(?:.期)?")
 _PART = re.compile("(?:.期|[^小]区)$")
 Homes = dict[int, ParsedHome]  # by line
@@ -132,7 +135,8 @@ def _parse_unregistered_address(
 
 def _is_certain_building_match(atlas: PlaceIndex, house: Place, text: str) -> bool:
     """Return whether a single matching building is certain: 3组 is not 3幢, and 桂花园 need not be 桂花园二期."""
-    written, above = address.parse_address(text), atlas.by_path[atlas.get_parent_path(house.path)]
+    written = address.parse_address(text)
+    above = atlas.by_path[atlas.get_parent_path(house.path)]
     part = _PART.search(above.name_key) if above.kind not in COMMUNITIES else None
     leaves_out_part = bool(part and written and written.compound and part[0] not in written.compound)
     return address.matches_building_type(text, house.name) and not leaves_out_part
@@ -142,7 +146,9 @@ class _CommunityPlanner:
     """A planner of one community's new places; its question keys stay stable once part of the list is stored."""
 
     def __init__(self, draft: ImportDraft, atlas: PlaceIndex, community: Place, homes: Homes) -> None:
-        self._draft, self._community, self._homes = draft, community, homes
+        self._draft = draft
+        self._community = community
+        self._homes = homes
         below = [one for one in atlas.by_path.values() if get_community_path(one.path) == community.path != one.path]
         self._estates = {one.path: one.name for one in below if one.kind != Kind.BUILDING}
         self._buildings: dict[tuple[str, str], str] = {}  # names, by estate and by number or name
@@ -161,7 +167,8 @@ class _CommunityPlanner:
         entrances = {(_get_building_key(home), home.door) for home in self._homes.values() if home.unit}
         planned: dict[tuple[str, str], list[ParsedHome]] = defaultdict(list)
         for line, home in self._homes.items():
-            key, name = _get_building_key(home), names[_get_building_key(home)]
+            key = _get_building_key(home)
+            name = names[_get_building_key(home)]
             if key in new and not creates:
                 continue
             if home.word and not address.matches_building_type(f"1{home.word}", name):

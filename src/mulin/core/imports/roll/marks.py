@@ -33,8 +33,10 @@ from mulin.core.people.personal_details import clean_unencrypted_text
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
-MARKS, NEWCOMER = "marks", "newcomer"
-YES, NO = "yes", "no"
+MARKS = "marks"
+NEWCOMER = "newcomer"
+YES = "yes"
+NO = "no"
 _ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
 _ASIDE = re.compile(r"(?P<name>[^(（]+?)\s*(?:[(（](?P<aside>[^)）]*)[)）]?)?")
 _GRADE = re.compile(r"(?:视力|听力|言语|肢体|智力|精神|多重)?(?:残疾?)?(?:[一二三四壹贰叁肆1-4]级)?(?:残疾?)?")
@@ -65,7 +67,8 @@ def _parse_optional_day(text: str) -> date | None:
 
 def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     """Parse the bracketed text after a resident's status tag: a detail, dates, or a note that it has ended."""
-    said, details = ImportedMark(name, holds=True), []
+    said = ImportedMark(name, holds=True)
+    details = []
     for part in filter(None, map(str.strip, re.split("[;；,，]", text))):
         until = re.fullmatch(r"(?:有效期)?(?:至|到|截至|截止到?)(.+)|(.+?)(?:为?止|到期|取消|退出|停发|结束)", part)
         since = re.fullmatch(r"[自从]?(.+?)(?:起|开始|纳入)", part)
@@ -99,7 +102,8 @@ def _get_resident_mark_name(fact: Fact) -> str:
 
 def _parse_resident_mark_yes_no(fact: Fact, text: str) -> ImportedMark | None:
     """Parse a cell of a resident status tag's yes/no column, such as 是, √, 否, 是（二级）, 二级 or 已取消."""
-    name, found = _get_resident_mark_name(fact), _ASIDE.fullmatch(text)
+    name = _get_resident_mark_name(fact)
+    found = _ASIDE.fullmatch(text)
     if found is None:
         raise Refusal(text)
     if fact.key == "mark.disabled" and "级" in text and _GRADE.fullmatch(text):
@@ -131,7 +135,8 @@ def _parse_resident_mark_column(
     draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int
 ) -> dict[str, list[ImportedMark]]:
     """Map each distinct text of a column to the resident status tags (marks) that it states."""
-    read, unknown = defaultdict[str, list[ImportedMark]](list), dict[str, None]()
+    read = defaultdict[str, list[ImportedMark]](list)
+    unknown = dict[str, None]()
     owner = next((one for one in flags if f"{one.key}.detail" == fact.key), fact)
     for word in list_distinct_values(draft, column):
         if fact.type is FactType.TEXT and word.lower() in EMPTY_WORDS | {"否", "0"}:
@@ -206,7 +211,8 @@ def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, cat
                 draft.add_preview_column(
                     column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, read)
                 )
-    newcomers, contradicting = [], []
+    newcomers = []
+    contradicting = []
     for line in draft.sheet.lines if columns else ():
         found = [one for column, read in columns.items() for one in read.get(line.cells[column].text, ())]
         said = list(_merge_row_resident_marks(found))

@@ -125,7 +125,8 @@ class PeopleImport:
     """The importer of residents, which updates those already registered instead of duplicating them."""
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now = by, now
+        self._by = by
+        self._now = now
         self._reader = PersonRowParser(by=by, now=now, community=community, verb="people.edit")
         self._rows: list[_PendingResident] = []
         self._leaving: dict[int, _Departure] = {}
@@ -141,7 +142,10 @@ class PeopleImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._rows, self._taken, self._leaving, self._undated = [], set(), {}, 0
+        self._rows = []
+        self._taken = set()
+        self._leaving = {}
+        self._undated = 0
         if self._others is None:
             self.scan_whole_list(sheet, mapped)
         # The index of residents is large: it lives for the check only, so that writing can use its memory.
@@ -152,7 +156,8 @@ class PeopleImport:
             names = {build_name_key(line.cells[mapped["name"]].text) for line in sheet.lines}
             further.load_people(numbered.union(residents.find_ids_by_name(names)))
         self._foreign_numbers = residents.find_foreign_numbers(self._reader.numbered)
-        self._grids, take = GridAssignments(), partial(self._plan_resident_row_import, residents, further)
+        self._grids = GridAssignments()
+        take = partial(self._plan_resident_row_import, residents, further)
         plan = validate_import_rows(
             sheet, PEOPLE, mapped, lambda row: self._grids.accept_row_grid(row, take(row)), progress
         )
@@ -219,7 +224,8 @@ class PeopleImport:
         """Read whether and when a row says that the resident left or died."""
         if not row.text(ENDED):
             return None
-        today, died = to_local_date(self._now), is_death_remark(row.text(ENDED_WORDS))
+        today = to_local_date(self._now)
+        died = is_death_remark(row.text(ENDED_WORDS))
         try:
             day = parsing.parse_typed_date(row.text(ENDED_ON))
         except Refusal:
@@ -247,7 +253,8 @@ class PeopleImport:
         known: RegisteredPerson,
     ) -> str:
         said = someone.said
-        home, record = someone.home, residents.get_surviving_record(known)
+        home = someone.home
+        record = residents.get_surviving_record(known)
         if known.path.startswith(home.path):  # no news, or less exact than what is known
             home = ResolvedHome(self._reader.atlas.by_path[record.path])
         news = further.compute_detail_changes(row, record.pk, someone.name, home.path)
@@ -271,8 +278,10 @@ class PeopleImport:
         self, row: ImportRow, someone: ImportedPerson, home: ResolvedHome, known: RegisteredPerson, name: str
     ) -> None:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
-        labels, who = {one.code: one.label for one in PEOPLE}, someone.name
-        place, new = self._reader.atlas.by_path[known.path], f"{home.place.title}{home.door.code if home.door else ''}"
+        labels = {one.code: one.label for one in PEOPLE}
+        who = someone.name
+        place = self._reader.atlas.by_path[known.path]
+        new = f"{home.place.title}{home.door.code if home.door else ''}"
         if known.name != someone.said.name:
             row.note_change(who, labels["name"], name, who)
         if known.path != home.path or known.left:

@@ -47,7 +47,8 @@ _NO_NAME = re.compile(r"空[置房关户]?|无人?(?:居住)?|暂无|不详|未�
 _FOOTER_TEXT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*\d)|盖章|签[章字名]|^[（(].*[)）]$|一式.份")
 _HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
 _CONTROL = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
-_YES, _NO = {"是", "是同一位", "同一位", "同一人", "yes"}, {"不是", "否", "不", "另一位", "不是同一位", "no"}
+_YES = {"是", "是同一位", "同一位", "同一人", "yes"}
+_NO = {"不是", "否", "不", "另一位", "不是同一位", "no"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,7 +76,10 @@ class PersonRowParser:
     """A parser of the person in each row; `verb` is the permission needed at that person's home."""
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None, verb: str) -> None:
-        self._by, self._now, self._community, self._verb = by, now, community, verb
+        self._by = by
+        self._now = now
+        self._community = community
+        self._verb = verb
         self.atlas = PlaceIndex()
         self._homes: dict[tuple[str, ...], ResolvedHome] = {}  # by the cells that name them: a household shares one
         self._by_building = False  # the list has buildings in a column of their own, or as headings
@@ -106,7 +110,8 @@ class PersonRowParser:
             self._collect_building_entrances(sheet, mapped)
         telling = [mapped[code] for code in ("door", "building", "birth_year", "id_card") if code in mapped]
         bare = not any(line.cells[index].text for line in sheet.lines for index in telling)
-        listed, often = ImportedListIndex(names, bare=bare), Counter(names)
+        listed = ImportedListIndex(names, bare=bare)
+        often = Counter(names)
         for name, line in zip(names, sheet.lines, strict=True):
             if often[name] > 1:
                 cells = {

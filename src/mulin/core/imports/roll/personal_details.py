@@ -38,7 +38,10 @@ from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.spreadsheet import LONGEST_CELL, SheetRow
 
 NUMBER = "identity_number"
-WITHOUT, BACK, BY_NUMBER, BY_LIST = "without", "back", "number", "list"
+WITHOUT = "without"
+BACK = "back"
+BY_NUMBER = "number"
+BY_LIST = "list"
 MOST_CHOICES = 20
 _LUNAR = re.compile("[农阴]历")
 # Where one column says 农业户口 and another 流动人口, the roll keeps the one that comes first here.
@@ -66,7 +69,9 @@ def read_personal_details(draft: ImportDraft) -> None:
 
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
-    values, unknown, name = dict[str, str](), [], fact.column
+    values = dict[str, str]()
+    unknown = []
+    name = fact.column
     longest = get_column_length(name) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
         try:
@@ -90,7 +95,8 @@ def _describe_fact_cell(fact: Fact, values: dict[str, str], text: str) -> str:
 
 def _read_birth_dates(draft: ImportDraft) -> None:
     """Read birth dates; of a lunar date or a date without a day, only the year is kept."""
-    column, days = draft.mapped["birth_year"], dict[str, date]()
+    column = draft.mapped["birth_year"]
+    days = dict[str, date]()
     head = draft.sheet.head[column]
     for word in list_distinct_values(draft, column):
         with suppress(Refusal):
@@ -128,7 +134,9 @@ def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
 
 def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
     """Return the valid identity numbers by line; report masked ones and ask about invalid ones."""
-    numbers, masked, wrong = dict[int, str](), [], dict[int, str]()
+    numbers = dict[int, str]()
+    masked = []
+    wrong = dict[int, str]()
     if not {"id_card", "source_key"} & draft.mapped.keys():
         return numbers
     for line in draft.sheet.lines:

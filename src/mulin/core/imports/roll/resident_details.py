@@ -52,12 +52,10 @@ class StoredDetails:
     """The stored details of the residents that an import may refer to, loaded in bulk."""
 
     def __init__(self, sheet: Sheet, *, by: Viewer, now: datetime) -> None:
-        self._by, self._reader, self._now, self._today = (
-            by,
-            get_viewer_for_resident_lookups(by),
-            now,
-            to_local_date(now),
-        )
+        self._by = by
+        self._reader = get_viewer_for_resident_lookups(by)
+        self._now = now
+        self._today = to_local_date(now)
         texts = [sheet.texts.get(line.number, {}) for line in sheet.lines]
         self._facts = {fact.column: fact for fact in facts.list_detail_facts()}
         compared = {*self._facts, NUMBER, MARKS}
@@ -102,7 +100,8 @@ class StoredDetails:
         if self.is_empty:
             return DetailChanges()
         self.load_people([key])
-        person, may = self._people.get(key), self._reader.can(SENSITIVE, path)
+        person = self._people.get(key)
+        may = self._reader.can(SENSITIVE, path)
         number = row.text(NUMBER) if may and not self._numbers.get(key) else ""
         particulars = tuple(self._compare_personal_details(row, person, who, may=may))
         marks = tuple(self._compare_resident_marks(row, person, who, path)) if may else ()

@@ -54,7 +54,8 @@ class ResidentIndex:
     def __init__(self, listed: ImportedListIndex, numbered: Collection[int] = ()) -> None:
         """Load all residents; `numbered` are the primary keys of those whose identity number is in the list."""
         self.numbered: dict[int, RegisteredPerson] = {}
-        self._listed, self._candidates = listed, CandidateIndex(listed)
+        self._listed = listed
+        self._candidates = CandidateIndex(listed)
         self._names: dict[int, str] = {}  # where a name is written otherwise than it is compared
         self._merged: dict[int, RegisteredPerson] = {}  # the records that were kept, by their keys
         users: dict[str, list[str]] = defaultdict(list)  # names by telephone
@@ -80,7 +81,8 @@ class ResidentIndex:
             if kept not in self._merged:
                 row = Person.objects.values_list(*COLUMNS).get(pk=kept)
                 self._merged[kept] = _build_known_resident(kept, row[2], row[3:])
-            other, her = _build_known_resident(kept, key, facts), self._merged[kept]
+            other = _build_known_resident(kept, key, facts)
+            her = self._merged[kept]
             self.add_resident(other._replace(left=her.left, year=other.year or her.year))
 
     def get_surviving_record(self, one: RegisteredPerson) -> RegisteredPerson:

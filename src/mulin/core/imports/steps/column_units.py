@@ -20,10 +20,13 @@ from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 YUAN = "元"
-BY_ROW, SEND_BACK = "rows", "none"
+BY_ROW = "rows"
+SEND_BACK = "none"
 COMMON_UNITS = {MONEY.name: ("元", "万元"), AREA.name: ("平方米", "亩")}
 SMALL = 100  # a bare figure below this, among sums in 万, is hardly yuan
-LONGEST_TEXT, QUOTE_CONTEXT_LENGTH, MOST_QUOTES = 5000, 16, 4
+LONGEST_TEXT = 5000
+QUOTE_CONTEXT_LENGTH = 16
+MOST_QUOTES = 4
 _UNIT_HEADS = {"单位", "计量单位", "金额单位", "货币单位", "价值单位", "租金单位", "原值单位", "面积单位", "unit"}
 _MENTION = {
     MONEY.name: re.compile(r"(?:[百十]?万|[百千亿美港]|)[元圆]|[万千亿](?![\u4e00-\u9fff㎡m])"),
@@ -81,9 +84,11 @@ def _collect_measurement_units_from_text(
         "name": _("工作表叫“%(text)s”。"),
         "note": _("说明里写着“%(text)s”。"),
     }
-    text, stated = text[:LONGEST_TEXT], dict[str, str]()
+    text = text[:LONGEST_TEXT]
+    stated = dict[str, str]()
     for found in _MENTION[measure.name].finditer(text):
-        before, unit = text[max(found.start() - 3, 0) : found.start()], _normalize_measurement_unit(found[0], measure)
+        before = text[max(found.start() - 3, 0) : found.start()]
+        unit = _normalize_measurement_unit(found[0], measure)
         sentence = said[where] % {"text": _quote_match_in_context(text, found)}
         counted = _FIGURE_BEFORE.search(before) is not None
         alone = (where == "head" or _BEFORE.search(before)) and _BEHIND.match(text, found.end()) and not counted
@@ -180,7 +185,9 @@ def _collect_conflicting_measurement_units(
 def _gather_measurement_unit_clues(
     draft: ImportDraft, code: str, measure: Measure, bare: Sequence[SheetRow]
 ) -> UnitEvidence:
-    sheet, column, evidence = draft.sheet, draft.mapped[code], UnitEvidence()
+    sheet = draft.sheet
+    column = draft.mapped[code]
+    evidence = UnitEvidence()
     title = sheet.title
     for head in sheet.head:  # a head that is merged over two rows stands in the title too
         title = title.replace(head, " ") if len(head) > 3 and _MENTION[measure.name].search(head) else title
@@ -200,7 +207,8 @@ def _gather_measurement_unit_clues(
 
 def _preselect_measurement_unit(evidence: UnitEvidence, measure: Measure, rows: int) -> str:
     """Return the unit of measurement that the spreadsheet establishes for a column beyond doubt, or ""."""
-    clear, of_rows = set(evidence.clear), set(evidence.rows_say)
+    clear = set(evidence.clear)
+    of_rows = set(evidence.rows_say)
     if evidence.contradicted or len(clear) > 1:
         return ""
     if len(clear | of_rows) == 1 and (clear or len(evidence.by_row) == rows or of_rows == {YUAN}):
@@ -256,7 +264,8 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
     for code, column, measure in list_quantity_columns(draft):
         if not measure.units:
             continue
-        own, head = _OWN_UNIT[measure.name], draft.sheet.head[column]
+        own = _OWN_UNIT[measure.name]
+        head = draft.sheet.head[column]
         texts = ((line, draft.get_row_text(line, code)) for line in draft.all_lines)
         figures = [(line, text) for line, text in texts if _HAS_FIGURE.search(text)]
         bare = [line for line, text in figures if not own.search(text.partition("/")[0])]

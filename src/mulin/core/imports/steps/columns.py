@@ -29,7 +29,8 @@ _FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
 
 def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
     """Settle the column of each field whose headings leave more than one possibility."""
-    heads, guessed = analyze_headings(draft.sheet.head), guess_column_mapping(draft.fields, draft.sheet.head)
+    heads = analyze_headings(draft.sheet.head)
+    guessed = guess_column_mapping(draft.fields, draft.sheet.head)
     for field in draft.fields:
         if draft.mapped.get(field.code) != guessed.get(field.code):
             continue
@@ -47,7 +48,8 @@ def _ask_to_choose_column(
     draft: ImportDraft, field: ImportField, columns: Sequence[int], question: ImportQuestion
 ) -> None:
     """Offer columns, each with its first value as an example, and map the field to the chosen one."""
-    head, choices = draft.sheet.head, list(question.choices)
+    head = draft.sheet.head
+    choices = list(question.choices)
     for at, column in enumerate(columns):
         example = next((text for line in draft.sheet.lines if (text := line.cells[column].text)), "")
         label = _("读“%(column)s”（比如 %(example)s）") % {
@@ -97,7 +99,8 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
         if _has_different_column_values(draft, field, chosen, column)
     ]
     if others:
-        name, text = draft.sheet.head[chosen], _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
+        name = draft.sheet.head[chosen]
+        text = _("一行里写着几个人，每行只登记一位。登记哪一列的人？")
         evidence = _("从列名看，每行说的是“%(column)s”这一位。别的人要登记，请再导入一次，选那一列。") % {
             "column": name
         }
@@ -107,7 +110,8 @@ def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field:
 
 
 def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
-    chosen, head = draft.mapped[field.code], draft.sheet.head
+    chosen = draft.mapped[field.code]
+    head = draft.sheet.head
     others = [
         one
         for one in _filter_available_columns(draft, field, columns)
@@ -127,7 +131,8 @@ def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, column
 
 def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
     """Ask when the only address is a household number or a former address; return False if a real one exists."""
-    chosen, head = draft.mapped.get(field.code), draft.sheet.head
+    chosen = draft.mapped.get(field.code)
+    head = draft.sheet.head
     former = _filter_available_columns(
         draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
     )
@@ -176,7 +181,8 @@ def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: 
 def _build_column_ownership_question(
     draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
 ) -> ImportQuestion:
-    head, subject = draft.sheet.head, draft.mapped["name"]
+    head = draft.sheet.head
+    subject = draft.mapped["name"]
     other = heads.people.find_preceding_name_column(column) or 0
     facts = {"column": head[column], "subject": head[subject], "other": head[other], "field": field.label}
     text = _("“%(column)s”排在“%(other)s”后面，可能是那一位的。它是“%(subject)s”的%(field)s吗？") % facts

@@ -10,7 +10,9 @@ from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import BACK, format_line_numbers
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 
-KEY, JOIN, APART = "commas", "join", "apart"
+KEY = "commas"
+JOIN = "join"
+APART = "apart"
 EXAMPLE_LENGTH = 60
 FREE_TEXT = {"words", "title", "where"}  # a comma may as well stand in these, and shift the columns behind them
 

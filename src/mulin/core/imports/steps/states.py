@@ -30,10 +30,16 @@ from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-ENDED, ENDED_WORDS, ENDED_ON = "ended", "ended_words", "ended_on"
-KEEP, SKIP, BACK = "keep", "skip", "back"
+ENDED = "ended"
+ENDED_WORDS = "ended_words"
+ENDED_ON = "ended_on"
+KEEP = "keep"
+SKIP = "skip"
+BACK = "back"
 MOST_UNKNOWN = 8  # unknown words of a column with a question each; the rarer ones share one
-LONGEST_WORD, MAX_QUOTE_LENGTH, MAX_EXAMPLES = 8, 20, 3
+LONGEST_WORD = 8
+MAX_QUOTE_LENGTH = 20
+MAX_EXAMPLES = 3
 YES = frozenset({"是", "是的", "y", "yes", "true", "1", "√", "✓", "✔", "有"})
 NO = frozenset({"否", "不是", "不", "n", "no", "false", "0", "×", "x", "未"})
 
@@ -310,7 +316,8 @@ def format_line_numbers(lines: Sequence[int]) -> str:
 
 
 def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: StatusGroup) -> ImportQuestion:
-    head, ending = draft.sheet.head[group.column.position], group.ending
+    head = draft.sheet.head[group.column.position]
+    ending = group.ending
     texts = list(dict.fromkeys(collapse_whitespace(text)[:MAX_QUOTE_LENGTH] for text in group.cells.values()))
     quoted = "".join(_("“%(text)s”") % {"text": text} for text in texts[:MAX_EXAMPLES]) + (
         "…" if texts[MAX_EXAMPLES:] else ""
@@ -334,7 +341,8 @@ def _build_status_question(draft: ImportDraft, words: StatusVocabulary, group: S
 def _apply_status_answer(
     draft: ImportDraft, words: StatusVocabulary, group: StatusGroup, answer: str, line: int
 ) -> None:
-    column, text = group.column, group.cells[line]
+    column = group.column
+    text = group.cells[line]
     if draft.mapped.get(words.state_field) == column.position and answer in {KEEP, BACK, ""}:
         draft.set_text(line, words.state_field, "")
     if answer == BACK:

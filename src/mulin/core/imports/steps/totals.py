@@ -37,8 +37,10 @@ class CandidateSums:
     """The sums that a total row may stand for: the whole list, or the rows up to or from another total."""
 
     def __init__(self, values: Mapping[int, int], totals: Sequence[SheetRow], slack: int = 0) -> None:
-        numbers, running = list(values), [0, *accumulate(values.values())]
-        self.whole, self._slack = running[-1], slack
+        numbers = list(values)
+        running = [0, *accumulate(values.values())]
+        self.whole = running[-1]
+        self._slack = slack
         self._above = {total.number: running[bisect_left(numbers, total.number)] for total in totals}
         self._marks = [0, *self._above.values(), self.whole]
         self._part = {number: above - self._marks[at] for at, (number, above) in enumerate(self._above.items())}
@@ -85,10 +87,14 @@ def _ask_to_confirm_mismatched_totals(draft: ImportDraft, name: str, differences
 
 def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> Iterator[str]:
     """Yield a message for each total of a column that differs from the sum of its rows."""
-    column, values, rounded, unread = draft.mapped[code], dict[int, int](), 0, 0
+    column = draft.mapped[code]
+    values = dict[int, int]()
+    rounded = 0
+    unread = 0
     groups = set()
     for line in draft.all_lines:
-        text, cell = draft.get_row_text(line, code), line.cells[column]
+        text = draft.get_row_text(line, code)
+        cell = line.cells[column]
         if cell.group and cell.group in groups:
             continue
         groups.add(cell.group)
@@ -101,14 +107,16 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
         except Refusal:
             unread += bool(text)
             continue
-        values[line.number], rounded = quantity.hundredths, rounded + quantity.rounded
+        values[line.number] = quantity.hundredths
+        rounded = rounded + quantity.rounded
     if unread and not values:  # each of these rows goes back with its reason
         return
     sums = CandidateSums(values, draft.sheet.totals, slack=rounded // 2 + bool(rounded))
     for total in draft.sheet.totals:
         readings = _parse_possible_total_values(draft, total, code, measure)
         if readings and not any(sums.matches_total(total, written) for written in readings):
-            written, added = readings[0], sums.get_expected_total(total)
+            written = readings[0]
+            added = sums.get_expected_total(total)
             said = _("第 %(line)s 行“%(column)s”的合计写着 %(written)s，各行加起来是 %(added)s，差 %(gap)s。")
             figures = {"written": written, "added": added, "gap": abs(written - added)}
             said %= {"line": total.number, "column": draft.sheet.head[column]} | {
@@ -119,7 +127,8 @@ def _compare_column_totals(draft: ImportDraft, code: str, measure: Measure) -> I
 
 def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str, measure: Measure) -> list[int]:
     """Return a total's possible values: in its column's or its label's unit, or else in every unit."""
-    column, found = draft.mapped[code], []
+    column = draft.mapped[code]
+    found = []
     text = total.cells[column].text.lstrip("共计") if column < len(total.cells) else ""
     label = next(cell.text for cell in total.cells if cell.text)
     unit = draft.get_row_text(total, format_measurement_unit_key(code))
@@ -132,7 +141,8 @@ def _parse_possible_total_values(draft: ImportDraft, total: SheetRow, code: str,
 
 def _compare_row_counts(draft: ImportDraft) -> Iterator[str]:
     """Yield a message for each count such as 共 35 人 that matches neither the row count nor a column's sum."""
-    lines, totals = draft.all_lines, draft.sheet.totals
+    lines = draft.all_lines
+    totals = draft.sheet.totals
     counts = {
         total.number: [int(count) for cell in total.cells for count in _ROWS_COUNTED.findall(cell.text)]
         for total in totals

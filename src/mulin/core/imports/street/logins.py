@@ -107,7 +107,9 @@ class LoginsImport:
     """The importer of accounts; it never revokes a role, and disables an account only when the user says so."""
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now, self._community = by, now, community
+        self._by = by
+        self._now = now
+        self._community = community
         self._atlas = PlaceIndex(doors=False)
         self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
         self._people: dict[str, _Account] = {}
@@ -124,7 +126,8 @@ class LoginsImport:
         for username, role, path in held.values_list("login__username", "role", "place__path"):
             if username in self._people:
                 self._people[username].roles.add((role, path))
-        self._wanted, self._closing = [], {}
+        self._wanted = []
+        self._closing = {}
         plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
         wide = Counter(
             get_role_name(role)
@@ -235,7 +238,9 @@ class LoginsImport:
 
     def write(self, journal: ImportJournal) -> None:
         """Create and disable the accounts and grant their roles; passwords are printed afterwards."""
-        by, now, grants = self._by, self._now, []
+        by = self._by
+        now = self._now
+        grants = []
         with write_to_register(by=by, now=now):
             journal.track_changes(Login, self._closing)
             for login in self._closing.values():
@@ -249,7 +254,9 @@ class LoginsImport:
         journal.track_created(grants)
 
     def _create_account(self, who: _Account, at: Place | Group) -> Login:
-        name, by, now = who.name, self._by, self._now
+        name = who.name
+        by = self._by
+        now = self._now
         if isinstance(at, Group):
             return actions.create_unit_login(username=who.username, display_name=name, group=at, by=by, now=now)
         return actions.create_staff_login(username=who.username, display_name=name, place=at, by=by, now=now)

@@ -57,7 +57,8 @@ def _is_place_code_match_accidental(known: Place, name: str) -> bool:
 
     The code of a building or door is its number, so a new name is another place only if it has another number.
     """
-    old, new = known.name_key, build_name_key(name, LONGEST_NAME)
+    old = known.name_key
+    new = build_name_key(name, LONGEST_NAME)
     if old == new or not find_row_numbers([known.code]):
         return False
     if known.kind not in {Kind.BUILDING, Kind.DOOR}:
@@ -80,7 +81,10 @@ class PlacesImport:
         community: Place | None = None,
         coordinates: str = CoordinateSystem.WGS84,
     ) -> None:
-        self._by, self._now, self._community, self._coordinates = by, now, community, coordinates
+        self._by = by
+        self._now = now
+        self._community = community
+        self._coordinates = coordinates
         self._atlas = PlaceIndex()
         self._new: list[Place] = []
         self._changed: list[tuple[Place, Place]] = []
@@ -88,7 +92,9 @@ class PlacesImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._new, self._changed, self._seen = [], [], set()
+        self._new = []
+        self._changed = []
+        self._seen = set()
         return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
 
     def _find_parent_place(self, kind: Kind, text: str) -> Place | None:
@@ -119,7 +125,9 @@ class PlacesImport:
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
         lon, lat = point or (None, None)
-        kind, code, parent = row.parse_field("kind", None, _parse_place_kind, row.text("kind")), "", None
+        kind = row.parse_field("kind", None, _parse_place_kind, row.text("kind"))
+        code = ""
+        parent = None
         if kind is not None:
             code = row.parse_field("code", "", clean_place_code, kind, row.text("code"))
             parent = row.parse_field(

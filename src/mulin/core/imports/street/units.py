@@ -48,7 +48,8 @@ _KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.val
         "街道办": GroupKind.OFFICE,
     }.items()
 }
-_YES, _NO = {"是", "y", "yes", "1", "true", "承接"}, {"否", "n", "no", "0", "false", "不承接"}
+_YES = {"是", "y", "yes", "1", "true", "承接"}
+_NO = {"否", "n", "no", "0", "false", "不承接"}
 
 
 @dataclass(frozen=True)
@@ -73,7 +74,9 @@ class UnitsImport:
     """
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
-        self._by, self._now, self._community = by, now, community
+        self._by = by
+        self._now = now
+        self._community = community
         self._atlas = PlaceIndex()
         groups = list(Group.objects.all())
         self._by_key = {group.key: group for group in groups}
@@ -85,13 +88,16 @@ class UnitsImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._rows, self._ending, self._seen = [], [], set()
+        self._rows = []
+        self._ending = []
+        self._seen = set()
         lines = reversed(sheet.lines) if "key" in mapped else ()  # of two rows with one code, the first has it
         names = {
             collapse_whitespace(line.cells[mapped["key"]].text): build_name_key(line.cells[mapped["name"]].text)
             for line in lines
         }
-        self._listed_names, self._row_numbers = set(names.values()), find_row_numbers(names)
+        self._listed_names = set(names.values())
+        self._row_numbers = find_row_numbers(names)
         stored = {key: group.name_key for key, group in self._by_key.items() if key in self._row_numbers}
         self._another_list = compare_names_by_number(names, stored).is_another_list
         return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
@@ -165,7 +171,8 @@ class UnitsImport:
 
     def _is_row_number_unit_code(self, key: str, name: str, phone: str, place: Place) -> bool:
         """Return whether a row number is really this unit's code; if not, the unit is matched by place and name."""
-        holder, wanted = self._by_key.get(key), build_name_key(name, LONGEST_NAME)
+        holder = self._by_key.get(key)
+        wanted = build_name_key(name, LONGEST_NAME)
         if (place.path, wanted) in self._by_name or self._another_list:
             return False
         if holder is None:

@@ -20,7 +20,8 @@ from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, Perso
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory
 
-MONTH, YEAR = 30, 365
+MONTH = 30
+YEAR = 365
 UNDO_RETENTION_KEY = "imports.undo"
 LABELS = {
     "name": gettext_lazy("姓名"),
@@ -49,7 +50,8 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     details = {fact.column: fact for fact in list_detail_facts()}
     labels = {**LABELS, **{column: fact.label for column, fact in details.items()}}
     for one in _list_import_changes_to_person(person).select_related("source").order_by("pk"):
-        old, new = json.loads(one.old), json.loads(one.new)
+        old = json.loads(one.old)
+        new = json.loads(one.new)
         said = [
             f"{labels[name]}：{_format_stored_value(details.get(name), old[name])}"
             f" → {_format_stored_value(details.get(name), new[name])}"

@@ -56,7 +56,9 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
             raise Refusal(_("这份名单还在存，等存好了再撤销。"))
         if row.state not in UNDOABLE_STATES:
             return False
-        row.state, row.undone_by, row.undone_at = Import.State.UNDOING, by.ref, now
+        row.state = Import.State.UNDOING
+        row.undone_by = by.ref
+        row.undone_at = now
         row.save(update_fields=["state", "undone_by", "undone_at"])
         row.made.update(tried=False)
         row.changes.update(why="")
@@ -96,7 +98,8 @@ def undo_whole_import(source: Import, *, by: Viewer, now: datetime) -> Import:
 
 def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) -> None:
     for label, some in groupby(changes, key=lambda one: one.model):
-        mine, model = list(some), apps.get_model(label)
+        mine = list(some)
+        model = apps.get_model(label)
         rows = model._base_manager.select_for_update().in_bulk([one.key for one in mine])  # noqa: SLF001
         for one in mine:
             row = rows.get(one.key)
@@ -110,7 +113,8 @@ def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) 
 
 def _revert_changed_row(row: Model, one: Changed, by: Viewer, now: datetime) -> str:
     """Restore a row's old values where the imported ones still stand; return the reason if any remain."""
-    old, new = json.loads(one.old), json.loads(one.new)
+    old = json.loads(one.old)
+    new = json.loads(one.new)
     # A column that somebody changed after the import keeps its newer value.
     since = {name for name in new if to_json_value(getattr(row, name)) != new[name]}
     for group in LINKED_COLUMNS:

@@ -81,7 +81,8 @@ def record_sign_in_sheet(
     A refused line does not hold up the others. A line whose `act` was done before changes nothing.
     """
     with meeting_transaction(number, by=by, now=now) as held:
-        door, before = SignInBatch(held, lines), held.state
+        door = SignInBatch(held, lines)
+        before = held.state
         found = [_record_attendance_sheet_line(door, one) for one in lines]
         door.save()
         held.is_unchanged = held.state is before
@@ -96,7 +97,8 @@ def _record_attendance_sheet_line(door: SignInBatch, one: SignInLine) -> Attenda
     except AlreadyThere as there:
         if isinstance(there, Namesake):
             return there
-        found, row = there, there.seat
+        found = there
+        row = there.seat
     except Refusal as refusal:
         return refusal
     if one.went:
@@ -128,7 +130,8 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
         row = Attendance.objects.select_related("person").filter(meeting=held.meeting, uuid=seat).first()
         if row is None:
             raise Http404
-        taken, procedure = held.state.seats[str(seat)], held.state.procedure
+        taken = held.state.seats[str(seat)]
+        procedure = held.state.procedure
         if taken.office or taken.unit or taken.listed or (procedure and procedure.eligible == "households"):
             raise Refusal(_("这一位是凭职务、单位、名单或者按户来的：请去掉这个签到，再给对的人签到。"))
         if row.person == person:
@@ -139,7 +142,8 @@ def reassign_meeting_sign_in(*, number: str, seat: uuid.UUID, person: Person, by
         record_wrong_person_correction(
             what="seat", was=row.person, right=person, path=held.meeting.place_path, by=by, now=now
         )
-        row.person, row.name = person, person.name
+        row.person = person
+        row.name = person.name
         row.save(update_fields=["person", "name"])
     return row
 

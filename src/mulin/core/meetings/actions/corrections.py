@@ -27,7 +27,8 @@ LONGEST_REASON = 200
 
 def _get_editable_agenda_item(held: MeetingTransaction, order: int, *, dropping: bool) -> AgendaItemState:
     """Return an agenda item unless its discussion has begun; refuse to drop one that must come before a meeting."""
-    item, lines = get_agenda_item(held.state, order), held.lines
+    item = get_agenda_item(held.state, order)
+    lines = held.lines
     in_the_room = app_event_types.get_claimed_event_types()
     taken_up = any(one.verb in in_the_room and one.payload.get("item") == order for one in lines)
     require(not taken_up, _("这个议题会上已经议起来了，不能再改。请在结果里写明。"))
@@ -46,11 +47,9 @@ def correct_agenda_item(
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if held.is_replay:
             return
-        about, title, kind = (
-            clean_register_number(about),
-            clean_required_line(title, LONGEST_TITLE, _("请写议题。")),
-            held.state.kind,
-        )
+        about = clean_register_number(about)
+        title = clean_required_line(title, LONGEST_TITLE, _("请写议题。"))
+        kind = held.state.kind
         item = _get_editable_agenda_item(held, order, dropping=about != get_agenda_item(held.state, order).about)
         named = infer_agenda_item_category(title, about, kind)
         # Keep the stored subject, which may have been set by hand, unless the correction implies another.

@@ -82,7 +82,8 @@ def require_voting_eligibility(
     held: MeetingTransaction, person: Person | None, capacity: str, *, of_age: bool = False
 ) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
-    state, procedure = held.state, held.state.procedure or rules.NO_PROCEDURE
+    state = held.state
+    procedure = held.state.procedure or rules.NO_PROCEDURE
     if person and procedure.least_age and capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
         require_eligible_voter(
             person, path=state.part or state.place, age=procedure.least_age, day=_get_meeting_day(held), of_age=of_age

@@ -26,7 +26,8 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.refusals import Refusal
 
-LONGEST_ANSWER, MOST_LINES = 1000, 2000
+LONGEST_ANSWER = 1000
+MOST_LINES = 2000
 
 
 @dataclass(frozen=True)
@@ -175,7 +176,8 @@ def answer_invitation(
     """Record the public answer to a meeting invitation: comes, sends somebody or declines."""
     said = clean_long_text(words, LONGEST_ANSWER)
     with meeting_transaction(number, by=by, now=now, key=key, check_permission=False) as held:
-        rows, path = Invitation.objects.filter(meeting=held.meeting, uuid=invited), held.meeting.place_path
+        rows = Invitation.objects.filter(meeting=held.meeting, uuid=invited)
+        path = held.meeting.place_path
         if (
             not by.can("meeting.call", path) and not gate.filter_visible(rows, by, "answer").exists()
         ):  # a unit answers itself
@@ -188,7 +190,9 @@ def answer_invitation(
         text, sealed = store_sealed_text(said) if said else (None, None)
         held.apply_entry("invitation_answered", {"invited": str(invited), "answer": answer, "words": sealed})
         row = rows.get()
-        earlier, row.answer, row.words = row.words, answer, text
+        earlier = row.words
+        row.answer = answer
+        row.words = text
         row.save(update_fields=["answer", "words"])
         if earlier is not None:
             held.apply_entry("redacted", {"sealed": [str(earlier.uuid)]})

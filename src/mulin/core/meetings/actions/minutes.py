@@ -19,7 +19,8 @@ from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_l
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.refusals import Changed, Refusal
 
-LONGEST_MINUTES, LONGEST_OBJECTION = 60_000, 4000
+LONGEST_MINUTES = 60_000
+LONGEST_OBJECTION = 4000
 
 
 def post_minutes(

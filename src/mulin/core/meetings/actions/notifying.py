@@ -138,7 +138,8 @@ def retract_meeting_notice(meeting: Meeting, state: rules.MeetingState, person: 
         return
     if any(one.key == person.pk for one in audience.list_meeting_recipients(meeting, state, state.items)):
         return
-    number, title = meeting.thread.number, shorten_title(state.title)
+    number = meeting.thread.number
+    title = shorten_title(state.title)
     arrived = _list_meeting_date_notifications(number).filter(person=person).exclude(announced_at=None)
     called = arrived.exists() or delivery_records.list_delivered_notifications([number]).filter(person=person).exists()
     appointments.cancel_pending_date_messages([number], people=[person], now=now)
@@ -155,7 +156,8 @@ def retract_meeting_notice_by_name(meeting: Meeting, state: rules.MeetingState, 
     """Ask a worker to tell an already notified person, known only by name, not to come to the meeting."""
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.starts_at <= now:
         return
-    number, draft = meeting.thread.number, bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
+    number = meeting.thread.number
+    draft = bare_names.build_name_only_addressee(line.uuid, meeting.place_path)
     if delivery_records.list_delivered_notifications([number]).filter(number=draft.number).exists():
         text = (
             f"{_format_please_tell_prefix(line.name)}“{shorten_title(state.title)}”的名单上没有这一位了，不用专门来。"
@@ -191,12 +193,15 @@ def _notify_meeting_time_and_room(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Notify everybody of a meeting's new time or room; if unchanged, only the people added since."""
-    was, slot = _get_meeting_time_slot(before), _get_meeting_time_slot(after)
+    was = _get_meeting_time_slot(before)
+    slot = _get_meeting_time_slot(after)
     if slot is None or (slot.starts <= now and (was is None or was.starts <= now)):  # written down from paper
         return
-    number, concerned = meeting.thread.number, audience.list_meeting_date_recipients(meeting, after)
+    number = meeting.thread.number
+    concerned = audience.list_meeting_date_recipients(meeting, after)
     if _get_phase_time_and_room(before) == _get_phase_time_and_room(after):
-        where, was = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开", None
+        where = f"{CALL_PREFIX}{format_chinese_datetime(localtime(slot.starts, ZONE))}，在{after.room}开"
+        was = None
         told = Notification.objects.filter(
             Q(text__startswith=where) | Q(text__startswith=RETRACTION_PREFIX), about=number
         )
@@ -214,7 +219,9 @@ def _withdraw_meeting_notices(
     meeting: Meeting, before: rules.MeetingState, after: rules.MeetingState, now: datetime
 ) -> None:
     """Withdraw the notices announcing a meeting that has begun, was cancelled or lacked a quorum."""
-    number, title, was = meeting.thread.number, shorten_title(after.title), _get_meeting_time_slot(before)
+    number = meeting.thread.number
+    title = shorten_title(after.title)
+    was = _get_meeting_time_slot(before)
     if after.phase is MeetingPhase.CANCELLED and before.phase is MeetingPhase.NOTICED and was and was.starts > now:
         change = DateChange("sitting", was, None, format_for_quoting(after.summary))
         _announce_schedule_change(

@@ -64,7 +64,8 @@ def publish_agenda_item_material(
     `handed_at` is when the voters already received it on paper. If it is later than the procedure allows,
     the item may be discussed but not voted on.
     """
-    said, handed = clean_long_text(text), {"handed_at": handed_at.isoformat()} if handed_at else {}
+    said = clean_long_text(text)
+    handed = {"handed_at": handed_at.isoformat()} if handed_at else {}
     with meeting_transaction(number, by=by, now=now, key=key) as held:
         if not held.is_replay:
             kept = [_store_public_attachment(held, data, format_agenda_attachment_role(order)) for data in files]

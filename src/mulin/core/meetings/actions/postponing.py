@@ -56,7 +56,8 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
     Items carried over from an earlier meeting also survive the cancellation of a dated meeting. To drop
     them, with a public reason, cancel a meeting that has no date yet.
     """
-    items, called = held.state.items, held.state.starts_at is not None
+    items = held.state.items
+    called = held.state.starts_at is not None
     carry_agenda_items_to_new_meeting(
         held, [n for n, item in items.items() if item.postponed or (called and item.earlier and not item.disposition)]
     )
@@ -76,7 +77,8 @@ def request_follow_up_meetings(held: MeetingTransaction) -> None:
 
 def carry_agenda_items_to_new_meeting(held: MeetingTransaction, orders: Iterable[int]) -> None:
     """Put agenda items on one new meeting of the same kind and convenor, unless another meeting has them."""
-    before, items = held.meeting, held.state.items
+    before = held.meeting
+    items = held.state.items
     kind = before.kind if _is_statutory_meeting(held) else ""
     left = [
         order

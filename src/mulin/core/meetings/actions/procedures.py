@@ -136,7 +136,8 @@ def override_procedure_locally(
         earlier = json.loads(last.sources) if last else {}
         sources = {name: one for name, one in earlier.items() if before.source(name) == one}
         sources |= dict.fromkeys(changed, source)
-        wanted, usual = replace(before, **changed).facts(), street.facts()
+        wanted = replace(before, **changed).facts()
+        usual = street.facts()
         own = {name: wanted[name] for name in sources if wanted[name] != usual[name]}
         rows.filter(starts_on__gte=starts_on).delete()
         row = LocalFigures.objects.create(

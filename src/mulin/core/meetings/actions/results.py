@@ -41,7 +41,8 @@ def record_agenda_item_result(
 
 def correct_agenda_item_result(held: MeetingTransaction, order: int, text: str, *, postponed: bool = False) -> None:
     """Replace the result of an agenda item whose vote turned out otherwise; the register keeps the old one."""
-    item, writer = held.state.items[order], held.writer
+    item = held.state.items[order]
+    writer = held.writer
     if not item.disposition or item.postponed:
         return
     held.apply_entry("result_corrected", {"order": order, "text": text, "postponed": postponed})

@@ -39,7 +39,9 @@ from mulin.core.records.numbering import parse_register_number
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require_max_length
 
-LONGEST_TITLE, LONGEST_ROOM, LONGEST_TEXT = 120, 80, 20_000
+LONGEST_TITLE = 120
+LONGEST_ROOM = 80
+LONGEST_TEXT = 20_000
 ACCEPTING_ANSWERS = (Answer.COMES, Answer.SENDS)
 VERSIONED_FIELDS = ("kind", "title", "room", "starts_at", "convenor_id", "notice", "state")
 

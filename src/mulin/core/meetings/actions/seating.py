@@ -98,7 +98,10 @@ class SignInBatch:
 
     def assign_seat(self, one: SignInLine, *, again: bool, proxy: uuid.UUID | None = None) -> Attendance:
         """Return an arriving person's attendance row: a new one, one they left, or on a replay the same as before."""
-        held, office, unit, came_at = self.held, one.office, one.unit, one.at or self.held.writer.now
+        held = self.held
+        office = one.office
+        unit = one.unit
+        came_at = one.at or self.held.writer.now
         line = self._find_roll_line(one)
         who = one.person or (office.person if office else None) or (line.person if line else None)
         shown = clean_place_name(

@@ -72,7 +72,8 @@ class _MeetingBatch:
 
     def reuse_last_transaction(self, writer: RegisterWriter) -> MeetingTransaction | None:
         """Return the meeting state the previous action left; None if it still runs or the entries have changed."""
-        last, self.last = self.last, None
+        last = self.last
+        self.last = None
         if last is None or last.lines[self.stored :] != _list_unsaved_meeting_entries(writer, last.meeting):
             return None
         return MeetingTransaction(writer, last.state, last.meeting, lines=last.lines)
@@ -171,7 +172,8 @@ def batch_meeting_actions(number: str, *, by: Viewer, now: datetime) -> Iterator
         batch = outer or _MeetingBatch(
             number, len(locked.lines) - len(_list_unsaved_meeting_entries(locked.writer, locked.meeting))
         )
-        batch.last, token = locked, _current_batch.set(batch)
+        token = _current_batch.set(batch)
+        batch.last = locked
         try:
             yield locked
         finally:

@@ -72,7 +72,8 @@ def find_resident_by_typed_name(line: str, meeting: Meeting, viewer: Viewer) -> 
 
 def match_pasted_names(text: str, meeting: Meeting, viewer: Viewer) -> list[tuple[str, Person | None, str]]:
     """Return each line of a pasted name list, except its heading, with the matching resident and telephone."""
-    found, doubts = [], []
+    found = []
+    doubts = []
     for typed in text.splitlines():
         rest, phone = split_name_and_phone(typed)
         line = extract_name_and_door(rest if UNREGISTERED in rest else typed)

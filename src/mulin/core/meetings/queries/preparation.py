@@ -42,7 +42,8 @@ class MeetingProgress:
     @property
     def subjects(self) -> list[tuple[int, rules.AgendaItemState, str, list[str]]]:
         """List each agenda item still to be voted on, with its subject and any reasons that bar a vote."""
-        procedure, starts_at = self.state.procedure, self.state.starts_at
+        procedure = self.state.procedure
+        starts_at = self.state.starts_at
         if procedure is None or not procedure.powers or starts_at is None:
             return []
         return [
@@ -72,10 +73,13 @@ def describe_voter_roll_shortfall(state: rules.MeetingState) -> str:
 
     It does not block the meeting: the records can be outdated.
     """
-    entitled, procedure = rules.count_entitled_voters(state), state.procedure or rules.NO_PROCEDURE
+    entitled = rules.count_entitled_voters(state)
+    procedure = state.procedure or rules.NO_PROCEDURE
     if state.starts_at is None or not entitled or not procedure.edition:
         return ""
-    day, have, known = to_local_date(state.starts_at), entitled, 0
+    day = to_local_date(state.starts_at)
+    have = entitled
+    known = 0
     if procedure.eligible == "delegates":
         known = len(list_serving_members(GroupKind.DELEGATES, state.place, day))
         have = sum(line.capacity == Capacity.REPRESENTATIVE for line in state.roll.values())
@@ -118,7 +122,8 @@ def _get_next_preparation_step(state: rules.MeetingState) -> str:
 def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:
     """Build a meeting's progress, next step and obstacles from its entries."""
     state = load_meeting_state(meeting)
-    step, procedure = _get_next_preparation_step(state), state.procedure or rules.NO_PROCEDURE
+    step = _get_next_preparation_step(state)
+    procedure = state.procedure or rules.NO_PROCEDURE
     act = {
         "roll": "notice",
         "posted": "notice",

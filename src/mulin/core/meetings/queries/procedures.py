@@ -37,7 +37,9 @@ def apply_community_rule_overrides(street: Any, row: LocalFigures | None) -> Any
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if row is None:
         return street
-    kind, figures, sources = rule_kinds.get_rule_kind(street.code), json.loads(row.figures), json.loads(row.sources)
+    kind = rule_kinds.get_rule_kind(street.code)
+    figures = json.loads(row.figures)
+    sources = json.loads(row.sources)
     wanted = kind.read(street.facts() | figures, {})
     own = {name: getattr(wanted, name) for name in figures}
     own = {name: value for name, value in own.items() if not kind.laxer(street, name, value)}

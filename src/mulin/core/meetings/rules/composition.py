@@ -17,7 +17,8 @@ def list_representative_roll_violations(procedure: Procedure, meeting: MeetingSt
     if procedure.representatives_share is None:
         return
     lines = Counter(line.capacity for line in list_roll_lines_with_vote(procedure, meeting))
-    total, have = lines.total(), lines["representative"]
+    total = lines.total()
+    have = lines["representative"]
     if not lines["committee"]:
         yield _("居（村）委会成员也是代表会议的组成人员，请把他们加到名单上。")
     if not have:

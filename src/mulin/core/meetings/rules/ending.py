@@ -30,7 +30,8 @@ from mulin.core.refusals import require
 def apply_agenda_item_result(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Set an agenda item's result, or mark the item as postponed to another meeting."""
     require_meeting_not_over(state)
-    fact, at = said.payload, get_event_time(said)
+    fact = said.payload
+    at = get_event_time(said)
     item = get_agenda_item(state, fact["order"])
     require(is_meeting_in_session(state, at), _("会还没有开，不能记结果。"))
     require(state.sitting_seats, _("还没有人签到：请先签到，再记结果。"))
@@ -52,7 +53,8 @@ def apply_agenda_result_corrected(state: MeetingState, said: MeetingEntry) -> Me
 def apply_meeting_closed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Close a meeting; without a procedure its summary is required and serves as the minutes."""
     require_meeting_not_over(state)
-    fact, at = said.payload, get_event_time(said)
+    fact = said.payload
+    at = get_event_time(said)
     require(is_meeting_in_session(state, at), _("会还没有开，不能结束。"))
     require(state.sitting_seats, _("还没有人签到；没有开成的会请取消。"))
     if state.phase is MeetingPhase.OPEN:
@@ -96,7 +98,8 @@ def apply_minutes_posted(state: MeetingState, said: MeetingEntry) -> MeetingStat
 
 def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Add an attendee's objection to the current version of the minutes."""
-    fact, minutes = said.payload, state.minutes
+    fact = said.payload
+    minutes = state.minutes
     require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已经确认，不能再改；可以加一条说明。"))
     require(minutes is not None, _("还没有公布纪要。"))
     assert minutes is not None  # noqa: S101  asked just above
@@ -109,7 +112,8 @@ def apply_minutes_objection(state: MeetingState, said: MeetingEntry) -> MeetingS
 
 def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Make the minutes final, recording which attendees signed and which refused."""
-    fact, minutes = said.payload, state.minutes
+    fact = said.payload
+    minutes = state.minutes
     require_no_blocking_violations(
         list_meeting_action_violations(state.procedure or NO_PROCEDURE, state, "confirm", said.at)
     )
@@ -117,7 +121,8 @@ def apply_minutes_confirmed(state: MeetingState, said: MeetingEntry) -> MeetingS
     require(
         (fact["version"], fact["sha256"]) == (minutes.version, minutes.sha256), _("纪要已经改过，请重新看过再确认。")
     )
-    signed, refused = frozenset(fact["signed"]), frozenset(fact["refused"])
+    signed = frozenset(fact["signed"])
+    refused = frozenset(fact["refused"])
     for name in signed | refused:
         get_signed_in_attendee(state, name)
     require(not signed & refused, _("同一位不能又签字又拒签。"))

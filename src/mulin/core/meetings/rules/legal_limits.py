@@ -19,7 +19,8 @@ def _make_rule_value_comparable(value: int | Share) -> tuple[Fraction, bool]:
 
 def is_laxer_than_law(shipped: Procedure, name: str, value: object) -> bool:
     """Return whether a local rule's value is laxer than the legally binding one in the built-in procedure."""
-    cited, lawful = parse_citation(shipped.source(name)), getattr(shipped, name)
+    cited = parse_citation(shipped.source(name))
+    lawful = getattr(shipped, name)
     if cited is None or not cited.binds or not lawful or value == lawful:
         return False
     if not value or not isinstance(value, int | Share):

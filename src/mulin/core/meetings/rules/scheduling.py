@@ -110,7 +110,8 @@ def apply_agenda_item_added(state: MeetingState, said: MeetingEntry) -> MeetingS
     fact = said.payload
     require(fact["order"] == state.next_order, _("议题的次序不对。"))
     require(fact["title"], _("请写议题。"))
-    about, purpose = fact["about"], fact.get("purpose", "")
+    about = fact["about"]
+    purpose = fact.get("purpose", "")
     require(not about or all(item.about != about for item in state.items.values()), _("这件事已经在议题里了。"))
     require(not purpose or purpose in PURPOSES, _("请选这个议题是通报、听意见、表决还是评议。"))
     item = AgendaItemState(

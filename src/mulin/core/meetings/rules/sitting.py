@@ -113,7 +113,8 @@ def apply_attendee_signed_out(state: MeetingState, said: MeetingEntry) -> Meetin
 
 def apply_attendee_returned(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Mark an attendee who had left as present again."""
-    fact, at = said.payload, _get_checked_event_time(state, said)
+    fact = said.payload
+    at = _get_checked_event_time(state, said)
     seat = get_signed_in_attendee(state, fact["seat"])
     require(seat.left_at is not None, _("这位没有离场。"))
     assert seat.left_at is not None  # noqa: S101  asked just above
@@ -154,7 +155,9 @@ def apply_meeting_opened(state: MeetingState, said: MeetingEntry) -> MeetingStat
 def apply_sitting_adjourned(state: MeetingState, said: MeetingEntry) -> MeetingState:
     """Void a sitting that lacks a quorum; the meeting is to be called again with the same agenda."""
     require_meeting_not_over(state)
-    at, fact, procedure = _get_checked_event_time(state, said), said.payload, state.procedure
+    at = _get_checked_event_time(state, said)
+    fact = said.payload
+    procedure = state.procedure
     require(procedure is not None and procedure.quorum is not None, _("这个会没有法定人数的要求。"))
     assert procedure is not None  # noqa: S101  asked just above
     begun = state.opened_at or state.starts_at

@@ -12,8 +12,12 @@ from mulin.core.meetings.rules.share import Share
 
 SINCE = date(2000, 1, 1)
 EDITION = 1  # raise it when a shipped figure changes, so that existing installations get a new version
-HALF, TWO_THIRDS, THIRD, FIFTH = Share(1, 2, strictly=True), Share(2, 3), Share(1, 3), Share(1, 5)
-ADULT, POSTING_DAYS = 18, 15
+HALF = Share(1, 2, strictly=True)
+TWO_THIRDS = Share(2, 3)
+THIRD = Share(1, 3)
+FIFTH = Share(1, 5)
+ADULT = 18
+POSTING_DAYS = 15
 
 
 def _map_rules_to_law_citations(law: str, articles: dict[int, str]) -> dict[str, str]:

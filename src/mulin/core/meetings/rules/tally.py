@@ -108,7 +108,8 @@ def require_plausible_tally(procedure: Procedure, tally: MotionTally) -> None:
 
 def _evaluate_owners_vote(quorum: Share, majority: Share, tally: MotionTally) -> tuple[bool, str]:
     """Check a homeowners' vote: turnout by owners and floor area, majority by area (Civil Code, article 278)."""
-    area, area_yes = sum(count.area for count in tally.counts), sum(count.area_yes for count in tally.counts)
+    area = sum(count.area for count in tally.counts)
+    area_yes = sum(count.area_yes for count in tally.counts)
     areas = {
         "all": tally.area,
         "area": area,
@@ -142,7 +143,8 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
         "cast": tally.valid,
         "returned": tally.returned,
     }[procedure.base]
-    needed, passed = majority.least(base_count), majority.reached(tally.yes, base_count)
+    needed = majority.least(base_count)
+    passed = majority.reached(tally.yes, base_count)
     params = {"of": base_count, "yes": tally.yes, "no": tally.no, "abstain": tally.abstain, "needed": needed}
     base_text = {
         "present": _("在场有表决权的 %(of)s 人"),
@@ -153,7 +155,8 @@ def compute_motion_verdict(procedure: Procedure, tally: MotionTally) -> MotionVe
     votes_text = _("赞成 %(yes)s，反对 %(no)s，弃权 %(abstain)s；至少要 %(needed)s 票赞成") % params
     if procedure.by_area and procedure.quorum:
         passed_by_area, area_text = _evaluate_owners_vote(procedure.quorum, majority, tally)
-        passed, votes_text = passed and passed_by_area, votes_text + area_text
+        passed = passed and passed_by_area
+        votes_text = votes_text + area_text
     result = _("通过") if passed else _("没有通过")
     return MotionVerdict(
         passed,

@@ -83,7 +83,8 @@ def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) 
         for words in list_representative_roll_violations(procedure, meeting)
     )
     there = list_roll_lines_with_vote(procedure, meeting)
-    have, least = len(there), procedure.representatives_least
+    have = len(there)
+    least = procedure.representatives_least
     if have < least:
         facts = {"short": least - have, "least": least, "have": have}
         yield ProcedureViolation(

@@ -43,11 +43,11 @@ def create_agenda_item(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
     """Change an agenda item, or with `?do=strike` take it off the agenda."""
-    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
-    state, striking = (
-        queries.load_meeting_state(row),
-        get_requested_action(request) == "strike" or "reason" in request.POST,
-    )
+    row = get_managed_meeting_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
+    state = queries.load_meeting_state(row)
+    striking = get_requested_action(request) == "strike" or "reason" in request.POST
     item = state.items.get(order)
     if item is None:
         if striking:  # pressed twice
@@ -80,7 +80,9 @@ def edit_agenda_item(request: Request, number: str, order: int) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def upload_agenda_item_material(request: Request, number: str, order: int) -> HttpResponse:
     """Show and handle the form that publishes an agenda item's reading material."""
-    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    row = get_managed_meeting_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
     state = queries.load_meeting_state(row)
     if order not in state.items:
         raise Http404
@@ -116,7 +118,9 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
 @declare_page_access(verb="meeting.call", post=True)
 def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
     """Show and handle the form that records when and where a meeting's notice was posted, with a photo."""
-    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    row = get_managed_meeting_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
 
     def save_notice_posting(form: NoticePostedForm) -> None:
         photo = form.cleaned_data.pop("photo")

@@ -22,7 +22,9 @@ from mulin.core.workbench import Action, serve_action
 @declare_page_access(verb="meeting.call", post=True)
 def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
     """Show and handle the invitation form, beside those already invited; it reopens for the next invitee."""
-    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    row = get_managed_meeting_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
     units = list_groups_in_meeting_area(row).filter(answers=True)
 
     def send_invitation(form: MeetingInvitationForm) -> str:
@@ -52,7 +54,9 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
 @declare_page_access(verb="meeting.call", post=True)
 def record_invitation_answer(request: Request, number: str, invited: UUID) -> HttpResponse:
     """Show and handle the form that records an invitee's answer."""
-    row, by, now = get_managed_meeting_or_404(request, number), request.viewer, timezone.now()
+    row = get_managed_meeting_or_404(request, number)
+    by = request.viewer
+    now = timezone.now()
     guest = next((one for one in queries.list_meeting_invitees(row) if one.row.uuid == invited), None)
     if guest is None:
         raise Http404

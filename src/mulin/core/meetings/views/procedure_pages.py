@@ -68,8 +68,10 @@ def render_staff_procedure_list(
 
 def render_staff_procedure_record(request: Request, context: Mapping[str, Any]) -> HttpResponse:
     """Render the staff record of one procedure; `context` is that of its public page."""
-    one, place = context["procedure"], context["place"]
-    code, links = place.code if place else "", []
+    one = context["procedure"]
+    place = context["place"]
+    code = place.code if place else ""
+    links = []
     if context["may_call"]:
         links.append(Link(_("按此规程新建会议"), f"{reverse('meetings:new')}?way={one.code}", "plus"))
     if context["may_differ"]:

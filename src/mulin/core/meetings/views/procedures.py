@@ -53,7 +53,8 @@ def _may_manage_procedures(request: Request) -> bool:
 def list_procedures_page(request: Request) -> HttpResponse:
     """Show all procedures in force today, each with a one-line summary."""
     place = _find_requested_community(request)
-    today, path = to_local_date(timezone.now()), place.path if place else ""
+    today = to_local_date(timezone.now())
+    path = place.path if place else ""
     found = group_multi_meeting_procedures(queries.list_procedures_in_force(today, path))
     groups = [(course, [(one, summarize_procedure(one)) for one in steps]) for course, steps in found]
     others = [
@@ -83,8 +84,11 @@ def _list_communities_with_overrides(code: str, today: date) -> list[Place]:
 @declare_page_access(everybody=True)
 def show_procedure_detail(request: Request, code: str) -> HttpResponse:
     """Show one meeting procedure with each rule, its legal or other basis, and the earlier versions."""
-    viewer, today, kind = request.viewer, to_local_date(timezone.now()), rule_kinds.get_rule_kind(code)
-    meeting, version = None, request.GET.get("version")
+    viewer = request.viewer
+    today = to_local_date(timezone.now())
+    kind = rule_kinds.get_rule_kind(code)
+    meeting = None
+    version = request.GET.get("version")
     if number := request.GET.get("meeting", "").replace("\x00", ""):
         following = Meeting.objects.filter(procedure__startswith=f"{code}@").select_related("thread", "place")
         meeting = gate.get_visible_or_404(following, viewer, "read", thread__number=number)
@@ -120,7 +124,9 @@ def show_procedure_detail(request: Request, code: str) -> HttpResponse:
 
 
 def _serve_procedure_form(request: Request, one: Any, place: Place | None) -> HttpResponse:
-    now, by, kept = timezone.now(), request.viewer, rule_kinds.get_rule_kind(one.code).kept
+    now = timezone.now()
+    by = request.viewer
+    kept = rule_kinds.get_rule_kind(one.code).kept
     query = f"?place={place.code}" if place else ""
 
     def save_procedure_rule_values(form: ProcedureForm) -> None:

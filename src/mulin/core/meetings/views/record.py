@@ -92,12 +92,12 @@ def build_meeting_subject(
 
 def _build_preparation_step_links(row: Meeting, plan: queries.MeetingProgress) -> dict[str, Link]:
     """Return links to the meeting's pages that can be opened now, keyed by preparation step."""
-    number, procedure = row.thread.number, plan.state.procedure
-    running, before = (
-        _is_meeting_upcoming_or_open(plan),
-        _is_meeting_upcoming_or_open(plan) and row.state != Meeting.State.OPEN,
-    )
-    preparing, other = _("会前准备"), _("其他")
+    number = row.thread.number
+    procedure = plan.state.procedure
+    running = _is_meeting_upcoming_or_open(plan)
+    before = _is_meeting_upcoming_or_open(plan) and row.state != Meeting.State.OPEN
+    preparing = _("会前准备")
+    other = _("其他")
     call = _("修改时间地点") if plan.step != "call" else _("改期") if row.starts_at else _("安排会议")
     pages = {
         "call": (before, call, "meetings:call", "calendar-days", preparing),
@@ -161,7 +161,8 @@ def _build_meeting_record_context(
     extensions: Sequence[MeetingRecordExtension],
     turn: MeetingNextStep | None,
 ) -> dict[str, Any]:
-    viewer, state = request.viewer, plan.state
+    viewer = request.viewer
+    state = plan.state
     threads = queries.get_visible_threads_by_number([item.about for item in state.items.values()], viewer)
     subjects = {
         order: (subject, against)
@@ -193,11 +194,10 @@ def _build_meeting_record_context(
 @declare_page_access(verb="meeting.call", post=True)
 def show_meeting(request: Request, number: str) -> HttpResponse:
     """Show a meeting's staff record: steps, agenda, invitees and history."""
-    row, now = get_managed_meeting_or_404(request, number), timezone.now()
-    plan, extensions = (
-        queries.build_meeting_progress(row, now=now),
-        [extend(request, row) for extend in _extenders.values()],
-    )
+    row = get_managed_meeting_or_404(request, number)
+    now = timezone.now()
+    plan = queries.build_meeting_progress(row, now=now)
+    extensions = [extend(request, row) for extend in _extenders.values()]
     links = _build_preparation_step_links(row, plan)
     added = next((part.turn for part in extensions if part.turn), None)
     turn = added if added and added.first else _find_next_meeting_step(row, plan, links, to_local_date(now)) or added

@@ -83,7 +83,9 @@ def _build_roll_page_header(row: Meeting, context: Callable[[], Mapping[str, Any
 
 def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingState) -> HttpResponse:
     """Serve the form that adds people to a roll: by search, pasted, a whole group or the previous roll."""
-    by, now, words = request.viewer, timezone.now(), request.GET.get("q", "")[:120]
+    by = request.viewer
+    now = timezone.now()
+    words = request.GET.get("q", "")[:120]
     before = list_previous_meeting_roll(row) if row.procedure else []
 
     def add_people(form: AddToRollForm) -> str:
@@ -116,7 +118,8 @@ def _serve_add_people_form(request: Request, row: Meeting, state: rules.MeetingS
 
 def _build_remove_from_roll_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
     def remove_people(_form: object) -> None:
-        by, now = request.viewer, timezone.now()
+        by = request.viewer
+        now = timezone.now()
         with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
                 actions.remove_from_meeting_roll(number=number, listed=line.uuid, by=by, now=now)
@@ -126,7 +129,8 @@ def _build_remove_from_roll_action(request: Request, number: str, lines: Sequenc
 
 def _build_publish_names_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
     def save_name_visibility(form: PublishNameForm) -> None:
-        by, now = request.viewer, timezone.now()
+        by = request.viewer
+        now = timezone.now()
         with actions.batch_meeting_actions(number, by=by, now=now):
             for line in lines:
                 actions.set_roll_name_public(number=number, listed=line.uuid, by=by, now=now, **form.cleaned_data)
@@ -177,8 +181,10 @@ def _build_roll_columns(row: Meeting, viewer: Viewer) -> list[Column]:
 @declare_page_access(verb="meeting.call", post=True)
 def list_meeting_roll(request: Request, number: str) -> HttpResponse:
     """Show a meeting's roll of voters or representatives; `?q=` searches residents to add."""
-    row, name = get_managed_meeting_or_404(request, number), get_requested_action(request)
-    state, changeable = queries.load_meeting_state(row), row.state in EDITABLE_STATES
+    row = get_managed_meeting_or_404(request, number)
+    name = get_requested_action(request)
+    state = queries.load_meeting_state(row)
+    changeable = row.state in EDITABLE_STATES
     adding = name == "add" or (not name and "q" in request.GET and "save" not in request.GET)
     if (request.method == "POST" and name in {"", "add"}) or (adding and changeable):
         return _serve_add_people_form(request, row, state)

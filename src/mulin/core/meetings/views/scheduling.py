@@ -45,12 +45,11 @@ from mulin.core.workbench import Action, ActionSubject, serve_action
 @declare_page_access(verb="meeting.call", post=True)
 def add_meeting(request: Request) -> HttpResponse:
     """Show and handle the form that creates a meeting directly, rather than for an escalated matter."""
-    viewer, now = request.viewer, timezone.now()
-    places, own, way = (
-        list_permitted_places(viewer, "meeting.call"),
-        find_viewer_community(viewer),
-        request.GET.get("way", ""),
-    )
+    viewer = request.viewer
+    now = timezone.now()
+    places = list_permitted_places(viewer, "meeting.call")
+    own = find_viewer_community(viewer)
+    way = request.GET.get("way", "")
     offered = queries.list_procedures_in_force(to_local_date(now), own.path if own else "")
     chosen = next((one for one in offered if one.code == way), None)
 
@@ -117,11 +116,13 @@ def _build_schedule_form(row: Meeting, state: rules.MeetingState, now: datetime,
 @declare_page_access(verb="meeting.call", post=True)
 def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     """Edit a meeting's time, room and notice; a colleague's concurrent edit is shown beside the input."""
-    row, now = get_managed_meeting_or_404(request, number), timezone.now()
+    row = get_managed_meeting_or_404(request, number)
+    now = timezone.now()
     state = queries.load_meeting_state(row)
 
     def save_schedule(form: CallMeetingForm) -> None:
-        data, coming = form.cleaned_data, row.invitations.filter(answer__in=ACCEPTING_ANSWERS)
+        data = form.cleaned_data
+        coming = row.invitations.filter(answer__in=ACCEPTING_ANSWERS)
         before = coming.count()
         outdated = data["based_on"] not in (
             "",
@@ -130,7 +131,8 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
         if not data.pop("posted", False) and not outdated:
             _require_statutory_notice_period(data, state, now)
         actions.call_meeting(number=number, by=request.viewer, now=now, **data)
-        called, said = queries.load_meeting_state(row), _("已保存。通知可以打印张贴。")
+        called = queries.load_meeting_state(row)
+        said = _("已保存。通知可以打印张贴。")
         late = not called.notices and describe_late_meeting_notice(called.procedure or rules.NO_PROCEDURE, called, now)
         if late and form.chosen.notice_days:
             said = _("已保存。如果通知还没有张贴，需要改期。")

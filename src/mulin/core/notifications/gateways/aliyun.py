@@ -54,7 +54,8 @@ class AliyunSms(FittingGateway):
     """The Alibaba Cloud SMS gateway, selected by `MULIN_SMS=aliyun`."""
 
     def __init__(self, _way: str) -> None:
-        self.account, self.sign = Account("MULIN_SMS"), get_required_gateway_setting("MULIN_SMS_SIGN")
+        self.account = Account("MULIN_SMS")
+        self.sign = get_required_gateway_setting("MULIN_SMS_SIGN")
 
     @staticmethod
     def accepts(name: str, ours: str, value: str) -> bool:  # noqa: ARG004 - the name says nothing of the type

@@ -63,10 +63,8 @@ class Account:
         for form in set(TemplateKind) - {TemplateKind.NEWS}:
             if any(settings.MULIN_GATEWAYS.get(f"{prefix}_{name}_{form.name}") for name in ("TEMPLATE", "VARIABLES")):
                 self.templates[form] = _read_message_template_settings(prefix, f"_{form.name}")
-        self.template, self.variables = (
-            self.templates[TemplateKind.NEWS].code,
-            self.templates[TemplateKind.NEWS].variables,
-        )
+        self.template = self.templates[TemplateKind.NEWS].code
+        self.variables = self.templates[TemplateKind.NEWS].variables
 
     def values(self, message: Message, limit: Callable[[str], int]) -> dict[str, str]:
         """Return the general template's variables within `limit`; raise UndeliverableError if text is lost."""
@@ -84,7 +82,8 @@ class Account:
 
 
 def _read_message_template_settings(prefix: str, suffix: str) -> Template:
-    code, name = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}"), f"{prefix}_VARIABLES{suffix}"
+    code = get_required_gateway_setting(f"{prefix}_TEMPLATE{suffix}")
+    name = f"{prefix}_VARIABLES{suffix}"
     pairs = [re.split("[:：]", one) for one in re.findall(r"[^,，\s]+", get_required_gateway_setting(name))]
     variables = {pair[0]: pair[-1] for pair in pairs}
     if not set(variables.values()) <= set(VARIABLES):

@@ -45,7 +45,8 @@ def _join_sentences(*parts: str) -> str:
 
 def _list_ways_to_split_text(text: str, template: Template, typed_from: int) -> Iterator[dict[str, str]]:
     """Yield the ways to split a text over the variables `news` and `note`: between sentences, or at a comma."""
-    names, text = [name for name in ("news", "note") if template.uses_variables(name)], text.removesuffix("。")
+    names = [name for name in ("news", "note") if template.uses_variables(name)]
+    text = text.removesuffix("。")
     if not text:
         yield {}
     elif names:

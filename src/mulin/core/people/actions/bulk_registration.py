@@ -64,14 +64,16 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
             if one.known is None:
                 person = Person(added_at=now)
                 _copy_row_to_person(person, one, homes, now)
-                person.left_on, person.left_noted_at = one.left_on, one.left_on and now
+                person.left_on = one.left_on
+                person.left_noted_at = one.left_on and now
                 person.left_day_unknown = one.left_day_unknown
                 new.append(person)
         Person.objects.bulk_create(new, batch_size=BATCH)
         search.index_people(new)
         changes = {one.known: one for one in listed if one.known is not None}
         keys = list(changes)
-        moved, returned = list[str](), list[Person]()
+        moved = list[str]()
+        returned = list[Person]()
         for start in range(0, len(keys), BATCH):
             for person in Person.objects.select_for_update(no_key=True).filter(pk__in=keys[start : start + BATCH]):
                 require_permission_at(by, "people.edit", person.place_path)
@@ -102,10 +104,12 @@ def _copy_row_to_person(person: Person, one: ImportedPerson, homes: dict[int, Ho
     if person.birth_date:
         person.birth_year = person.birth_date.year
     if one.source_key:
-        person.source_key, person.source_list = collapse_whitespace(one.source_key)[:80], one.source_list
+        person.source_key = collapse_whitespace(one.source_key)[:80]
+        person.source_list = one.source_list
     person.left_on = person.left_noted_at = None
     if person.place_id != one.place.pk:
-        person.place, person.place_path = one.place, one.place.path
+        person.place = one.place
+        person.place_path = one.place.path
         person.household = homes.get(one.place.pk)
 
 

@@ -44,7 +44,8 @@ def record_consent(
     withdrawn is returned unchanged.
     """
     _require_self_or_editor(by, person)
-    sentence, about = collapse_whitespace(wording), collapse_whitespace(subject)
+    sentence = collapse_whitespace(wording)
+    about = collapse_whitespace(subject)
     if purpose not in Purpose.values:
         raise Refusal(_("没有这一项用途。"))
     if not sentence or len(sentence) > LONGEST_WORDING:
@@ -53,7 +54,8 @@ def record_consent(
         raise Refusal(_("同意的事情请写编号。"))
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)
-        known, day = load_person_consent_data(person), to_local_date(now)
+        known = load_person_consent_data(person)
+        day = to_local_date(now)
         if given_by is not None and not consent.may_act_as_delegate(known, str(given_by.uuid), purpose, day):
             raise Refusal(_("%(name)s 没有受托代为同意这一项，请先登记委托。") % {"name": given_by.name})
         if given_by is None and consent.may_be_under_14(known.birth_year, day, known.birth_date):
@@ -77,7 +79,8 @@ def record_consents_in_bulk(*, people: Sequence[Person], purpose: str, wording: 
 
     Refused if any of them is under 14: a guardian's consent is recorded one person at a time.
     """
-    sentence, day = collapse_whitespace(wording), to_local_date(now)
+    sentence = collapse_whitespace(wording)
+    day = to_local_date(now)
     if purpose not in Purpose.values:
         raise Refusal(_("没有这一项用途。"))
     if not sentence or len(sentence) > LONGEST_WORDING:

@@ -45,7 +45,10 @@ FIELDS = [
     ("address", gettext_lazy("住在哪里")),
     ("other", gettext_lazy("别的")),
 ]
-Kind, Channel, Proof, State = DataRequest.Kind, DataRequest.Channel, DataRequest.Proof, DataRequest.State
+Kind = DataRequest.Kind
+Channel = DataRequest.Channel
+Proof = DataRequest.Proof
+State = DataRequest.State
 
 
 @dataclass(frozen=True)
@@ -72,7 +75,8 @@ def _require_identity_proof(person: Person, proof: str, delegate: Person | None,
     own = bool(by.person) and by.person == str(person.uuid)
     if proof not in Proof.values or (own and proof != Proof.CARD):
         raise Refusal(_("请选是怎么证明身份的。"))
-    day, known = to_local_date(now), load_person_consent_data(person)
+    day = to_local_date(now)
+    known = load_person_consent_data(person)
     if (proof == Proof.DELEGATE) != (delegate is not None):
         raise Refusal(_("受托人来办的，请选是哪一位；本人来办的，不选受托人。"))
     if delegate is not None and not consent.may_act_as_delegate(known, str(delegate.uuid), RIGHTS, day):
@@ -176,7 +180,8 @@ def _answer_open_request(
             raise Http404
         writer.on_behalf_of = str(row.person.uuid)
         yield writer, row
-        row.answered_at, row.answered_by = now, by.ref
+        row.answered_at = now
+        row.answered_by = by.ref
         row.save()
         writer.update_thread(row.thread, state=row.state)
 
@@ -202,7 +207,9 @@ def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime)
 
 
 def _apply_correction(person: Person, wrong: Correction, *, by: Viewer, now: datetime) -> None:
-    name, year, phone = person.name, person.birth_year, None
+    name = person.name
+    year = person.birth_year
+    phone = None
     place: Place | None = None
     if wrong.field == "name":
         name = wrong.right

@@ -42,12 +42,12 @@ def propose_resident_mark_kind(
 ) -> MarkKind:
     """Propose a kind of resident tag (mark) for a community or the sub-district; it is unusable until approved."""
     require_permission_at(by, SENSITIVE, place.path)
-    name, purpose, ground = (
-        clean_unencrypted_text(name, 20),
-        clean_unencrypted_text(purpose, 200),
-        clean_unencrypted_text(ground, 200),
-    )
-    purpose, ground = purpose.rstrip("。."), ground.rstrip("。.")  # the notice adds the full stop
+    name = clean_unencrypted_text(name, 20)
+    purpose = clean_unencrypted_text(purpose, 200)
+    ground = clean_unencrypted_text(ground, 200)
+    # the notice adds the full stop
+    purpose = purpose.rstrip("。.")
+    ground = ground.rstrip("。.")
     require(name and purpose and ground, _("名称、用途和依据都要写，它们会写进隐私说明。"))
     require(type in MarkKind.Type.values, _("请从列表里选一项。"))
     require(1 <= months <= LONGEST_PERIOD, _("核实周期要在 1 到 %(most)s 个月之间。") % {"most": LONGEST_PERIOD})
@@ -85,7 +85,8 @@ def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> 
         row = _lock_resident_mark_kind(kind)
         require(row.proposed_by != by.ref, _("自己提交的标签，要由另一位社区书记或街道办审核。"))
         if row.approved_at is None:
-            row.approved_at, row.approved_by = now, by.ref
+            row.approved_at = now
+            row.approved_by = by.ref
             row.save(update_fields=["approved_at", "approved_by"])
 
 

@@ -31,11 +31,9 @@ def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
 
 def set_resident_mark_reviewed(mark: Mark, kind: MarkKind, viewer: Viewer, today: date) -> None:
     """Record that a resident's tag (mark) was reviewed today and set its next review date; the caller saves."""
-    mark.checked_on, mark.checked_by, mark.check_due_on = (
-        today,
-        viewer.ref,
-        add_months(today, kind.months),
-    )
+    mark.checked_on = today
+    mark.checked_by = viewer.ref
+    mark.check_due_on = add_months(today, kind.months)
 
 
 def _validate_date_order(starts_on: date | None, ends_on: date | None) -> None:
@@ -75,7 +73,8 @@ def add_resident_mark(
 ) -> Mark:
     """Add a tag (mark) to a resident's record; its kind must be in use where the person lives."""
     with transaction.atomic():
-        row, today = Person.records.select_for_update(no_key=True).get(pk=person.pk), to_local_date(now)
+        row = Person.records.select_for_update(no_key=True).get(pk=person.pk)
+        today = to_local_date(now)
         require_permission_at(by, SENSITIVE, row.place_path)
         require(row.merged_into_id is None, _("这份档案已经合并或删除，请重新打开。"))
         known = next((one for one in list_mark_kinds_for_places([row.place_path]) if one.code == kind), None)
@@ -96,13 +95,13 @@ def update_resident_mark(
 ) -> Mark:
     """Update the detail and dates of a resident's tag (mark), which may end or reopen it; counts as a review."""
     with transaction.atomic():
-        row, kind, today = (
-            _lock_person_and_reload_mark(mark, by),
-            get_resident_mark_kinds_by_code()[mark.kind],
-            to_local_date(now),
-        )
+        row = _lock_person_and_reload_mark(mark, by)
+        kind = get_resident_mark_kinds_by_code()[mark.kind]
+        today = to_local_date(now)
         _validate_date_order(starts_on, ends_on)
-        row.value, row.starts_on, row.ends_on = clean_resident_mark_detail(kind, value), starts_on, ends_on
+        row.value = clean_resident_mark_detail(kind, value)
+        row.starts_on = starts_on
+        row.ends_on = ends_on
         _refuse_duplicate_resident_mark(row, kind, today)
         set_resident_mark_reviewed(row, kind, by, today)
         row.save()
@@ -111,10 +110,8 @@ def update_resident_mark(
 
 def confirm_resident_marks_still_true(*, marks: Sequence[Mark], by: Viewer, now: datetime) -> None:
     """Record that these tags (marks) on residents' records were reviewed and are still true."""
-    rows, kinds = (
-        list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person")),
-        get_resident_mark_kinds_by_code(),
-    )
+    rows = list(Mark.objects.filter(pk__in=[one.pk for one in marks]).select_related("person"))
+    kinds = get_resident_mark_kinds_by_code()
     for row in rows:
         require_permission_at(by, SENSITIVE, row.person.place_path)
         set_resident_mark_reviewed(row, kinds[row.kind], by, to_local_date(now))

@@ -75,7 +75,8 @@ def merge_people(
     if keep.guest and not other.guest:
         keep, other, taken = other, keep, ()
     if other.guest:
-        taken, two_homes = [name for name in taken if name != HOME], False
+        taken = [name for name in taken if name != HOME]
+        two_homes = False
     require(keep.pk != other.pk, _("这就是同一份登记。"))
     with transaction.atomic(), _open_community_register_writer(keep, by, now) as acts:
         kept, gone = _lock_both_people(keep, other, by)
@@ -118,7 +119,8 @@ def _apply_person_departure(person: Person, died: bool, by: Viewer, now: datetim
 def _reassign_departures_after_unmerge(work: MergeContext, since: datetime) -> None:
     """After an unmerge, restore what a departure ended for the person who stays, and end it for one who left."""
     later = Departure.objects.filter(person=work.kept, noted_at__gte=since)
-    moments, died = sorted(set(later.values_list("noted_at", flat=True))), later.filter(died=True).exists()
+    moments = sorted(set(later.values_list("noted_at", flat=True)))
+    died = later.filter(died=True).exists()
     work.said += departures.undo_departures(later, by=work.by, now=work.now)
     for person in (work.kept, work.other):
         if person.left_on:

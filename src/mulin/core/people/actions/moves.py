@@ -53,7 +53,9 @@ def undo_departure(
     with transaction.atomic():
         row = lock_unchanged_person(person, "")
         require(row.left_on is not None, _("登记上这位就住在这里。"))
-        noted, row.left_on, row.left_noted_at = row.left_noted_at, None, None
+        noted = row.left_noted_at
+        row.left_on = None
+        row.left_noted_at = None
         row.save(update_fields=["left_on", "left_noted_at"])
         said = departures.undo_departures(Departure.objects.filter(person=row), by=by, now=now)
         if noted is not None:
@@ -86,7 +88,8 @@ def record_departure(
         corrected = row.left_on is not None
         record_date_correction(row, gettext_noop("迁出或去世日期"), row.known_left_on, day, ref=by.ref, now=now)
         # A corrected day keeps the first moment, by which `undo_departure` finds what ended.
-        row.left_on, row.left_noted_at = day, (row.left_on and row.left_noted_at) or now
+        row.left_noted_at = (row.left_on and row.left_noted_at) or now
+        row.left_on = day
         row.left_day_unknown = day_unknown
         row.save(update_fields=["left_on", "left_noted_at", "left_day_unknown"])
         (departures.correct_departure if corrected else departures.run_departure_handlers)(

@@ -25,7 +25,9 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import format_full_address
 from mulin.core.refusals import Changed, Refusal
 
-NUMBER, RECORD = "number", "record"  # which of the two is right where they disagree
+# which of the two is right where they disagree
+NUMBER = "number"
+RECORD = "record"
 
 
 class Disagreement(Refusal):
@@ -47,7 +49,8 @@ def _lock_person(person: Person, by: Viewer, verb: str) -> Person:
 
 def _describe_identity_number_conflicts(number: str, born: date | int | None, sex: str) -> list[str]:
     """Return a sentence for each conflict between an identity number and a birth date, year or sex."""
-    day, said = extract_birth_date(number), []
+    day = extract_birth_date(number)
+    said = []
     if born not in {None, day, day.year}:
         said.append(_("身份证号里的出生日期是 %(number)s，档案里是 %(record)s。") % {"number": day, "record": born})
     if sex not in {"", parse_sex_from_identity_number(number)}:
@@ -88,7 +91,8 @@ def update_personal_details(
             setattr(row, fact.column, clean_detail(fact, getattr(row, fact.column)))
         stored = IdentityNumber.objects.filter(person=row).first()
         if stored and not despite_number and (number := encryption.decrypt_identity_number(stored)):
-            born, sex = row.birth_date if "birth_date" in changed else None, row.sex if "sex" in changed else ""
+            born = row.birth_date if "birth_date" in changed else None
+            sex = row.sex if "sex" in changed else ""
             if _describe_identity_number_conflicts(number, born, sex):
                 raise Disagreement(_("新填的出生日期或性别和登记的身份证号不一致，请核对。"))
         row.save(update_fields=changed)
@@ -103,7 +107,8 @@ def set_identity_number(*, person: Person, number: str, by: Viewer, now: datetim
     with transaction.atomic():
         row = _lock_person(person, by, SENSITIVE)
         read = parse_identity_number(number)
-        born, sex = clean_birth_date(extract_birth_date(read), now), parse_sex_from_identity_number(read)
+        born = clean_birth_date(extract_birth_date(read), now)
+        sex = parse_sex_from_identity_number(read)
         others = [key for key in find_people_by_identity_numbers([read], viewer=by).get(read, []) if key != row.pk]
         if other := Person.objects.filter(pk__in=others).select_related("place").order_by("pk").first():
             said = _("这个身份证号已经登记给%(name)s（%(home)s）。是同一个人，请合并两份档案；不是，请核对号码。")

@@ -79,7 +79,8 @@ def add_person(
     require_permission_at(by, "people.edit", place.path)
     require_residential_place(place)
     kept = clean_place_name(name, LONGEST_NAME)
-    number, year = phones.clean_phone_number(phone), clean_birth_year(birth_year, now)
+    number = phones.clean_phone_number(phone)
+    year = clean_birth_year(birth_year, now)
     if household is not None and household.door_id != place.pk:
         raise Refusal(_("这一户不在这个门牌里。"))
     with transaction.atomic():
@@ -120,11 +121,9 @@ def find_or_add_person(
     candidates; `another` states that the person is none of them.
     """
     require_permission_at(by, "people.edit", place.path)
-    kept, number, year = (
-        clean_place_name(name, LONGEST_NAME),
-        phones.clean_phone_number(phone),
-        clean_birth_year(birth_year, now),
-    )
+    kept = clean_place_name(name, LONGEST_NAME)
+    number = phones.clean_phone_number(phone)
+    year = clean_birth_year(birth_year, now)
     with transaction.atomic():
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)  # two counters, one new person
         like = [
@@ -182,13 +181,16 @@ def update_person(
     based_on: str = "",
 ) -> Person:
     """Update a person's name and birth year and, if given, telephone and address."""
-    kept, year = clean_place_name(name, LONGEST_NAME), clean_birth_year(birth_year, now)
+    kept = clean_place_name(name, LONGEST_NAME)
+    year = clean_birth_year(birth_year, now)
     number = None if phone is None else phones.clean_phone_number(phone)
     with transaction.atomic():
         row = lock_unchanged_person(person, based_on)
         if by.ref != gate.SYSTEM.ref:
             gate.require_permission(by, "people.edit", row)
-        row.name, row.name_key, row.birth_year = kept, build_name_key(kept), year
+        row.name = kept
+        row.name_key = build_name_key(kept)
+        row.birth_year = year
         if row.birth_date and row.birth_date.year != year:
             row.birth_date = None
         row.phone = row.phone if number is None else number
@@ -206,4 +208,6 @@ def update_person(
 def set_person_address(person: Person, place: Place) -> None:
     """Set a person's place and household; the caller saves."""
     require_residential_place(place)
-    person.place, person.place_path, person.household = place, place.path, get_or_create_household(place)
+    person.place = place
+    person.place_path = place.path
+    person.household = get_or_create_household(place)

@@ -32,7 +32,8 @@ from mulin.core.spreadsheet import vocabulary
 OLDEST = 200
 BANDS = {"0": (0, 17), "18": (18, 59), "60": (60, 69), "70": (70, 79), "80": (80, None)}
 _TURNING = re.compile(r"(any|[1-9][0-9]?|1[0-9]{2})-(month|next|year)")
-_NO_YEAR, _NO_DAY = Q(birth_date=None, birth_year=None), Q(birth_date=None)
+_NO_YEAR = Q(birth_date=None, birth_year=None)
+_NO_DAY = Q(birth_date=None)
 
 
 def _compute_age_if_certain(person: Person, day: date) -> int | None:
@@ -43,10 +44,12 @@ def _compute_age_if_certain(person: Person, day: date) -> int | None:
 def _build_age_filter(value: str, reading: FactContext) -> ConditionMatch:
     if value == UNKNOWN:
         return ConditionMatch(_NO_YEAR)
-    day, (low, high) = reading.day, BANDS.get(value) or parse_number_range(value) or (None, None)
+    day = reading.day
+    (low, high) = BANDS.get(value) or parse_number_range(value) or (None, None)
     if high is not None and high < (low or 0):
         return ConditionMatch(NOBODY)
-    low, above = min(low or 0, OLDEST), OLDEST if high is None else min(high + 1, OLDEST)
+    low = min(low or 0, OLDEST)
+    above = OLDEST if high is None else min(high + 1, OLDEST)
     inside = (build_min_age_filter(low, day) if low else Q()) & build_under_age_filter(above, day)
     if value in BANDS and reading.named_day is None:  # the list's bands go by the age it shows: that reached this year
         return ConditionMatch(

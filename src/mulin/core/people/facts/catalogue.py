@@ -29,8 +29,12 @@ from mulin.core.workbench.action_pages import Text
 Value = str | int | bool | date | None  # None is unknown: neither no nor nought
 Shared = TypeVar("Shared")
 
-UNKNOWN, YES, NO = "unknown", "yes", "no"  # values of conditions
-NOBODY, EVERYBODY = Q(pk__in=[]), ~Q(pk__in=[])
+# values of conditions
+UNKNOWN = "unknown"
+YES = "yes"
+NO = "no"
+NOBODY = Q(pk__in=[])
+EVERYBODY = ~Q(pk__in=[])
 MOST_KEYS = 5000  # more people are looked up by their communities, since SQLite limits the parameters of a query
 _SAID_UNKNOWN = frozenset(("", "-", "--", "—", "——", "/", "\\", "不详", "未知", "不清楚", "待核实"))
 _SAID_YES = frozenset(("是", "有", "√", "✓", "✔", "☑", "y", "yes", "true", "1"))
@@ -272,7 +276,8 @@ def is_fact_of_anybody(key: str) -> bool:
 
 def get_facts(keys: Iterable[str]) -> dict[str, Fact]:
     """Return the resident attributes (facts) with these keys, without a permission check; skip unknown keys."""
-    wanted, known = list(keys), dict(_facts)
+    wanted = list(keys)
+    known = dict(_facts)
     for prefix in _sources.keys() & {key.partition(".")[0] for key in wanted if "." in key}:
         known |= {fact.key: fact for fact in _sources[prefix]()}
     return {key: known[key] for key in wanted if key in known}

@@ -73,7 +73,8 @@ def build_range_criterion(
 
 def build_choice_filter_criterion(column: str, choices: Sequence[FactChoice]) -> Criterion:
     """Build a filter criterion for a column of choice codes, in which "" means unknown."""
-    labels, missing = {choice.code: choice.label for choice in choices}, Q((column, ""))
+    labels = {choice.code: choice.label for choice in choices}
+    missing = Q((column, ""))
     return Criterion(
         lambda value, _reading: (
             ConditionMatch(missing) if value == UNKNOWN else ConditionMatch(Q((column, value)), missing)

@@ -42,10 +42,8 @@ def _load_addresses(reading: FactContext) -> dict[int, Value]:
     """Return each person's address as compound plus door; a door's name already includes its building."""
     found: dict[int, Value] = {}
     for pk, names in reading.load_once(_load_place_names).items():
-        compound, house = (
-            _pick_place_name_by_kind(names, COMPOUNDS),
-            _pick_place_name_by_kind(names, (Kind.DOOR, Kind.BUILDING)),
-        )
+        compound = _pick_place_name_by_kind(names, COMPOUNDS)
+        house = _pick_place_name_by_kind(names, (Kind.DOOR, Kind.BUILDING))
         found[pk] = (house if house.startswith(compound) else compound + house) or None
     return found
 

@@ -68,11 +68,13 @@ def _build_household_rows(reading: FactContext) -> list[HouseholdRow]:
     rows = gate.filter_visible(
         list_current_residents(reading.named_day).filter(near, place__kind=Kind.DOOR), reading.viewer, "list"
     )
-    members, doors = defaultdict[HouseholdKey | None, list[Person]](list), set()
+    members = defaultdict[HouseholdKey | None, list[Person]](list)
+    doors = set()
     for one in rows.exclude(birth_date__gt=reading.day):
         members[build_household_key(one.household_id, one.place_id, Kind.DOOR)].append(one)
         doors.add(one.place_id)
-    chosen, alone = defaultdict[HouseholdKey, list[Person]](list), []
+    chosen = defaultdict[HouseholdKey, list[Person]](list)
+    alone = []
     for one in people:
         key = build_household_key(one.household_id, one.place_id, Kind.DOOR if one.place_id in doors else "")
         if key and one in members[key]:

@@ -16,7 +16,8 @@ from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, F
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 
-PREFIX, LOGGED_AS = "mark", "marks"
+PREFIX = "mark"
+LOGGED_AS = "marks"
 HEADINGS = {
     mark_kinds.ALONE: ("独居老人", "独居老年人", "独居人员"),
     mark_kinds.DIBAO: (
@@ -98,13 +99,12 @@ def _get_resident_mark_kind_title(code: str, reading: FactContext) -> str:
 
 
 def _build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
-    key, names = f"{PREFIX}.{kind.code}", (kind.name, *HEADINGS.get(kind.code, ()))
+    key = f"{PREFIX}.{kind.code}"
+    names = (kind.name, *HEADINGS.get(kind.code, ()))
     asked = tuple(f"{lead}{name}" for name in names for lead in ("是否", "是否为", "是否是"))
     build = partial(Fact, verb=SENSITIVE, logged_as=LOGGED_AS, place_path=kind.place_path)
-    criterion, details = (
-        build_flag_criterion(partial(_build_community_mark_filter, kind)),
-        partial(_load_resident_mark_detail_texts, kind.code),
-    )
+    criterion = build_flag_criterion(partial(_build_community_mark_filter, kind))
+    details = partial(_load_resident_mark_detail_texts, kind.code)
     if kind.type == MarkKind.Type.TEXT:
         yield build(key, kind.title, FactType.TEXT, names, details, criterion)
         return

@@ -94,7 +94,8 @@ def _load_last_visits(reading: FactContext) -> dict[int, Value]:
 
 def _build_last_visit_filter(value: str, reading: FactContext) -> ConditionMatch:
     """Match people by their last visit, counted back from today whatever day the selection names."""
-    found, seen = _VISITED.fullmatch(value), profile.build_visits_visible_filter(reading.viewer)
+    found = _VISITED.fullmatch(value)
+    seen = profile.build_visits_visible_filter(reading.viewer)
     since = start_of_day(to_local_date(reading.now) - timedelta(days=int(found[2]))) if found else None
     visited = profile.build_visited_since_filter(reading.viewer, since)
     return ConditionMatch(seen & (visited if found and found[1] == "within" else ~visited), ~seen)

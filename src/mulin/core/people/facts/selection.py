@@ -22,10 +22,16 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.refusals import Refusal
 
-DAY, ALSO, UNCOUNTED = "on", "also", "uncounted"  # parameters beside the facts' keys
-AGE_FROM, AGE_TO = "age_from", "age_to"  # the list's two boxes for an age
+# parameters beside the facts' keys
+DAY = "on"
+ALSO = "also"
+UNCOUNTED = "uncounted"
+# the list's two boxes for an age
+AGE_FROM = "age_from"
+AGE_TO = "age_to"
 STATE = "state"  # the fact whose condition lets those who have left be found
-FIRST_YEAR, LAST_YEAR = 1900, 2200
+FIRST_YEAR = 1900
+LAST_YEAR = 2200
 MOST_VALUES = 100  # SQLite limits the depth of a condition
 PURPOSE = gettext_noop("查名单或做统计")
 
@@ -133,7 +139,8 @@ class Selection:
         """
         if sum(len(condition.values) for condition in self.conditions) > MOST_VALUES:
             raise Refusal(_("条件太多了，请少选几个。"))
-        reading, known = FactContext(viewer, now, self.day), get_facts(one.key for one in self.conditions)
+        reading = FactContext(viewer, now, self.day)
+        known = get_facts(one.key for one in self.conditions)
         checked = [validate_resident_filter_condition(one, known.get(one.key), reading) for one in self.conditions]
         if among is None:
             among = Person.objects.all() if STATE in known else list_current_residents(self.day)
@@ -157,7 +164,8 @@ class CheckedCondition:
     def match(self, reading: FactContext) -> ConditionMatch:
         """Return the condition as `Q` objects; people whose attribute the viewer may not read count as unknown."""
         parts = [self.criterion.match(value, reading) for value in self.criterion.join(list(self.values), reading)]
-        yes, unknown = reduce(or_, (part.yes for part in parts)), reduce(or_, (part.unknown for part in parts))
+        yes = reduce(or_, (part.yes for part in parts))
+        unknown = reduce(or_, (part.unknown for part in parts))
         permitted = reading.viewer.build_scope_filter(self.fact.verb) if self.fact.verb else Q()
         return ConditionMatch(yes & permitted, unknown | ~permitted) if permitted else ConditionMatch(yes, unknown)
 
@@ -223,10 +231,12 @@ class SelectionResult:
 
     def count(self, *, households: bool = False) -> SelectionCount:
         """Count the selected people, or their households; a person without a door is in no household."""
-        number, uncounted = self.people.count(), self.uncounted.count()
+        number = self.people.count()
+        uncounted = self.uncounted.count()
         if households:
             keys = [build_household_key(*row) for row in self.people.values_list("household", "place", "place__kind")]
-            number, uncounted = len(set(keys) - {None}), uncounted + keys.count(None)
+            number = len(set(keys) - {None})
+            uncounted = uncounted + keys.count(None)
         return SelectionCount(number, uncounted, self.selection.url, self.selection.uncounted_url)
 
     def describe(self) -> str:

@@ -37,7 +37,8 @@ def load_fact_values(
     is logged for each person, with or without a value; only a caller that shows none of the values, or logs
     by itself, may turn that off.
     """
-    reading, wanted = FactContext(viewer, now, day, list(people)), list(keys)
+    reading = FactContext(viewer, now, day, list(people))
+    wanted = list(keys)
     values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(wanted) for person in reading.people}
     seen = {}
     for key, fact in get_facts(wanted).items():
@@ -70,7 +71,8 @@ def load_household_values(
     """
     wanted = list(keys)
     shared = [key for key, fact in get_facts(wanted).items() if fact.type == FactType.YES_NO or key == "mark"]
-    heads, members = [row.head for row in households], [one for row in households for one in row.members]
+    heads = [row.head for row in households]
+    members = [one for row in households for one in row.members]
     own = [key for key in wanted if key not in shared]
     values = load_fact_values(heads, own, viewer=viewer, now=now, day=day, purpose=purpose, log=log)
     each = load_fact_values(members, shared, viewer=viewer, now=now, day=day, purpose=purpose, log=log)

@@ -36,7 +36,9 @@ class IndexMatch(Func):
 
     def __init__(self, key: Expression | F, kind: str, asked: Query, marks: Sequence[str]) -> None:
         super().__init__(key)
-        self.kind, self.asked, self.marks = kind, asked, tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
+        self.kind = kind
+        self.asked = asked
+        self.marks = tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
     def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override] # noqa: ARG002
         """Compile the match for SQLite, so that the full-text table drives the join."""
@@ -60,10 +62,8 @@ class IndexMatch(Func):
         marks = " | ".join(f"'{one}'" for one in self.marks)
         tagged = f" & ({marks})" if marks else ""
         start = compute_search_key_offset(self.kind)
-        exact, loose = (
-            f"{self.asked.tsquery}{tagged}".lstrip(" &"),
-            f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}",
-        )
+        exact = f"{self.asked.tsquery}{tagged}".lstrip(" &")
+        loose = f"'{OVERFLOW_TERM}' & {self.asked.tsquery_any_length}{tagged}"
         patterns = self.asked.like_any
         like = " AND ".join("(" + " OR ".join([f"{ROWS}.text LIKE %s"] * len(ways)) + ")" for ways in patterns)
         long = f" OR ({ROWS}.terms @@ %s::tsquery AND {like})" if like else ""

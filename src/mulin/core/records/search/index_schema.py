@@ -11,7 +11,8 @@ from typing import Any
 from django.db import connections
 from django.db.utils import DEFAULT_DB_ALIAS
 
-ROWS, FTS_TABLE = "records_findable", "records_found"
+ROWS = "records_findable"
+FTS_TABLE = "records_found"
 
 _PUT = f"INSERT INTO {FTS_TABLE}(rowid, terms) VALUES (new.id, new.terms);"  # noqa: S608 - names of our own
 _TAKE = f"INSERT INTO {FTS_TABLE}({FTS_TABLE}, rowid, terms) VALUES ('delete', old.id, old.terms);"  # noqa: S608

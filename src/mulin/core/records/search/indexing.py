@@ -37,7 +37,8 @@ def build_index_row(kind: str, one: SearchText, vendor: str) -> Findable:
 
 def index_search_texts(kind: str, texts: Iterable[SearchText], *, using: str = DEFAULT_DB_ALIAS) -> None:
     """Add many texts to the search index, replacing earlier versions."""
-    vendor, rows = connections[using].vendor, Findable.objects.using(using)
+    vendor = connections[using].vendor
+    rows = Findable.objects.using(using)
     for some in iter_batches(texts):
         rows.bulk_create(
             [build_index_row(kind, one, vendor) for one in some],

@@ -42,7 +42,8 @@ def rebuild_search_index(*, using: str = DEFAULT_DB_ALIAS, progress: Progress = 
     with transaction.atomic(using=using):
         _clear_search_index(using)
         for kind in list_search_kinds():
-            size, of_kind = kind.size(), 0
+            size = kind.size()
+            of_kind = 0
             for some in iter_batches(kind.texts(None)):
                 index_search_texts(kind.name, some, using=using)
                 of_kind += len(some)

@@ -124,7 +124,8 @@ def draw_bamboo() -> tuple[Shape, ...]:
 
 def draw_tea_sprig() -> tuple[Shape, ...]:
     """Draw the tea motif: leaves and a bud."""
-    leaf, low = build_petal(40, 19, 0.55), build_petal(27, 13, 0.55)
+    leaf = build_petal(40, 19, 0.55)
+    low = build_petal(27, 13, 0.55)
     return (
         Shape(parse_svg_path("M0 36L0 4"), "light", 3.4),
         Shape((low.turned(76) + low.turned(-76)).moved(0, 26), "soft"),

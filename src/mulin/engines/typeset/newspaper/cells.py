@@ -110,8 +110,12 @@ class CellLayouts:
         fillers: bool,
         rows: int,
     ) -> None:
-        self.grid, self.items, self.rows = grid, items, rows
-        self._seams, self._widths, self._fillers = seams, widths, fillers
+        self.grid = grid
+        self.items = items
+        self.rows = rows
+        self._seams = seams
+        self._widths = widths
+        self._fillers = fillers
         self._heads: dict[tuple[int, int], Headline] = {}
         self._plans: dict[tuple[int, int], dict[int, CellPlan]] = {}
         self._costs: dict[tuple[int, int], CostsByHeight] = {}

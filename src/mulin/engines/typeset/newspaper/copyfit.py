@@ -85,7 +85,8 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
     """
     limit = measure * EM
     made: list[list[str]] = [[]]
-    width, before = _compute_first_line_indent(text, indent), ""
+    width = _compute_first_line_indent(text, indent)
+    before = ""
     for group in _split_into_unbreakable_text_runs(text, limit, widths):
         grown = width + _measure_text_advance_width(group, before, widths)
         if made[-1] and grown - (HALF if group[-1] in CLOSING else 0) > limit and not group.isspace():
@@ -93,7 +94,8 @@ def break_into_lines(text: str, measure: int, indent: int = 2, widths: CharWidth
             grown = _measure_text_advance_width(group, "", widths) - (HALF if group[0] in OPENING else 0)
         if made[-1] or not group.isspace():
             made[-1].append(group)
-            width, before = grown, group[-1]
+            width = grown
+            before = group[-1]
     if len(made) > 1 and len(made[-1]) == 1 and HAN.match(made[-1][0]):
         _avoid_single_character_last_line(made, limit, _compute_first_line_indent(text, indent), widths)
     found = ["".join(groups).strip() for groups in made]
@@ -114,7 +116,8 @@ def _avoid_single_character_last_line(made: list[list[str]], limit: int, indent:
     moved = [list(groups) for groups in made]
     for at in range(len(made) - 2, -1, -1):
         moved[at + 1].insert(0, moved[at].pop())
-        below, line = "".join(moved[at + 1]), "".join(moved[at])
+        below = "".join(moved[at + 1])
+        line = "".join(moved[at])
         if _measure_text_advance_width(below, "", widths) - (HALF if below[-1] in CLOSING else 0) > limit or not line:
             return
         if limit - _measure_text_advance_width(line, "", widths) - (0 if at else indent) <= LOOSEST:
@@ -216,7 +219,8 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
 
     """
     placed: list[PlacedBlock] = []
-    at, done = 0, 0  # the run that stands next, and how many of its lines stand already
+    at = 0  # the run that stands next
+    done = 0  # how many of its lines stand already
     for column, room in enumerate(rooms):
         row = 0
         while at < len(runs) and row < room:
@@ -226,12 +230,14 @@ def flow_into_columns(runs: Sequence[LineBlock], rooms: Sequence[int], loose: in
                 air = int(loose > 0 and row > 0)
                 if row + air + size + 2 > room:
                     break
-                row, loose = row + air, loose - air
+                row = row + air
+                loose = loose - air
             if run.kind == "code" and size > room - row:
                 break
             if size <= room - row:
                 part = replace(run, lines=run.lines[done:], opens=False) if done else run
-                at, done = at + 1, 0
+                at = at + 1
+                done = 0
             else:
                 part = replace(run, lines=run.lines[done : done + room - row], opens=not done, closes=False)
                 done += room - row

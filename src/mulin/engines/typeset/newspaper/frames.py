@@ -35,7 +35,8 @@ def position_stories_on_page(cells: CellLayouts, pages: PageSolver, number: int,
 
 
 def _build_positioned_story_frame(cells: CellLayouts, piece: int, box: Box) -> Frame:
-    plan, head = cells.get_cell_plan(piece, box.columns, box.rows), cells.get_headline(piece, box.columns)
+    plan = cells.get_cell_plan(piece, box.columns, box.rows)
+    head = cells.get_headline(piece, box.columns)
     top = box.row + head.rows + plan.air
     beside = box.columns - plan.photo_columns
     return Frame(

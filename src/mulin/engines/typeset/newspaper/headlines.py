@@ -77,7 +77,8 @@ class HeadlineBreakCosts:
 
     def compute_break_cost(self, title: str, gap: int) -> int:
         """Return the cost of breaking a title before the character at index `gap`; lower is better."""
-        before, after = title[gap - 1], title[gap]
+        before = title[gap - 1]
+        after = title[gap]
         if after in NEVER_FIRST or before in NEVER_LAST or (LETTER.match(before) and LETTER.match(after)):
             return FORBIDDEN_BREAK_COST
         if before in CLOSING or before.isspace() or after.isspace():

@@ -123,7 +123,8 @@ def split_long_story(
 ) -> list[StoryPart] | DroppedStory:
     """Split a story that is too long for one page over consecutive pages, or return why it must be dropped."""
     photo = story.photo.size() if story.photo else None
-    total, room = sum(len(run.lines) for run in runs), grid.rows * COLUMNS
+    total = sum(len(run.lines) for run in runs)
+    room = grid.rows * COLUMNS
     longest = int(room * MAX_PART_SHARE)
     if total <= longest:
         return [StoryPart(story, 0, runs, photo, table=story.table)]
@@ -131,7 +132,9 @@ def split_long_story(
     if not story.must or page + more >= pages:
         why = "又不是必登稿" if not story.must else f"从第 {page + 1} 版起接排也放不下"
         return DroppedStory(story.key, f"正文有 {total} 行，一版里一篇最多排 {longest} 行，{why}。请删短，或分几期登。")
-    made, rest, most = [], runs, int(room * FIRST_PART_SHARE)
+    made = []
+    rest = runs
+    most = int(room * FIRST_PART_SHARE)
     for part in range(more + 1):
         first, rest = split_text_at_line_limit(rest, most if part < more else total)
         if part < more:

@@ -50,7 +50,8 @@ def list_band_arrangements(band: tuple[int, ...]) -> list[tuple[Column, ...]]:
     first = (lead,)
     if len(band) == 2:
         return [((mine, first), (COLUMNS - mine, (others[0],))) for mine in (3, 4, 2)]
-    second, third = (others[0],), (others[1],)
+    second = (others[0],)
+    third = (others[1],)
     return [
         ((3, first), (2, second + third)),
         ((4, first), (1, second + third)),
@@ -179,10 +180,8 @@ class PageSolver:
                     costs[after] = np.minimum(costs[after], reached) if after in costs else reached
                     came.setdefault(after, []).append((placed, band))
             first = list_possible_next_story_groups(len(pieces))[placed][0][1][0]
-            after, reached = (
-                placed | 1 << first,
-                np.minimum(here + self.get_omission_cost(pieces[first]), IMPOSSIBLE_COST),
-            )
+            after = placed | 1 << first
+            reached = np.minimum(here + self.get_omission_cost(pieces[first]), IMPOSSIBLE_COST)
             costs[after] = np.minimum(costs[after], reached) if after in costs else reached
             came.setdefault(after, []).append((placed, ()))
         ends = costs[whole][size::-1] + self._strip[: size + 1]
@@ -210,7 +209,8 @@ class PageSolver:
                 bands.append(Band(list_band_arrangements(band)[way], height))
             else:
                 out.append(pieces[(placed ^ before).bit_length() - 1])
-            placed, row = before, row - height
+            placed = before
+            row = row - height
         return SolvedPage(total, tuple(reversed(bands)), tuple(out), strip)
 
     def _find_previous_layout_step(

@@ -23,7 +23,8 @@ def remove_photo_from_pdf(pdf: bytes, photo: Photo) -> bytes:
 
     The picture itself goes, it is not covered: nobody finds it in the file any more.
     """
-    parts, end = [], 0
+    parts = []
+    end = 0
     for found in PICTURE.finditer(pdf):
         length, width, height = map(int, found.groups())
         start = found.end()

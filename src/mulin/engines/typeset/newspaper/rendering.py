@@ -145,7 +145,9 @@ def _build_ruled_line_element(x: float, y: float, width: float, height: float, c
 
 def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
-    left, top, width = grid.get_column_left(0), grid.get_row_top(0), grid.get_span_width(COLUMNS)
+    left = grid.get_column_left(0)
+    top = grid.get_row_top(0)
+    width = grid.get_span_width(COLUMNS)
     name = ink.make_printable(paper.name)
     inset = MARK_SIDE + 12 if paper.mark else 0
     size = min(84, int((grid.get_span_width(3) - inset) / max(4, len(name))))
@@ -207,7 +209,9 @@ def _draw_masthead(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> Iter
 
 def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSanitizer) -> Iterator[PageElement]:
     grid = layout.grid
-    left, top, width = grid.get_column_left(0), grid.get_row_top(0) - 4, grid.get_span_width(COLUMNS)
+    left = grid.get_column_left(0)
+    top = grid.get_row_top(0) - 4
+    width = grid.get_span_width(COLUMNS)
     sections = [frame.story.section for frame in layout.pages[number] if frame.story.section]
     most = max(dict.fromkeys(sections), key=sections.count, default="")
     yield _build_text_element(left, top, width / 3, [f"{number + 1} 版　{most}"], 14, bold=True, colour=paper.colour)
@@ -228,8 +232,10 @@ def _draw_page_header(paper: Newspaper, layout: Layout, number: int, ink: TextSa
 
 
 def _draw_story(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
-    head, box = frame.head, frame.box
-    x, width = grid.get_column_left(box.column), grid.get_span_width(box.columns)
+    head = frame.head
+    box = frame.box
+    x = grid.get_column_left(box.column)
+    width = grid.get_span_width(box.columns)
     y = grid.get_row_top(box.row) + max(2.0, ((head.rows + frame.air) * grid.pitch - head.height - 5) * 0.55)
     align = "center" if box.columns >= 3 else "left"
     yield _build_text_element(
@@ -272,7 +278,9 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
     photo = frame.story.photo
     if photo is None:
         return
-    x, y, width = grid.get_column_left(box.column), grid.get_row_top(box.row), grid.get_span_width(box.columns)
+    x = grid.get_column_left(box.column)
+    y = grid.get_row_top(box.row)
+    width = grid.get_span_width(box.columns)
     height = box.rows * grid.pitch - len(frame.caption) * CAPTION - 9
     yield {
         "kind": "photo",
@@ -288,7 +296,9 @@ def _draw_photo(grid: Grid, frame: Frame, box: Box) -> Iterator[PageElement]:
 
 def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, colour: str) -> Iterator[PageElement]:
     """Draw a story's table with hairlines between the rows, which share any spare height."""
-    x, y, width = grid.get_column_left(box.column), grid.get_row_top(box.row) + 2, grid.get_span_width(box.columns)
+    x = grid.get_column_left(box.column)
+    y = grid.get_row_top(box.row) + 2
+    width = grid.get_span_width(box.columns)
     air = (box.rows * grid.pitch - PADDING - sum(table.heights)) / len(table.rows)
     tones = ["", *((told and told.tones) or [""] * len(table.rows))]
     yield _build_ruled_line_element(x, y - 2, width, 1.2, colour)
@@ -316,7 +326,9 @@ def _draw_table(grid: Grid, box: Box, table: WrappedTable, told: Table | None, c
 
 def _draw_story_qr_code(grid: Grid, column: int, row: int, run: LineBlock, link: str) -> Iterator[PageElement]:
     """Draw a small QR code at the end of a story, with its register number beside it."""
-    x, y, side = grid.get_column_left(column), grid.get_row_top(row) + 8, len(run.lines) * grid.pitch - 14
+    x = grid.get_column_left(column)
+    y = grid.get_row_top(row) + 8
+    side = len(run.lines) * grid.pitch - 14
     place = {"x": x, "y": y, "w": side, "h": side}
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | place
     room = grid.get_span_width(1) - side - 8
@@ -376,8 +388,10 @@ def _draw_filler_panel(grid: Grid, box: Box, waiting: list[Filler], colour: str)
     filler, (size, broken) = found
     waiting.remove(filler)
     waiting.append(filler)
-    x, width = grid.get_column_left(box.column), grid.get_span_width(box.columns)
-    y, height = grid.get_row_top(box.row) + 0.6 * grid.pitch, _compute_filler_panel_height(grid, box)
+    x = grid.get_column_left(box.column)
+    width = grid.get_span_width(box.columns)
+    y = grid.get_row_top(box.row) + 0.6 * grid.pitch
+    height = _compute_filler_panel_height(grid, box)
     yield {"kind": "panel", "x": x, "y": y, "w": width, "h": height, "colour": colour}
     top = y + max(4, (height - 19 - len(broken) * size * 1.5) / 2)
     yield _build_text_element(x + 10, top, width - 20, [filler.title], 12, bold=True, colour=colour, align="center")

@@ -20,7 +20,10 @@ class PageAssignmentSearch:
     """A local search for the page of each story, keeping every move that lowers the issue's cost."""
 
     def __init__(self, cells: CellLayouts, pages: PageSolver, rows: Sequence[int], pinned: Mapping[int, int]) -> None:
-        self.cells, self.pages, self._rows, self._pinned = cells, pages, rows, pinned
+        self.cells = cells
+        self.pages = pages
+        self._rows = rows
+        self._pinned = pinned
         self._rank = sorted(range(len(cells.items)), key=self._get_importance_sort_key)
         self._homes = self._assign_pages_to_news_sections()
         self._place = [UNPLACED] * len(cells.items)
@@ -53,7 +56,8 @@ class PageAssignmentSearch:
     def _choose_initial_page(self, piece: int, free: Sequence[int]) -> int:
         if piece in self._pinned:
             return self._pinned[piece]
-        area, must = self.estimate_story_area(piece), self.cells.items[piece].story.must
+        area = self.estimate_story_area(piece)
+        must = self.cells.items[piece].story.must
         room = [page for page in range(len(free)) if self._place.count(page) < MOST_ON_A_PAGE]
         fitting = [page for page in room if free[page] >= area * 0.9]
         if not fitting and must and room:
@@ -92,11 +96,13 @@ class PageAssignmentSearch:
                 continue
             tried = self._compute_total_cost(place)
             if tried < cost:
-                self._place, cost = place, tried
+                self._place = place
+                cost = tried
 
     def _propose_random_move(self, chance: random.Random, free: Sequence[int]) -> list[int]:
         place = list(self._place)
-        one, other = chance.choice(free), chance.choice(free)
+        one = chance.choice(free)
+        other = chance.choice(free)
         if place[one] != place[other] and chance.random() < 0.7:
             place[one], place[other] = place[other], place[one]
         else:

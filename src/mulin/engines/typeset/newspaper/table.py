@@ -73,7 +73,8 @@ def wrap_table(table: Table, width: float, widths: CharWidths) -> WrappedTable |
 
     """
     total = sum(column.share for column in table.columns)
-    edges, left = [], 0.0
+    edges = []
+    left = 0.0
     for column in table.columns:
         wide = (width + INSET) * column.share / total
         edges.append((left, wide - INSET))

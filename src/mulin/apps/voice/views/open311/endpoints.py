@@ -196,7 +196,8 @@ def _read_posted_form(request: Request) -> QueryDict:
     if request.content_type not in _FORM:
         raise Wrong(400, _("请用 application/x-www-form-urlencoded 递送。"))
     try:
-        post, files = request.POST, request.FILES
+        post = request.POST
+        files = request.FILES
     except (RequestDataTooBig, TooManyFieldsSent) as error:
         raise Wrong(400, _("递来的太大了。")) from error
     except _UNREADABLE as error:
@@ -236,7 +237,8 @@ def _create_service_request(request: Request, whole: Place, form: str, *, testin
     try:
         if testing:
             open311_intake.validate_open311_request(sent=sent, now=now)
-            number, new = f"{TESTED}-{sent.print[:12]}", True
+            number = f"{TESTED}-{sent.print[:12]}"
+            new = True
             notice += _("这是测试：都对，什么都没有留下。")
         else:
             slip, new = open311_intake.record_open311_request(sent=sent, key=key, now=now)

@@ -8,7 +8,8 @@ from mulin.apps.voice.queries import categories
 from mulin.apps.voice.views.open311.parsing import MAX_PAGE_SIZE
 
 Schema = dict[str, Any]
-_TEXT, _MAYBE = {"type": "string"}, {"type": ["string", "null"]}
+_TEXT = {"type": "string"}
+_MAYBE = {"type": ["string", "null"]}
 _MOMENT = {"type": "string", "format": "date-time"}
 _DEGREES = {"type": ["number", "null"]}
 

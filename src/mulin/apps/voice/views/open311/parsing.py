@@ -97,10 +97,8 @@ def parse_request_filters(get: QueryDict, *, now: datetime) -> ServiceRequestFil
     statuses = _split_comma_list(get.get("status", ""))
     if not set(statuses) <= {OPEN, CLOSED}:
         raise Wrong(400, _("status 只能是 open 或者 closed。"))
-    start, end = (
-        parse_aware_datetime("start_date", get.get("start_date", "")),
-        parse_aware_datetime("end_date", get.get("end_date", "")),
-    )
+    start = parse_aware_datetime("start_date", get.get("start_date", ""))
+    end = parse_aware_datetime("end_date", get.get("end_date", ""))
     after, before = (parse_aware_datetime(name, get.get(name, "")) for name in ("updated_after", "updated_before"))
     if numbers:  # they override everything else
         return ServiceRequestFilters(numbers=numbers)
@@ -135,7 +133,8 @@ def parse_page_range(get: QueryDict) -> tuple[int, int]:
 
 
 def _parse_posted_coordinates(post: QueryDict, wrong: list[str]) -> Point | None:
-    lat, lon = clean_parameter(post.get("lat", "")), clean_parameter(post.get("long", ""))
+    lat = clean_parameter(post.get("lat", ""))
+    lon = clean_parameter(post.get("long", ""))
     if not lat and not lon:
         return None
     if not lat or not lon:
@@ -159,7 +158,8 @@ def _parse_posted_attributes(post: QueryDict) -> Mapping[str, Sequence[str]]:
 
 def _join_first_and_last_name(post: QueryDict) -> str:
     """Join the posted names, family name first unless they are written in Latin letters."""
-    first, last = clean_parameter(post.get("first_name", "")), clean_parameter(post.get("last_name", ""))
+    first = clean_parameter(post.get("first_name", ""))
+    last = clean_parameter(post.get("last_name", ""))
     return f"{first} {last}".strip() if f"{first}{last}".isascii() else f"{last}{first}"
 
 
@@ -174,7 +174,8 @@ def parse_open311_post(post: QueryDict, street: Place) -> tuple[Open311Request, 
     service = get_requested_service(clean_parameter(post.get("service_code", "")))
     wrong: list[str] = []
     point = _parse_posted_coordinates(post, wrong)
-    address, address_id = clean_parameter(post.get("address_string", "")), clean_parameter(post.get("address_id", ""))
+    address = clean_parameter(post.get("address_string", ""))
+    address_id = clean_parameter(post.get("address_id", ""))
     if point is None and not address and not address_id and not wrong:
         wrong.append(_("要说在哪里：lat 和 long，或者 address_string，或者 address_id。"))
     kept, faults = clean_service_attributes(service, _parse_posted_attributes(post))

@@ -13,7 +13,8 @@ from django.http import HttpResponse
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 
-XML, JSON = "xml", "json"
+XML = "xml"
+JSON = "json"
 TYPES = {XML: "text/xml; charset=utf-8", JSON: "application/json; charset=utf-8"}
 LIST_ITEM_TAGS = {  # what the children of a list are called
     "services": "service",
@@ -34,7 +35,8 @@ class Wrong(Refusal):
 
     def __init__(self, status: int, *sentences: str) -> None:
         super().__init__(" ".join(sentences))
-        self.status, self.sentences = status, sentences
+        self.status = status
+        self.sentences = sentences
 
 
 def choose_response_format(request: Request, asked: str = "") -> str:
