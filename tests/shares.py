@@ -10,7 +10,20 @@ from typing import Any
 
 import pytest
 
+SOURCE_SCANS = (
+    "tests/access/test_every_policy_has_a_table.py",
+    "tests/actions/test_every_action_has_a_line.py",
+    "tests/core/test_exports.py",
+    "tests/core/test_length_limits.py",
+    "tests/portal/test_print_links.py",
+    "tests/test_no_compulsion.py",
+    "tests/test_registration_points.py",
+    "tests/test_translation.py",
+    "tests/trust/test_forbidden_code.py",
+    "tests/trust/test_network_guard.py",
+)
 TOGETHER = {
+    **dict.fromkeys(SOURCE_SCANS, "the source"),
     "tests/pages/": "the pages",
     "tests/demo/": "the demo",
     "tests/trust/test_every_": "the walk",
@@ -26,6 +39,7 @@ LONGEST = (
     "the demo",
     "tests/promises/test_installations.py",
     "migrating",
+    "the source",
     "tests/project/year/",
     "tests/operations/test_interrupted_restore_and_move.py",
     "tests/operations/test_two_schemas.py",
@@ -57,6 +71,14 @@ def turn(nodeid: str) -> int:
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """The longest begin; within a share the order stays."""
     items.sort(key=lambda item: turn(item.nodeid))
+
+
+def pytest_runtest_teardown(item: pytest.Item, nextitem: pytest.Item | None) -> None:
+    """Free the syntax trees after the last scan of the source."""
+    if share(item.nodeid) == "the source" and not (nextitem and share(nextitem.nodeid) == "the source"):
+        from tests.source_code import list_nodes  # noqa: PLC0415 - only where it is used
+
+        list_nodes.cache_clear()
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import re
 
+from tests.source_code import list_nodes
 from tests.test_architecture import SOURCE
 
 UPLOADS = {"FileField", "ImageField", "PhotosField"}
@@ -18,6 +19,7 @@ NEEDED = {
     "apps/press/forms/articles.py": "the form is for adding a photo to an article",
     "apps/press/forms/working_methods.py": "a method card to import",
     "apps/sheets/forms/fills.py": "a superior's form to fill",
+    "core/imports/desk/forms.py": "a list to import",
 }
 
 
@@ -34,7 +36,7 @@ def test_a_form_insists_on_a_file_only_for_a_reason() -> None:
         for path, text in texts.items()
         if "migrations" not in path.parts
         and any(name in text for name in UPLOADS)
-        and any(map(is_required_upload, ast.walk(ast.parse(text))))
+        and any(map(is_required_upload, list_nodes(text)))
     }
     assert found == set(NEEDED)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import re
-from collections.abc import Iterator, MutableMapping, MutableSequence, MutableSet
+from collections.abc import Iterable, Iterator, MutableMapping, MutableSequence, MutableSet
 from dataclasses import dataclass
 from functools import cache
 from pkgutil import resolve_name
@@ -14,6 +14,7 @@ import pytest
 from mulin.core import events, gate
 from mulin.core.registry import DeprecatedList, Registry
 from mulin.portal.api import endpoints
+from tests.source_code import list_nodes, parse_module
 from tests.test_architecture import ROOT, SOURCE, sources
 
 PAGE = ROOT / "docs" / "registration-points.md"
@@ -22,7 +23,6 @@ MUTATORS = frozenset(
     ["add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"]
 )
 COLLECTIONS = (MutableMapping, MutableSequence, MutableSet, Registry, DeprecatedList)
-CHANGE = re.compile(rf"\.({'|'.join(MUTATORS)})\(| [+|&-]= |\] = |\bdel ")
 PLAIN_COLLECTION = re.compile(r"[\[{]|(dict|defaultdict|list|set)\(")
 
 
@@ -35,9 +35,11 @@ class Module:
     changed_imports: set[str]  # dotted paths in Mulin of the imported objects that it changes
 
 
-def list_changed_names(tree: ast.AST) -> Iterator[str]:
+def list_changed_names(nodes: Iterable[ast.AST]) -> Iterator[str]:
     """List the dotted names that the code changes in place: `a.b` for `a.b.append(x)` or `a.b[k] = x`."""
-    for node in ast.walk(tree):
+    for node in nodes:
+        if not isinstance(node, ast.Call | ast.Subscript | ast.AugAssign):
+            continue
         match node:
             case ast.Call(func=ast.Attribute(value=ast.Subscript(), attr="remove")):
                 continue  # as likely a method of an item that is no collection
@@ -53,9 +55,9 @@ def list_changed_names(tree: ast.AST) -> Iterator[str]:
             yield name
 
 
-def map_imports(tree: ast.AST) -> dict[str, str]:
+def map_imports(nodes: Iterable[ast.AST]) -> dict[str, str]:
     found = {}
-    for node in ast.walk(tree):
+    for node in nodes:
         if isinstance(node, ast.ImportFrom):
             found |= {one.asname or one.name: f"{node.module}.{one.name}" for one in node.names}
         elif isinstance(node, ast.Import):
@@ -63,25 +65,18 @@ def map_imports(tree: ast.AST) -> dict[str, str]:
     return {name: path for name, path in found.items() if path.partition(".")[0] == "mulin"}
 
 
-def is_worth_parsing(text: str) -> bool:
-    """Rule out most files by their text, because parsing all of them takes ten seconds."""
-    imported = re.findall(r"\w+", " ".join(re.findall(r"from mulin\S* import (\([^)]*|.*)", text)))
-    changed = re.findall(r"\w+", " ".join(line for line in text.splitlines() if CHANGE.search(line)))
-    return bool(re.search(r"Registry|def register\w*\([^)]|import mulin", text) or {*imported} & {*changed})
-
-
 def read_module(text: str) -> Module:
-    tree = ast.parse(text if is_worth_parsing(text) else "")
-    changed = [name.partition(".") for name in list_changed_names(tree)]
-    imports = map_imports(tree) if changed else {}
+    tree = parse_module(text)
+    changed = [name.partition(".") for name in list_changed_names(list_nodes(text))]
+    imports = map_imports(list_nodes(text)) if changed else {}
     variables = {
         ast.unparse(node.target if isinstance(node, ast.AnnAssign) else node.targets[0]): ast.unparse(node.value)
         for node in tree.body
         if isinstance(node, ast.Assign | ast.AnnAssign) and node.value
     }
     changes = {
-        node.name: set(list_changed_names(node))
-        for node in (tree.body if changed else ())
+        node.name: set(list_changed_names(ast.walk(node)))
+        for node in (tree.body if changed and re.search("Registry|def register", text) else ())
         if isinstance(node, ast.FunctionDef)
     }
     return Module(

@@ -11,6 +11,8 @@ from typing import Any
 
 import pytest
 
+from tests.source_code import list_nodes
+
 Nodes = list[tuple[Path, list[Any]]]
 ROOT = Path(__file__).resolve().parent.parent
 FOLDER = ROOT / "src/mulin/locale/en/LC_MESSAGES"
@@ -50,7 +52,7 @@ def nodes() -> Nodes:
     """Each module that holds Chinese, migrations aside, with its calls, strings and bare expressions."""
     wanted = (ast.Call, ast.Constant, ast.Expr)
     return [
-        (path.relative_to(ROOT), [node for node in ast.walk(ast.parse(text)) if isinstance(node, wanted)])
+        (path.relative_to(ROOT), [node for node in list_nodes(text) if isinstance(node, wanted)])
         for path in (ROOT / "src/mulin").rglob("*.py")
         if path.parent.name != "migrations" and not (text := path.read_text("utf-8")).isascii()
     ]

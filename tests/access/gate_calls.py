@@ -18,6 +18,7 @@ from django.core.exceptions import FieldDoesNotExist
 from django.db.models import Model
 
 import mulin
+from tests.source_code import list_nodes
 
 SOURCE = Path(mulin.__file__).parent
 # For each function of the gate: its kind of question, and the positions of the rows and of the purpose or verb.
@@ -125,7 +126,7 @@ def find_gate_calls() -> set[GateCall]:
         text = path.read_text(encoding="utf-8")
         if any(f"{name}(" in text for name in SIGNATURES):
             module = ".".join(path.relative_to(SOURCE.parent).with_suffix("").parts).removesuffix(".__init__")
-            for node in ast.walk(ast.parse(text)):
+            for node in list_nodes(text):
                 if isinstance(node, ast.FunctionDef):
                     found.update(_calls_in(node, module))
     return found

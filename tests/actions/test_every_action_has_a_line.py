@@ -11,6 +11,7 @@ from pathlib import Path
 
 from tests.actions.permission_lines import Action, Open, Step
 from tests.actions.scenarios import name_of
+from tests.source_code import parse_module
 
 ROOT = Path(__file__).parents[2]
 ONLY_RUN_BY_THE_OPERATOR = ("mulin.bench.", "mulin.demo.")
@@ -38,7 +39,7 @@ def actions_in_source() -> set[str]:
         text = path.read_text(encoding="utf-8")
         module = module_name(path, ROOT / "src")
         if "Viewer" in text and not module.startswith(ONLY_RUN_BY_THE_OPERATOR):
-            functions = (node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef))
+            functions = (node for node in parse_module(text).body if isinstance(node, ast.FunctionDef))
             found |= {f"{module}.{function.name}" for function in functions if is_action(function)}
     return found
 

@@ -23,6 +23,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Person
 from mulin.core.records import checks
 from tests.browsers import signed_in
+from tests.source_code import list_nodes
 from tests.world import NOON, World, build
 
 SOURCE = Path(mulin.__file__).parent
@@ -39,7 +40,7 @@ def sources() -> dict[str, str]:
 
 
 def calls_of(name: str, text: str) -> list[ast.Call]:
-    nodes = ast.walk(ast.parse(text)) if f"{name}(" in text else ()
+    nodes = list_nodes(text) if f"{name}(" in text else ()
     return [node for node in nodes if isinstance(node, ast.Call) and getattr(node.func, "id", "") == name]
 
 

@@ -18,6 +18,7 @@ from mulin.core.people import phone
 from mulin.core.places import address
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.refusals import Refusal
+from tests.source_code import list_nodes
 
 LONGEST_TEXT = 100_000  # an article, a pasted list or the outline of a place may be long
 NO_TEXT = (forms.BooleanField, forms.ChoiceField, forms.FileField, forms.MultiValueField)
@@ -79,7 +80,7 @@ def test_a_text_field_that_a_form_adds_later_has_a_limit_too() -> None:
         (f"{path.name}:{node.lineno}", {keyword.arg for keyword in node.keywords})
         for path in Path(mulin.__file__).parent.rglob("*.py")
         if "forms.CharField(" in (source := path.read_text("utf-8"))
-        for node in ast.walk(ast.parse(source))
+        for node in list_nodes(source)
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "forms.CharField"
     ]
     assert len(made) > 100

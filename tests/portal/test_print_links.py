@@ -9,6 +9,7 @@ from django.template.loader import render_to_string
 
 from mulin.core.workbench import Link
 from mulin.core.workbench.record_pages import build_action_menu
+from tests.source_code import list_nodes
 from tests.test_architecture import ROOT
 
 LINK = re.compile(r"<a\s[^>]*>.*?</a>", re.DOTALL)
@@ -32,7 +33,7 @@ def test_every_link_of_a_staff_menu_that_gives_a_pdf_has_the_printer_icon() -> N
         ast.unparse(node)
         for path in (ROOT / "src").rglob("*.py")
         if "Link(" in (source := path.read_text(encoding="utf-8"))
-        for node in ast.walk(ast.parse(source))
+        for node in list_nodes(source)
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "Link"
     ]
     assert len([link for link in links if "'printer'" in link]) > 20

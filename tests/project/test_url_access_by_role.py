@@ -190,6 +190,7 @@ def one_of(visitors: list[str], turn: int) -> list[str]:
 
 @pytest.mark.usefixtures("_less_repeated", "_unset_paper")
 @pytest.mark.parametrize("visitor", VISITORS)
+@pytest.mark.full
 def test_the_whole_map_for_every_visitor(
     visitor: str, world: World, visitors: dict[str, Client], numbers: dict[str, str]
 ) -> None:

@@ -10,6 +10,7 @@ import pytest
 from django.apps import apps
 
 from mulin.core import gate
+from tests.source_code import list_nodes
 
 SOURCE = Path(__file__).resolve().parent.parent.parent / "src" / "mulin"
 
@@ -34,6 +35,7 @@ SQL = {
 TOKENLESS = {
     "core/web/pages.py": "addresses for programs: there whoever asks is a passer-by, so that no cookie can be borrowed",
 }
+CHECKED_NODES = (ast.Call, ast.Import, ast.ImportFrom, ast.Name, ast.Attribute, ast.alias)
 DANGEROUS = {"eval", "exec", "compile", "__import__"}
 VIEWER_CHECKS = (".build_scope_filter", ".can", ".can_somewhere")
 
@@ -58,9 +60,11 @@ def built(node: ast.AST) -> bool:
     return isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.func.attr in {"format", "join"}
 
 
-def faults(text: str, where: str) -> Iterator[str]:  # noqa: C901 - a list of what is refused
-    for node in ast.walk(ast.parse(text)):
-        at = f"{where}:{getattr(node, 'lineno', 0)}"
+def faults(text: str, where: str) -> Iterator[str]:  # noqa: C901, PLR0912 - a list of what is refused
+    for node in list_nodes(text):
+        if not isinstance(node, CHECKED_NODES):
+            continue
+        at = f"{where}:{node.lineno}"
         if isinstance(node, ast.Call):
             name = named(node.func).rpartition(".")[2]
             web = not where.startswith(("engines/", "bench/", *SQL))
@@ -130,7 +134,7 @@ def ungated(text: str, where: str) -> Iterator[str]:
 
     A row found by a key of the visitor's own (her person, her form's token) is hers; a list of all is not.
     """
-    for function in ast.walk(ast.parse(text)):
+    for function in list_nodes(text):
         if not isinstance(function, ast.FunctionDef):
             continue
         calls = [node for node in ast.walk(function) if isinstance(node, ast.Call)]

@@ -10,6 +10,7 @@ from urllib.error import URLError
 import pytest
 
 from tests.network_guard import Outbound, stays, watched
+from tests.source_code import list_nodes
 from tests.trust.test_forbidden_code import SOURCE, modules
 
 CLIENTS = {
@@ -62,7 +63,7 @@ def test_this_test_runs_under_the_guard(outbound: list[str]) -> None:
 def imported(text: str) -> set[str]:
     """Every module a text imports, and the packages these lie in."""
     names: set[str] = set()
-    for node in ast.walk(ast.parse(text)):
+    for node in list_nodes(text):
         if isinstance(node, ast.Import):
             names |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom) and node.module and not node.level:

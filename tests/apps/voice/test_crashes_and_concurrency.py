@@ -48,6 +48,7 @@ def kill(times: int, home: Path) -> None:
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.full
 def test_kill_minus_nine_loses_nothing_acknowledged(tmp_path: Path) -> None:
     kill(30, tmp_path)
 

@@ -53,6 +53,7 @@ def test_the_story_in_english_and_what_is_hashed_in_chinese(number: str) -> None
 
 @pytest.mark.once
 @pytest.mark.django_db
+@pytest.mark.full
 def test_what_is_done_in_english_is_hashed_in_chinese() -> None:
     with override("en"):
         for make in WORLD:

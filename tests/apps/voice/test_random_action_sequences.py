@@ -361,6 +361,7 @@ def live(seed: int, steps: int) -> tuple[Street, Days, People]:
 
 
 @pytest.mark.django_db
+@pytest.mark.full
 def test_whatever_is_tried_the_register_and_the_tables_agree() -> None:
     street, days, people = live(20261124, STEPS)
     never = [name for name in street.tried if not street.done[name]]

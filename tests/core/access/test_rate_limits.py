@@ -72,6 +72,7 @@ print(sum(hits))
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.full
 def test_two_server_processes_share_one_counter():
     """80 tries from two processes at the same time: 50 pass, not one more."""
     name = str(connection.settings_dict["NAME"])

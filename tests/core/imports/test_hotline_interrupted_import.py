@@ -82,6 +82,7 @@ def child(word: str) -> None:
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.full
 def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path: Path, settings: Any) -> None:
     worker = signed_in("gh-worker", "worker", build().gh)
     path = tmp_path / "热线.csv"
@@ -90,7 +91,7 @@ def test_who_is_killed_in_the_middle_loses_nothing_and_doubles_nothing(tmp_path:
     staged = worker.post("/desk/import/voices/", {"file": file})["Location"]
     columns = {"id": "0", "user": "1", "time": "2", "words": "3", "whose": "GH", "key": "1"}
     assert "/jobs/" in worker.post(staged, columns)["Location"]
-    with nursery("project.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
+    with nursery("core.imports.test_hotline_interrupted_import", "child", tmp_path) as cradle:
         for steps in (1, 3):
             assert cradle.killed_after(f"command {path}", steps)
         assert 0 < Voice.objects.count() < ALL // 2

@@ -234,6 +234,7 @@ def live(seed: int, years: int, people: int) -> int:
     return town.steps
 
 
+@pytest.mark.full
 def test_nobody_is_lost_doubled_or_somebody_else() -> None:
     assert live(seed=0, years=10, people=120) > 1000
 

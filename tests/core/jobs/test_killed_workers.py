@@ -33,6 +33,7 @@ def kill(times: int, home: Path) -> None:
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.full
 def test_twelve_kills(tmp_path: Path) -> None:
     kill(12, tmp_path)
 
