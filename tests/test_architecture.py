@@ -1,4 +1,4 @@
-"""The picture in ARCHITECTURE.md, checked: layers, foreign keys, names, sizes, policies, links."""
+"""The picture in ARCHITECTURE.md, checked: layers, foreign keys, names, policies, links."""
 
 from __future__ import annotations
 
@@ -292,6 +292,14 @@ def test_no_template_carries_a_style_attribute() -> None:
     assert not [str(path.relative_to(ROOT)) for path in templates if pattern.search(path.read_text(encoding="utf-8"))]
 
 
+def test_few_template_lines_are_long() -> None:
+    lines = [
+        line for path in sources(".html") for line in path.read_text(encoding="utf-8").splitlines() if line.strip()
+    ]
+    long_lines = [line for line in lines if len(line) > 200]
+    assert len(long_lines) <= len(lines) * 0.02
+
+
 def test_every_model_has_a_policy_or_a_reason() -> None:
     covered = {model._meta.label for model in gate.get_registered_policies()}
     known = {model._meta.label for model in own_models()}
@@ -336,7 +344,7 @@ def test_architecture_shows_the_picture_that_is_enforced() -> None:
     picture = re.search(r"```text\n(.*?)```", text, re.DOTALL)
     assert picture
     rows = [line.split()[0] for line in picture[1].splitlines() if re.match(r"   [a-z]", line)]
-    assert rows == ["project", "portal", "apps", "core", "engines", "canon"]
+    assert rows == ["project", "bench", "demo", "district", "operations", "portal", "apps", "core", "engines", "canon"]
     order = " ▸ ".join([*reversed(CORE), "web.pages", "gate", "parsing", "refusals"])
     assert order in text
     packages = {path.parent.name for path in (SOURCE / "core").glob("*/__init__.py")}

@@ -30,6 +30,19 @@ def test_every_former_path_warns_and_gives_todays_module(monkeypatch: pytest.Mon
         assert module is import_module(new), old
 
 
+@pytest.mark.usefixtures("_finder_first")
+def test_module_that_left_its_package_is_still_imported_from_the_former_package(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.delitem(sys.modules, "mulin.core.imports.books", raising=False)
+    monkeypatch.delattr("mulin.core.imports.books", raising=False)
+
+    with pytest.warns(DeprecationWarning, match="was renamed to"):
+        module = __import__("mulin.project.imports", fromlist=["books"]).books
+
+    assert module.__name__ == "mulin.apps.sharing.imports.books"
+
+
 def test_no_former_path_hides_a_module() -> None:
     for old in former.MODULES:
         package, _dot, name = old.rpartition(".")

@@ -13,6 +13,7 @@ from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_di
 from mulin.core.meetings.rules.shipped_procedures import COUNCIL, DEFAULT_PROCEDURES
 from tests.laws import meeting_cases
 from tests.laws.rule import Rule
+from tests.markup import compact_markup
 
 CITY, VILLAGE, CODE, PROPERTY, LAND, DECISIONS, BRANCH, COLLECTIVE = (
     f"《{law}》第 {{}} 条".format
@@ -180,7 +181,9 @@ def test_a_procedure_applies_and_shows_the_figures_of_the_table(code, client):
         if code in codes.split()
     ]
     assert {rule.name for rule in rules} == {name for name in TABLE if getattr(procedure, name)}
-    rows = dict(re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', client.get(f"/procedures/{code}/").text))
+    rows = dict(
+        re.findall(r'<th scope="row">(.*?)</th>(.*?)</tr>', compact_markup(client.get(f"/procedures/{code}/").text))
+    )
     shown = {one.name: rows[one.title] for one in list_procedure_rules_for_display(procedure)}
     for rule in rules:
         rule.check(procedure)

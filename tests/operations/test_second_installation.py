@@ -59,7 +59,7 @@ STAFF = {
     "election": "柳园社区",
     "accountant": "荷塘村",
 }
-INVENTED = re.compile(r"(?<![幢楼元])201室|(?:值班|电话|街道|打) 12345|2000年1月1日|\bNone\b")
+INVENTED = re.compile(r"(?<![幢楼元])201室|(?:值班|电话|街道|打)\s+12345|2000年1月1日|\bNone\b")
 PERSON = re.compile(r"people/[\w-]{36}/$")
 
 

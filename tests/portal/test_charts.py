@@ -9,6 +9,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from mulin.portal import charts
+from tests.markup import compact_markup
 
 
 @given(st.lists(st.integers(0, 10**9), min_size=1, max_size=4), st.integers(0, 10**9))
@@ -43,7 +44,7 @@ def test_stacked_bars_keep_the_order_of_the_key() -> None:
         ("1", "0", "0"),
         ("2", "0", "500"),
     ]
-    cell = drawn.partition('data-label="没解决">')[2].partition("</td>")[0]
+    cell = compact_markup(drawn).partition('data-label="没解决">')[2].partition("</td>")[0]
     assert cell.endswith(">1")
     assert "chart__swatch" in cell, "the key stands beside the figure where the heads are folded away"
 

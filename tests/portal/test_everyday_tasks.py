@@ -162,7 +162,10 @@ def test_record_that_a_resident_moved_out(world: World, worker: Client, screen: 
     walk.submit("迁出或去世登记")
     world.wang.refresh_from_db()
     assert (world.wang.left_on, walk.presses) == (date(2026, 3, 3), 4)
-    assert walk.page.xpath("//nav[contains(@class, 'frequent')]/a/text()")[:2] == ["编辑档案", "迁回登记"]
+    assert [link.text_content().strip() for link in walk.page.xpath("//nav[contains(@class, 'frequent')]/a")][:2] == [
+        "编辑档案",
+        "迁回登记",
+    ]
 
 
 @pytest.mark.parametrize("screen", [DESK, PHONE], ids=["desk", "phone"])

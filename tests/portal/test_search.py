@@ -23,6 +23,7 @@ from mulin.core.records.search import build_column_search_filter, contains_all_s
 from mulin.portal.search import RESULTS_PER_PAGE, RESULTS_PER_SECTION
 from tests import world
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 
 pytestmark = pytest.mark.django_db
 
@@ -47,7 +48,9 @@ def look(client: Client, words: str, **more: object) -> str:
 
 def results(page: str) -> str:
     """What a page found, without the words that were typed."""
-    found = re.sub(r"<h1>.*?</(header|div)>", "", page.partition("<main")[2].partition("</main>")[0], count=1)
+    found = re.sub(
+        r"<h1>.*?</(header|div)>", "", compact_markup(page).partition("<main")[2].partition("</main>")[0], count=1
+    )
     return re.sub(r"<form.*?</form>", "", found, flags=re.DOTALL)
 
 

@@ -43,6 +43,23 @@ def test_a_new_home_is_nobody_elses_and_slow_libraries_wait(tmp_path: Path) -> N
     assert [name for name in SLOW_LIBRARIES if name in loaded] == []
 
 
+def test_production_imports_neither_the_demo_nor_the_benchmarks(tmp_path: Path) -> None:
+    code = """
+import sys
+from mulin.operations.checking import database
+from mulin.operations.installing import schema_dump
+from mulin.operations.serving import preflight, worker
+from mulin.project import cli, urls, wsgi
+cli.parser()
+preflight.find_startup_obstacle()
+print(*sys.modules)
+"""
+    loaded = Home(tmp_path / "home", extra=REAL).ask(code).split()
+
+    assert "mulin.operations.tick" in loaded
+    assert [name for name in loaded if name.startswith(("mulin.demo", "mulin.bench"))] == []
+
+
 def test_a_command_leaves_everything_in_the_one_file(tmp_path: Path) -> None:
     Home(tmp_path).ask("from django.db import connection; connection.cursor().execute('CREATE TABLE some (one)')")
     assert [path.name for path in tmp_path.iterdir()] == ["mulin.sqlite3"]

@@ -24,6 +24,7 @@ from tests.apps.deliberation import meeting_setup
 from tests.apps.deliberation.meeting_outcomes import findings, tasks, told
 from tests.apps.deliberation.meeting_setup import Evening
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 
 pytestmark = pytest.mark.django_db
 
@@ -167,7 +168,7 @@ def test_a_vote_found_invalid_after_the_end_goes_to_another_meeting(evening: Eve
 def test_namesakes_on_the_list_are_told_apart_by_their_doors(evening: Evening) -> None:
     def buttons() -> list[str]:
         page = evening.keeper.get(f"/desk/meetings/{evening.number}/room/").text
-        return re.findall(r"王桂芳 <small>(.*?)</small></button>", page)
+        return re.findall(r"王桂芳 ?<small>(.*?)</small></button>", compact_markup(page))
 
     town = evening.town
     other = add_person(name="王桂芳", place=town.li.place, by=SYSTEM, now=timezone.now())

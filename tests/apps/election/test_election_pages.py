@@ -22,6 +22,7 @@ from mulin.engines import typeset
 from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import text_of
+from tests.markup import compact_markup
 from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_rows
@@ -156,7 +157,7 @@ def test_the_community_says_who_holds_which_office(hall):
     hall.seven()
     candidates.update_candidate_profile(order=1, woman=False, pledges=[("装扶手", None)], **hall.how)
     hall.vote(["o-oooo-"] * 41).conclude()
-    page = Client().get(reverse("community", args=["GH"])).content.decode()
+    page = compact_markup(Client().get(reverse("community", args=["GH"])).content.decode())
     assert all(words in page for words in ("丁一", "装扶手", f"任期到 {hall.state.begun_on.year + 5}"))
     assert "王二" not in page
 

@@ -26,6 +26,7 @@ from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import CREW, SEVEN, make_photo
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.staff_pages import read_filled_button
 
 SUMS = PaperSums(41, 1, {"head": 0, "member": 0}, [30, 10, 40, 30, 30, 20, 10], [0] * 7, {})
@@ -102,7 +103,7 @@ def test_a_village_of_200_elects_in_19_forms_by_following_the_filled_button(worl
         "委员 陈六",
         "委员 黄七",
     ]
-    public = Client().get(record.removeprefix("/desk")).text
+    public = compact_markup(Client().get(record.removeprefix("/desk")).text)
     assert ("纸上画正字" in public, "反对 5 · 弃权 122 · 无效 3" in public) == (True, True)
     assert Client().get(re.search(r'href="([^"]+)">第 1 桌的计票单', public)[1]).status_code == 200
     assert list(checks.run_integrity_checks()) == []

@@ -174,15 +174,15 @@ def test_a_list_for_the_wall_is_masked_each_time_unless_she_says_otherwise(worke
 
 
 def test_new_detail_is_masked_on_the_wall_by_default(worker):
-    Person.objects.update(source_list="第二棉纺厂")  # the column stands in for a new one
-    workplace = facts.build_detail_fact("source_list", "原工作单位", ("原工作单位",), key="workplace")
+    Person.objects.update(source_list="石桥镇")  # the column stands in for a new one
+    hometown = facts.build_detail_fact("source_list", "原籍乡镇", ("原籍乡镇",), key="hometown")
 
-    with catalogue._facts.override({workplace.key: workplace}):
-        worker.upload(build_sheet("90岁以上老人公示名单", "姓名 性别 原工作单位", note=JUNE))
+    with catalogue._facts.override({hometown.key: hometown}):
+        worker.upload(build_sheet("90岁以上老人公示名单", "姓名 性别 原籍乡镇", note=JUNE))
         assert read_rows(worker.download()) == ["沈桂英 女 ***", "蒋宝林 男 ***"]
 
         worker.do("who", wall=False)
-        assert read_rows(worker.download()) == ["沈桂英 女 第二棉纺厂", "蒋宝林 男 第二棉纺厂"]
+        assert read_rows(worker.download()) == ["沈桂英 女 石桥镇", "蒋宝林 男 石桥镇"]
 
 
 def test_a_protected_form_is_copied_when_its_rows_run_out(worker):

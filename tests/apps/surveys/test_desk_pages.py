@@ -18,6 +18,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -30,7 +31,7 @@ def office(world: World) -> Client:
 
 
 def read_filled_buttons(client: Client, address: str) -> list[str]:
-    main = client.get(address).text.partition("<main")[2]
+    main = compact_markup(client.get(address).text).partition("<main")[2]
     return [re.sub("<[^>]+>", "", text) for text in re.findall(r"button--primary[^>]*>(.*?)</(?:a|button)>", main)]
 
 

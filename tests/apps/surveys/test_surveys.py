@@ -26,6 +26,7 @@ from mulin.core.refusals import Refusal
 from mulin.operations.tick import run_minute_tick
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import World, later
 
 Door = SurveyAnswer.Door
@@ -217,8 +218,10 @@ def test_who_ticks_on_paper_that_she_wants_an_answer_gets_one(world: World, surv
 def test_the_list_of_a_whole_street_says_where_each_door_is(world: World, survey: Survey) -> None:
     address = f"/desk/survey/{survey.thread.number}/doors/"
     whole = signed_in("office-1", "office", world.street).get(address).content.decode()
-    assert f"<small>{world.gh.title}</small></th>" in whole
-    assert "</small></th>" not in signed_in("gh-worker", "worker", world.gh).get(address).content.decode()
+    assert f"<small>{world.gh.title}</small></th>" in compact_markup(whole)
+    assert "</small></th>" not in compact_markup(
+        signed_in("gh-worker", "worker", world.gh).get(address).content.decode()
+    )
 
 
 def test_whoever_runs_it_finds_it_by_its_number(world: World, survey: Survey) -> None:

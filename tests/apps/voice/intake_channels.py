@@ -265,7 +265,7 @@ class FreeWordsAtHome(FreeWords):
 class FromFile(Door):
     """A file of messages; what cannot come in is handed back in a file."""
 
-    module = "project.imports.voices"
+    module = "apps.voice.imports.voices"
     channel = Channel.IMPORT
     asks_back = False
 

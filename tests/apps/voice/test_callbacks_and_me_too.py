@@ -20,6 +20,7 @@ from mulin.core.records import checks
 from tests.apps.care.town import by_card
 from tests.apps.voice.test_matter_workflow import delivered, heard, opened
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import NOON, World
 
 pytestmark = pytest.mark.django_db
@@ -129,7 +130,7 @@ def test_merging_and_taking_out_are_chosen_not_typed(world: World) -> None:
     assert client.post(f"/desk/matter/{first}/unlink/", {"number": extra, "reason": "说的是门"}).status_code == 302
     assert Voice.objects.get(thread__number=extra).state == "waiting"
     page = client.get(f"/desk/matter/{first}/").content.decode()
-    assert f'href="/desk/matter/{second}/?do=unmerge">取消合并' in page
+    assert f'href="/desk/matter/{second}/?do=unmerge">取消合并' in compact_markup(page)
     assert client.post(f"/desk/matter/{second}/unmerge/", {"reason": "是两盏灯"}).status_code == 302
     assert Matter.objects.get(thread__number=first).voice_count == 1
 

@@ -22,6 +22,7 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import clean, delivered, heard, holder_of, opened
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import NOON, World, later, photo
 
 pytestmark = pytest.mark.django_db
@@ -361,7 +362,7 @@ def test_a_resident_joins_her_own_voice_to_what_is_being_worked_on(world: World)
     page = client.post("/say/", given, follow=True)
     own = Voice.objects.latest("pk")
     assert "有人说过差不多的事，是同一件吗" in page.content.decode()
-    typed = client.post("/say/alike/", given).content.decode()
+    typed = compact_markup(client.post("/say/alike/", given).content.decode())
     assert f'class="button button--quiet" href="/t/{number}/"><span>看看办得怎么样' in typed  # does what its words say
     assert "按“看看办得怎么样”" in typed
     assert typed.count(f"/t/{number}/") == 1

@@ -12,6 +12,7 @@ from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.models import Voice
 from mulin.core.places.actions import get_or_create_door
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -36,7 +37,7 @@ def test_slips_come_out_as_one_walks_and_the_nameless_can_wait(world: World) -> 
     page = worker.post("/desk/slips/", {**run, "named_only": "on"}).content.decode()
     assert re.findall(r'class="number">([^<]+)', page) == [low, high]
     assert Voice.objects.get(thread__number=low).place.name in page
-    assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == ["反映问题", "反映问题"]
+    assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', compact_markup(page)) == ["反映问题", "反映问题"]
     assert not {word for word in ("楼道灯", "不敢下楼", "王大爷") if word in page}
     assert Voice.objects.get(slip_printed_at=None).thread.number == nameless
 
@@ -62,7 +63,7 @@ def test_the_outside_shows_a_workers_title_or_the_kind_and_never_the_speakers_wo
             matters.open_matter(number=number, by=world.worker, now=later(), **facts)
         page = worker.post("/desk/slips/", {"number": number, "key": number}).text
         pdf = worker.post("/desk/slips/", {"number": number, "key": number, "as": "pdf"}).text
-        assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', page) == [outside]
+        assert re.findall(r'class="number">[^<]+</p><p>([^<]+)', compact_markup(page)) == [outside]
         assert re.findall(r"about='([^']*)'", pdf) == [outside]
         assert words[:4] not in page + pdf
 

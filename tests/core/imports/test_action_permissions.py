@@ -9,6 +9,7 @@ from mulin.apps.collective.actions.books import open_account_books
 from mulin.apps.sharing.actions.stations import open_lending_station
 from mulin.core.imports import history, lists, workbooks
 from mulin.core.imports.models import Import
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
@@ -58,7 +59,7 @@ def wrote(plan: Any) -> bool:
 
 @who_may({lists.import_list: "people.edit"})
 def test_bringing_in_each_kind_of_list(s: Scene) -> None:
-    assert LISTS.keys() == lists.IMPORT_TYPES.keys(), "give the new kind of list a line"
+    assert LISTS.keys() == IMPORT_TYPES.keys(), "give the new kind of list a line"
     open_account_books(place=s.world.gh, kind="collective", name="桂花合作社", **s.system)
     open_lending_station(facility=facility("桂花图书室", s.world.gh), group=s.world.committee, **s.system)
     for kind, (line, text) in LISTS.items():

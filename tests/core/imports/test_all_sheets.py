@@ -12,6 +12,7 @@ from mulin.core.people.models import Person
 from mulin.operations.import_commands.command import add_list_import_parsers
 from tests.core.spreadsheet.files import xlsx
 from tests.core.street_setup import build, client
+from tests.markup import compact_markup
 
 pytestmark = pytest.mark.django_db
 BOOK = xlsx(
@@ -34,7 +35,9 @@ def stored():
 
 def press(browser, page, button, **more):
     """Post the form that has a button with this text."""
-    form = next(form for form in re.findall(r"<form .*?</form>", page.text, re.DOTALL) if button in form)
+    form = next(
+        form for form in re.findall(r"<form .*?</form>", compact_markup(page.text), re.DOTALL) if button in form
+    )
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', form))
     fields |= dict(re.findall(rf'<button [^>]*name="(\w+)" value="([^"]*)">(?:(?!</button>).)*{button}', form))
     fields |= {name: more.get("answer", "") for name in re.findall(r'name="(answer_\w+)"', form)}

@@ -14,7 +14,7 @@ from django.utils import timezone
 
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
-from mulin.core.imports import background, staging
+from mulin.core.imports import background, registry, staging
 from mulin.core.imports.desk import history_views, preview
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES
@@ -52,7 +52,7 @@ def worker(town: Street) -> Any:
 def _small_limits(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(preview, "MAX_INLINE_ROWS", 50)
     monkeypatch.setattr(history_views, "MAX_INLINE_UNDO_ROWS", 50)
-    monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], batch=BATCH))
+    monkeypatch.setitem(registry._types._items, "people", replace(IMPORT_TYPES["people"], batch=BATCH))
 
 
 def upload(browser: Any, text: str) -> str:
@@ -210,11 +210,12 @@ def child(word: str) -> None:
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.full
 def test_a_worker_killed_ten_times_doubles_nobody_and_loses_nobody(tmp_path: Path, settings: Any) -> None:
     town = build()
     browser = client("worker", town.gh)
     bring(browser, the_list())
-    with nursery("project.imports.test_background_imports", "child", tmp_path) as cradle:
+    with nursery("core.imports.test_background_imports", "child", tmp_path) as cradle:
         for index in range(10):
             assert cradle.killed_after(f"{index + 1} {settings.MEDIA_ROOT}", 1 + index % 2)
         list(cradle.child(f"12 {settings.MEDIA_ROOT}"))

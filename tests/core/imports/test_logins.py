@@ -20,6 +20,7 @@ from mulin.core.records import checks
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.imports.test_import_pages import client
+from tests.markup import compact_markup
 from tests.world import build
 
 pytestmark = pytest.mark.django_db
@@ -85,7 +86,7 @@ def test_slips_open_the_door_until_the_list_is_undone(world):
     key = re.search(r'name="key" value="(.*?)"', steward.get("/desk/logins/slips/").text)[1]
     sheet = steward.post("/desk/logins/slips/", {"key": key})
     assert "no-store" in sheet["Cache-Control"]
-    slips = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', sheet.text))
+    slips = dict(re.findall(r'登录名 <b>(.*?)</b>.*?"number">(.*?)</b>', compact_markup(sheet.text)))
     assert steward.post("/desk/logins/slips/", {"key": key, "again": world.gh.title}).status_code == 302
     actions.set_password(enters("王芳", slips["王芳"]), password="桂花开了满街都很香啊", by=SYSTEM)
     assert "王芳" not in {

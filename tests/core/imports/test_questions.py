@@ -9,6 +9,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
+from mulin.core.imports import registry
 from mulin.core.imports.desk import preview
 from mulin.core.imports.lists import import_list
 from mulin.core.imports.models import Import
@@ -43,7 +44,7 @@ def ask_which(draft):
 
 @pytest.fixture(autouse=True)
 def town(monkeypatch):
-    monkeypatch.setitem(IMPORT_TYPES, "people", replace(IMPORT_TYPES["people"], steps=(ask_which,)))
+    monkeypatch.setitem(registry._types._items, "people", replace(IMPORT_TYPES["people"], steps=(ask_which,)))
     return build()
 
 

@@ -11,7 +11,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
-from mulin.core.imports import staging
+from mulin.core.imports import registry, staging
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Kind, Place
@@ -41,7 +41,7 @@ def bring(browser: Client, text: str) -> tuple[str, str]:
 
 
 def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setitem(IMPORT_TYPES, "voices", replace(IMPORT_TYPES["voices"], batch=5))
+    monkeypatch.setitem(registry._types._items, "voices", replace(IMPORT_TYPES["voices"], batch=5))
     rows = [f"A{n},来电人{n},1380000{n:04},桂花新村,3-201,2025/3/1 9:10:11,第 {n} 户漏水" for n in range(12)]
     good = rows[:]
     rows[3] = rows[3].replace("2025/3/1 9:10:11", "上个月")

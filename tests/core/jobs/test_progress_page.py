@@ -15,6 +15,7 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from tests.browsers import signed_in
 from tests.core.jobs.counting_job import KIND, know
+from tests.markup import compact_markup
 from tests.world import World, build
 
 
@@ -54,11 +55,11 @@ def test_only_the_asker_and_the_operator_see_it(world: World, worker: Client, jo
 def test_it_shows_how_far_it_is_without_and_with_a_script(worker: Client, job: Job) -> None:
     Job.objects.update(state=State.RUNNING, done=3, size=9)
     page = worker.get(address(job)).content.decode()
-    assert '<noscript><meta http-equiv="refresh"' in page
+    assert '<noscript><meta http-equiv="refresh"' in compact_markup(page)
     assert 'value="3" max="9"' in page
     assert 'hx-trigger="every 2s"' in page
     part = worker.get(address(job), headers={"HX-Request": "true"})
-    assert part.content.decode().startswith("<p")
+    assert part.content.decode().lstrip().startswith("<p")
     assert "HX-Refresh" not in part
     run_next_job(timezone.now)
     Job.objects.update(state=State.DONE)

@@ -15,6 +15,7 @@ from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
 from tests.core.street_setup import client
 from tests.grids import build_grids
+from tests.markup import compact_markup
 from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
@@ -54,7 +55,9 @@ def test_who_turns_80_next_month_is_one_tab(roll: Roll, worker: Client) -> None:
     Person.objects.update(birth_date=date(1990, 1, 1), birth_year=1990)
     Person.objects.filter(pk=roll["gu"].pk).update(birth_date=born, birth_year=born.year)
     Person.objects.filter(pk=roll["lu"].pk).update(birth_date=None, birth_year=born.year)
-    (tab,) = lxml.html.fromstring(worker.get("/desk/people/").text).xpath("//nav//a[text()='下月满 80 岁']/@href")
+    (tab,) = lxml.html.fromstring(compact_markup(worker.get("/desk/people/").text)).xpath(
+        "//nav//a[text()='下月满 80 岁']/@href"
+    )
     page = worker.get(tab).text
     assert [row[0] for row in read_rows(page)] == ["顾秀珍"]
     assert "另有 1 人资料不全" in page

@@ -52,7 +52,7 @@ def test_a_mark_holds_until_its_last_day(world, roll):
     def alone(day):
         people = list(Person.objects.filter(left_on=None))
         marks = read_resident_marks(people, viewer=world.worker, purpose="填表", now=NOON, on=day)
-        return {person for person in people if "alone" in marks[person.pk]}
+        return {person for person in people if "alone" in marks.get(person.pk, ())}
 
     assert alone(date(2026, 3, 31)) == {roll["shen91"], roll["shen68"], roll["jiang"]}
     assert alone(date(2026, 4, 1)) == {roll["shen91"], roll["shen68"]}

@@ -12,6 +12,7 @@ from django.test import Client
 from mulin.core.access.models import Look, SavedView
 from mulin.core.people.models import Person
 from tests.browsers import signed_in
+from tests.markup import compact_markup
 from tests.world import World
 
 People = dict[str, Person]
@@ -23,7 +24,7 @@ def url(request: pytest.FixtureRequest) -> str:
 
 
 def find(response: HttpResponse, xpath: str) -> list[str]:
-    return lxml.html.fromstring(response.content.decode()).xpath(xpath)
+    return lxml.html.fromstring(compact_markup(response.content.decode())).xpath(xpath)
 
 
 def list_names(response: HttpResponse) -> list[str]:

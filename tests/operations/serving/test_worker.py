@@ -45,7 +45,7 @@ def test_told_to_stop_in_the_middle_it_hands_the_job_back(tmp_path: Path, where:
     know()
     ask()
     said: list[str] = []
-    with nursery("project.serving.test_worker", "child", tmp_path) as cradle:
+    with nursery("operations.serving.test_worker", "child", tmp_path) as cradle:
         pid = 0
         for line in cradle.child(where):
             said.append(line)
