@@ -55,11 +55,11 @@ def bench_money_apportionment(sums: int) -> Iterator[Figure]:
 def _import_spreadsheets(place: Any, files: list[tuple[str, bytes]], now: datetime) -> None:
     """Import the asset and contract XLSX files into the database, including the data for an undo."""
     from mulin.core.gate import SYSTEM  # noqa: PLC0415
-    from mulin.core.imports import history, lists  # noqa: PLC0415
+    from mulin.core.imports import history, lists, registry  # noqa: PLC0415
     from mulin.core.spreadsheet import fields, read_spreadsheet  # noqa: PLC0415
 
     for code, data in files:
-        kind = lists.IMPORT_TYPES[code]
+        kind = registry.IMPORT_TYPES[code]
         sheet = read_spreadsheet(data)
         source = history.create_import_record(kind=code, name=code, data=data, by=SYSTEM, now=now)
         mapped = fields.guess_column_mapping(kind.fields, sheet.head)

@@ -50,7 +50,7 @@ LISTS = {  # by kind: who may bring it in, and a list of one row
 
 def arguments(s: Scene, kind: str, text: str) -> tuple[Any, ...]:
     sheet = read_spreadsheet(text.format(ahead=s.today + timedelta(days=300)).encode())
-    return lists.IMPORT_TYPES[kind], sheet, guess_column_mapping(lists.IMPORT_TYPES[kind].fields, sheet.head)
+    return IMPORT_TYPES[kind], sheet, guess_column_mapping(IMPORT_TYPES[kind].fields, sheet.head)
 
 
 def wrote(plan: Any) -> bool:

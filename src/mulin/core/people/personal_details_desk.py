@@ -34,12 +34,13 @@ _UNKNOWN = ("", gettext_lazy("不详"))
 
 
 def _build_detail_field(fact: Fact) -> forms.Field:
+    label = str(fact.label)
     if fact.type is FactType.DAY:
-        return DayField(label=fact.label, required=False)
+        return DayField(label=label, required=False)
     if fact.type is FactType.CHOICE:
         choices = [(choice.code, choice.label) for choice in fact.choices]
-        return forms.ChoiceField(label=fact.label, choices=[_UNKNOWN, *choices], required=False)
-    return forms.CharField(label=fact.label, max_length=get_column_length(fact.column), required=False)
+        return forms.ChoiceField(label=label, choices=[_UNKNOWN, *choices], required=False)
+    return forms.CharField(label=label, max_length=get_column_length(fact.column), required=False)
 
 
 class PersonalDetailsForm(forms.Form):

@@ -125,7 +125,7 @@ def build_edits_to_fill_span(text: str, slot: TextSlot, value: Answer, pattern: 
     if slot.kind == "boxes":
         several = isinstance(value, Sequence) and not isinstance(value, str)
         words = [*value] if several else [format_answer_text(value)]  # type: ignore[misc]
-        boxes = dict(slot.boxes)  # type: ignore[misc]
+        boxes = dict(slot.boxes)
         if not several and words[0] not in boxes:
             words = words[0].split("、")
         return [TextEdit(boxes[one], boxes[one] + 1, TICKED) for one in {*words}] if {*words} <= {*boxes} else None

@@ -94,7 +94,8 @@ def _build_keys_file_records(
         for column in _list_erasable_columns(label):
             if column not in columns:
                 continue
-            is_empty = "IS NULL" if meta.get_field(column).null else "= ''"
+            model_field: Any = meta.get_field(column)
+            is_empty = "IS NULL" if model_field.null else "= ''"
             query = f'SELECT uuid FROM {meta.db_table} WHERE "{column}" {is_empty}'  # noqa: S608
             yield {
                 "field": f"{label}.{column}",
