@@ -150,7 +150,10 @@ def get_registered_policies() -> dict[type[Model], Policy]:
 
 
 def filter_visible(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str) -> QuerySet[AnyModel]:
-    """Filter a queryset to the rows the viewer may see for `list`, `read`, `search`, `export` or `print`."""
+    """Filter a queryset to the rows the viewer may see for a purpose.
+
+    The usual purposes are `list`, `read`, `search`, `export`, `print` and `desk`; a model's policy may know others.
+    """
     return _policies[rows.model].visible(rows, viewer, purpose)
 
 
