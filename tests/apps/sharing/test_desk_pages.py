@@ -80,3 +80,11 @@ def test_no_list_sends_a_query_per_row(town: Town) -> None:
     for name in ("loans", "stock"):
         with no_query_per_row():
             assert len(keeper.get(reverse(f"sharing:{name}", args=[town.village.uuid])).context["page"]) == 5
+
+
+def test_the_history_of_rules_gives_the_terms_on_one_line(town: Town) -> None:
+    town.set_rule("2027-03-05", least_age=6)
+
+    page = signed_in("office-1", "office", town.world.street).get(reverse("sharing:rules", args=[town.city.uuid]))
+
+    assert "<p>一次最多 5 件，借 30 天。 可以续借 2 次。 要满 6 岁。<br>居委会定的</p>" in page.text

@@ -23,6 +23,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.call_button import build_call_cell
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -73,7 +74,8 @@ def _build_item_cell(row: LoanRow) -> Cell:
     loan = row.loan
     note = f"{loan.item.call_number} {loan.copy.barcode if loan.copy else ''}".strip()
     if loan.starts_at:
-        note = render_to_string("sharing/span.html", {"loan": loan, "starts": loan.starts_at, "ends": loan.ends_at})
+        span = render_to_string("sharing/span.html", {"loan": loan, "starts": loan.starts_at, "ends": loan.ends_at})
+        note = collapse_whitespace(span)
     tags = [(_("每周一次，%(times)s 次") % {"times": row.times}, "lake")] if row.times > 1 else []
     tags += [(_("送上门"), "lake")] if loan.to_door else []
     return Cell(loan.item.title, reverse("sharing:loan", args=[loan.uuid]), note, tags=tuple(tags))

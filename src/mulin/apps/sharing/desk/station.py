@@ -31,6 +31,7 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -110,7 +111,7 @@ def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
                 [rule.item.title if rule.item else rule.get_kind_display(), *([] if rule.station_id else [_("全街道")])]
             ),
             names.get(rule.set_by, ""),
-            f"{render_to_string('sharing/terms.html', {'rule': rule}).strip()}\n{rule.source}",
+            f"{collapse_whitespace(render_to_string('sharing/terms.html', {'rule': rule}))}\n{rule.source}",
             icon="scale",
         )
         for rule in rows
