@@ -13,6 +13,7 @@ from mulin.demo import build, tamper
 from mulin.demo.context import get_story_reference_number
 from mulin.demo.stories import get_tour_story
 from tests.apps.sheets.form_filling import Desk, read_rows
+from tests.markup import compact_markup
 
 
 @pytest.fixture
@@ -99,7 +100,7 @@ def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> Non
 
 def test_its_form_is_filled_from_the_roll_with_two_presses(visitor: Client) -> None:
     told = visitor.get("/tour/").text
-    count = int(re.search(r"finds the (\d+) residents", told)[1])
+    count = int(re.search(r"finds the (\d+) residents", compact_markup(told))[1])
     assert not re.search(r"\d{17}[\dX]", told)
     desk = Desk(visitor)
     assert "和上次比" in desk.follow(visitor.post("/tour/fill/"))

@@ -33,6 +33,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.publications import news
 from mulin.core.records.calendar import list_years_without_holidays
 from mulin.core.records.numbering import PATTERN as NUMBER
+from mulin.core.workbench import Cell
 from mulin.engines.text.excerpts import ExcerptPart
 
 register = template.Library()
@@ -143,6 +144,16 @@ def weekday(value: date | datetime | None) -> str:
 def moment(value: datetime | None, when: str = "") -> str:
     """Format a date and time in the active language, such as 11月24日 14:05."""
     return f"{day(value, when)} {_get_displayed_time(value):%H:%M}" if value else ""
+
+
+@register.filter
+def cell_text(cell: Cell) -> object:
+    """Return the text of a staff list's cell, with a date or time in the active language."""
+    if isinstance(cell.text, datetime):
+        return moment(cell.text)
+    if isinstance(cell.text, date):
+        return day(cell.text)
+    return cell.text
 
 
 register.filter("deadline", language.format_deadline)
