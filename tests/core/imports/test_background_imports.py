@@ -196,7 +196,7 @@ def child(word: str) -> None:
 
     hours, _, files = word.partition(" ")
     settings.MEDIA_ROOT = files
-    IMPORT_TYPES["people"] = replace(IMPORT_TYPES["people"], batch=3)
+    registry.register(replace(IMPORT_TYPES["people"], batch=3))
 
     def aloud(**what: Any) -> Any:
         done = actions.bulk_register_people(**what)

@@ -19,6 +19,7 @@ from django.utils import timezone
 from mulin.apps.voice.imports.voices import VoicesImport
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
+from mulin.core.imports import registry
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES
@@ -72,7 +73,7 @@ def child(word: str) -> None:
 
     VoicesImport.write = aloud  # type: ignore[method-assign]
     message_import.BATCH = SOME
-    IMPORT_TYPES["voices"] = replace(IMPORT_TYPES["voices"], batch=SOME)
+    registry.register(replace(IMPORT_TYPES["voices"], batch=SOME))
     hours, _, where = word.partition(" ")
     if hours == "command":
         bring(Path(where))
