@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from importlib import import_module
+from unittest.mock import Mock
 
 import lxml.html
 import pytest
+from django.apps import apps
+from django.db import connection
 from django.test import Client
 from django.utils import timezone
 
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import Assessment, Helper, Pair, Visit
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.voice.actions import intake
@@ -17,7 +22,7 @@ from mulin.core.access.models import Login, Look
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from mulin.core.people.models import Person
+from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.models import Place
 from tests.core.street_setup import NOW, Street, build, client
 from tests.queries import no_query_per_row
@@ -54,7 +59,8 @@ def visit(town: Street, person: Person, days_ago: int, *, outcome: str = "well",
     start = now - timedelta(days=days_ago)
     times = {"planned_at": start - timedelta(hours=1), "starts_at": start, "ends_at": start + timedelta(hours=1)}
     done = {"began_at": start, "ended_at": start + timedelta(seconds=60), "how": "phone", "recorder": "x"}
-    Visit.objects.create(pair=pair, service="talk", state=state, outcome=outcome, planned_by="x", **times, **done)
+    row = Visit.objects.create(pair=pair, service="talk", state=state, outcome=outcome, planned_by="x", **times, **done)
+    update_visit_contacts([row], now)
 
 
 def note(at: Place, text: str, days_ago: int = 0, author: str = "worker-gh") -> DiaryEntry:
@@ -114,6 +120,18 @@ def test_a_diary_entry_shows_only_to_its_author(town: Street, worker: Client) ->
     assert mine.index("女儿春节不回来") < mine.index("楼道里碰到")
     assert "只有您自己看得到" in mine
     assert not [text for text in ("女儿春节", "楼道里碰到", "只有您自己") if text in theirs]
+
+
+def test_the_visit_of_an_earlier_versions_note_counts_only_for_its_author(town: Street, worker: Client) -> None:
+    add("王桂芳", town.door)
+    add("已搬走", town.door)
+    Person.objects.filter(name="已搬走").update(left_on="2020-01-01")
+    colleague = client("secretary", town.gh)
+    note(town.door, "女儿春节不回来", days_ago=1)
+
+    import_module("mulin.apps.diary.migrations.0005_private_contacts").write_contacts(apps, Mock(connection=connection))
+
+    assert list(ContactRecord.objects.values_list("person__name", "private")) == [("王桂芳", True)]
     assert read_doors(worker, town.three) == [("201 王桂芳 昨天 共 1 人", "brand")]
     assert read_doors(colleague, town.three) == [("201 王桂芳 无走访记录 共 1 人", "none")]
 

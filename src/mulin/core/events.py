@@ -338,6 +338,14 @@ class ServiceRecorded:
 
 
 @dataclass(frozen=True)
+class ContactsChanged:
+    """Event: the contact records of these residents, given by uuid, were written, corrected or taken back."""
+
+    people: tuple[str, ...]
+    at: datetime
+
+
+@dataclass(frozen=True)
 class HomeVisitNoted:
     """Event: a worker entered a visit that she made herself, in a list of visits; `person` is the resident's uuid."""
 
@@ -347,6 +355,8 @@ class HomeVisitNoted:
     visited_at: datetime
     by: str
     at: datetime
+    met: bool = True
+    in_danger: bool = False
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from typing import Any
 
 from mulin.apps.diary.actions import entries as diary
 from mulin.apps.diary.actions.entries import DiaryInput, Resolution
-from mulin.apps.diary.models import DiaryEntry, Way
+from mulin.apps.diary.models import DiaryEntry, VisitResult, Way
 from mulin.apps.diary.queries.entries import list_residents_at_diary_address
 from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.core.dates import ZONE
@@ -89,6 +89,8 @@ class DiarySeeder:
         )
         entry = diary.save_diary_entry(note=note, by=self.worker, now=now)
         person = self._tag_oldest_resident_in_diary(entry, now) if raw.get("tag") else None
+        if person:
+            diary.set_visit_result(uuid=entry.uuid, result=VisitResult.SEEN, by=self.worker, now=now)
         if "done" in raw:
             thing = entry.things.get(way=Way.WATCHED).uuid
             self._schedule_follow_up(raw, raw["done"], lambda then: self._mark_follow_up_done(entry, thing, then))

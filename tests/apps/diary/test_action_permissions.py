@@ -22,6 +22,7 @@ AUTHOR = "author"
         entries.tag_diary_entry: AUTHOR,
         entries.record_diary_issue_resolution: AUTHOR,
         entries.set_follow_up_date: AUTHOR,
+        entries.set_visit_result: AUTHOR,
         entries.mark_diary_item_done: "author or successor",
         entries.create_voice_from_diary_entry: AUTHOR,
         handover.hand_over_diary: "signed in but not successor",
@@ -48,6 +49,7 @@ def test_a_diary(s: Scene) -> None:
     do(entries.tag_diary_entry, people=[str(s.world.wang.uuid)], household="", allowed="author and people.read")
     do(entries.record_diary_issue_resolution, settled=entries.Resolution(Way.WATCHED, "去看看", due_on=s.today))
     do(entries.set_follow_up_date, on=s.today)
+    do(entries.set_visit_result, result="seen")
     do(entries.mark_diary_item_done, thing=None)
     do(entries.create_voice_from_diary_entry, words="灯坏了", place=place, person=None)
     s.do(handover.revoke_diary_handover, handover=DiaryHandOver.objects.get().uuid, by=s.worker)

@@ -6,6 +6,7 @@ from functools import partial
 
 from mulin.core.people import actions, departures, erasure, own_personal_data
 from mulin.core.people.actions import (
+    calls,
     dwellings,
     households,
     imported_facts,
@@ -15,7 +16,7 @@ from mulin.core.people.actions import (
     personal_details,
     undoing,
 )
-from mulin.core.people.models import DataRequest, Merge, Vacancy
+from mulin.core.people.models import ContactRecord, DataRequest, Merge, Vacancy
 from mulin.core.people.residence_models import RecordReview
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
@@ -206,3 +207,9 @@ def test_households_and_columns(s: Scene) -> None:
     dwelling = do(dwellings.update_dwelling, door=door, use="let")
     do(dwellings.restore_dwelling, dwelling=dwelling, values=None)
     do(households.move_household_members, people=[wang], to=door, joins=None, relations={})
+
+
+@who_may({calls.record_call: "care.work", calls.delete_call: "care.work"})
+def test_calls(s: Scene) -> None:
+    s.do(calls.record_call, person=s.world.wang, reached=True, by=s.worker)
+    s.do(calls.delete_call, call=ContactRecord.objects.get(), by=s.worker)

@@ -1,8 +1,11 @@
 """Who sees residents, their households, consents, requests and certificates."""
 
+from uuid import uuid4
+
 from mulin.core.people import queries
 from mulin.core.people.models import (
     Consent,
+    ContactRecord,
     DataRequest,
     Delegation,
     Household,
@@ -170,4 +173,22 @@ def test_vacancy(town):
     return {
         "an office": town.make(Vacancy, verb="people.edit"),
         "a work login": town.make(Vacancy, verb="access.manage"),
+    }
+
+
+@access_table(
+    ContactRecord,
+    """
+    visible: list read | may: read
+        shared                  STAFF
+        from a private note     worker
+    may: care.work
+        any                     NOBODY
+    """,
+)
+def test_contact_record(town):
+    facts = {"person": town.resident, "actor": town.ref("worker")}
+    return {
+        "shared": town.make(ContactRecord, source_uuid=uuid4(), **facts),
+        "from a private note": town.make(ContactRecord, source_uuid=uuid4(), private=True, **facts),
     }

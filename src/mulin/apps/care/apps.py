@@ -31,6 +31,7 @@ class CareConfig(AppConfig):
             tasks,
         )
         from mulin.apps.care.actions import (  # noqa: PLC0415
+            alarms,
             care_thread,
             emergency,
             notices,
@@ -64,6 +65,7 @@ class CareConfig(AppConfig):
         pair_ending.register_event_handlers()
         events.subscribe(events.HelpReviewed, visits.on_timebank_hours_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)
+        events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)
         pairing_job.register_pairing_job()
         contacts.register(care_thread.KIND, emergency.find_emergency_reviewers)
         pdf_response.register_large_print_check(self.label, paper.has_poor_eyesight)

@@ -9,6 +9,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.assessments import MAX_CAPACITY
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair, Visit
 from mulin.core.people import merging
 from mulin.core.people.merging import MergeContext, MergeRules, RecordFigure
@@ -89,6 +90,11 @@ def _end_duplicate_pairs(work: MergeContext, pairs: QuerySet[Pair], side: str) -
             work.update_rows(double, state=Pair.State.ENDED, end=Pair.End.REPLACED, ended_at=work.now)
 
 
+def _update_contacts_after_unmerge(work: MergeContext) -> None:
+    """Let the contacts of visits follow their pairs, which may have gone back to the other record."""
+    update_visit_contacts(list(Visit.objects.filter(pair__person__in=(work.kept, work.other))), work.now)
+
+
 def _list_merge_preview_counts(person: Person) -> Iterator[RecordFigure]:
     pairs = Pair.objects.filter(state=Pair.State.ACTIVE)
     yield RecordFigure(_("有几位帮扶人"), pairs.filter(person=person).count())
@@ -106,5 +112,12 @@ def register_merging() -> None:
     )
     names = ("care.Visit.began_by", "care.Visit.recorder", "care.Visit.confirmer")
     merging.register(
-        "care", MergeRules(moves=moves, names=names, settle=_merge_care_records, figures=_list_merge_preview_counts)
+        "care",
+        MergeRules(
+            moves=moves,
+            names=names,
+            settle=_merge_care_records,
+            figures=_list_merge_preview_counts,
+            parted=_update_contacts_after_unmerge,
+        ),
     )

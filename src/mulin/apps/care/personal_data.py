@@ -61,7 +61,7 @@ def _list_personal_data_rows(person: Person) -> Iterator[PersonalDataRow]:
     for visit in Visit.objects.filter(pair__in=_select_pairs_of_person(person)).order_by("pk"):
         text = f"{visit.get_service_display()} · {visit.get_state_display()}"
         yield PersonalDataRow(visit.starts_at, _("走访"), text, where)
-    for found in FollowUp.objects.filter(pair__person=person).order_by("pk"):
+    for found in FollowUp.objects.filter(Q(pair__person=person) | Q(contact__person=person)).order_by("pk"):
         yield PersonalDataRow(found.raised_at, found.get_kind_display(), found.get_result_display(), where)
     for ban in _select_bans_of_person(person).select_related("reason").order_by("pk"):
         yield PersonalDataRow(ban.set_at, _("不再结对"), _("理由是密封的"), where)
@@ -79,6 +79,7 @@ def _list_rows_affected_by_erasure(person: Person) -> Iterator[ErasureOutcome]:
     yield ErasureOutcome(Assessment.objects.filter(person=person))
     yield ErasureOutcome(Helper.objects.filter(person=person))
     yield ErasureOutcome(_select_pairs_of_person(person))
+    yield ErasureOutcome(FollowUp.objects.filter(contact__person=person))
     yield ErasureOutcome(_select_bans_of_person(person))
     yield ErasureOutcome(Ask.objects.filter(person=person))
     yield ErasureOutcome(Emergency.objects.filter(person=person))
@@ -109,6 +110,7 @@ def _erase_care_data(person: Person, by: Viewer, now: datetime) -> ErasureResult
         _select_bans_of_person(person),
         _select_pairs_of_person(person),
         _select_contacts_of_person(person),
+        FollowUp.objects.filter(contact__person=person),
         *own,
     ):
         gone += rows.delete()[0]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from django.db.models import Q, QuerySet
+from django.db.models.functions import Coalesce
 from django.utils import timezone
 
 from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Run, Visit
@@ -97,14 +98,16 @@ class VisitPolicy(_CarePolicy):
         return Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person, pair__state=ACTIVE)
 
 
-class FollowUpPolicy(_CarePolicy):
-    """Access to follow-ups: only the care workers of the place."""
+class FollowUpPolicy:
+    """Access to follow-ups: only the care workers of the place. Residents are notified of the result instead."""
 
-    path = "pair__person__place_path"
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:  # noqa: ARG002
+        path = Coalesce("pair__person__place_path", "contact__person__place_path")
+        return rows.annotate(resident_path=path).filter(viewer.build_scope_filter(CARE_PERMISSION, "resident_path"))
 
-    def build_own_rows_filter(self, viewer: Viewer) -> Q:  # noqa: ARG002
-        """Match no follow-up: residents are notified of the result instead."""
-        return _build_no_rows_filter()
+    def may(self, viewer: Viewer, verb: str, row: FollowUp) -> bool:
+        """Check a permission at the resident's place; reading needs the care permission."""
+        return viewer.can(CARE_PERMISSION if verb == "read" else verb, row.person.place_path)
 
 
 class RunPolicy:

@@ -1,11 +1,9 @@
-"""Care's part of the resident and building pages: last and next visit, helpers, and tips for visitors."""
+"""Care's part of the resident and building pages: next visit, helpers, and tips for visitors."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
 from datetime import datetime
 
-from django.db.models import Max, Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -23,27 +21,6 @@ from mulin.core.workbench import Cell, Link, build_due_cell
 
 CARE_PERMISSION = "care.work"
 PURPOSE = gettext_noop("了解走访情况")
-VISITED_STATES = (Visit.State.BEGUN, Visit.State.ENDED, Visit.State.CONFIRMED)
-
-
-def _select_visits_where_resident_met(viewer: Viewer) -> QuerySet[Visit]:
-    """Return the visits on which the helper came and met the resident, as far as the viewer may see them."""
-    rows = Visit.objects.filter(state__in=VISITED_STATES, began_at__isnull=False)
-    return gate.filter_visible(rows.exclude(outcome=codes.NOT_MET), viewer, "list")
-
-
-def _build_visited_people_filter(viewer: Viewer, since: datetime | None) -> Q:
-    rows = _select_visits_where_resident_met(viewer)
-    return Q(pk__in=(rows.filter(began_at__gte=since) if since else rows).values("pair__person"))
-
-
-def _find_last_visits(people: Sequence[Person], viewer: Viewer, now: datetime) -> Iterable[tuple[int, datetime]]:
-    rows = _select_visits_where_resident_met(viewer).filter(pair__person__in=people)
-    last = dict(rows.values_list("pair__person").annotate(at=Max("began_at")))
-    log_person_access(
-        [one.uuid for one in people if one.pk in last], field="care", purpose=PURPOSE, viewer=viewer, now=now
-    )
-    return last.items()
 
 
 def _build_next_visit_cell(pairs: list[Pair], viewer: Viewer, now: datetime) -> Cell | None:
@@ -78,4 +55,3 @@ def _build_care_profile_section(person: Person, viewer: Viewer, now: datetime) -
 
 def register_profile() -> None:
     profile.register("care", _build_care_profile_section)
-    profile.register_visit_source("care", _find_last_visits, verb=CARE_PERMISSION, since=_build_visited_people_filter)

@@ -56,7 +56,12 @@ def _select_follow_ups(which: Q, viewer: Viewer, _now: datetime) -> QuerySet[Fol
     involved = Q(kind=FollowUp.Kind.DENIED) & (Q(visit__began_by__in=actors) | Q(visit__recorder__in=actors))
     if viewer.person:
         involved |= Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person)
-    return gate.filter_visible(FollowUp.objects.filter(which, done_at=None), viewer, "list").exclude(involved)
+        involved |= Q(contact__person__uuid=viewer.person)
+
+    # A worker's finding needs nothing more once she is known to have left; a pair's helper still has to be told.
+    waiting = FollowUp.objects.filter(which, done_at=None, contact__person__left_on=None).exclude(involved)
+    resident = Coalesce("pair__person__uuid", "contact__person__uuid")
+    return gate.filter_visible(waiting, viewer, "list").annotate(resident_uuid=resident)
 
 
 def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]:
@@ -79,8 +84,10 @@ def _build_follow_up_task_type(name: str, title: str | Promise, which: Q, *, urg
         by="owner__uuid",
         whose="named",
         urgent=urgent,
-        shortcuts=((_("帮扶人"), "#contacts"), (_("填结果"), "?do=finish")) if urgent else (),
-        **PAIR_RESIDENT_COLUMNS,
+        shortcuts=((_("联系人"), "#contacts"), (_("填结果"), "?do=finish")) if urgent else (),
+        place="resident_path",
+        person="resident_uuid",
+        sensitive="care",
     )
 
 

@@ -10,6 +10,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
@@ -42,6 +43,7 @@ def _validate_and_save_times(row: Visit, now: datetime) -> None:
         )
     require_no_overlapping_visit(row, pair.helper_id, began, ended)
     row.save()
+    update_visit_contacts([row], now)
     update_next_visit_due(pair, now)
 
 

@@ -20,7 +20,6 @@ class DiaryConfig(AppConfig):
             profile,
             retention,
             search,
-            summary,
             tasks,
         )
         from mulin.apps.diary.actions import listed_visits, recordings  # noqa: PLC0415
@@ -35,5 +34,4 @@ class DiaryConfig(AppConfig):
         checks.register_checks()
         tasks.register_tasks()
         recordings.register_audio_conversion_job()
-        summary.register_summary()
         events.subscribe(events.HomeVisitNoted, listed_visits.on_home_visit_noted)

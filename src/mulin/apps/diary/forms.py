@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.diary.models import Way
+from mulin.apps.diary.models import VisitResult, Way
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import LocationField, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
@@ -100,14 +100,22 @@ class QuickNoteForm(BaseEntryForm):
     keep_as = forms.ChoiceField(
         label=_("保存到哪里"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
     )
+    visit = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)  # a resident's uuid, or "door"
+    result = forms.ChoiceField(
+        label=_("走访结果"),
+        required=False,
+        choices=VisitResult.choices,
+        widget=forms.RadioSelect,
+        help_text=_("同事看得到日期和结果，看不到您写的内容。"),
+    )
 
     def clean(self) -> dict[str, Any]:
-        """Require text or a recording for a voice; a diary note may be only a photo."""
+        """Require text or a recording for a voice; a diary note may be only a photo or a visit's result."""
         data = self.cleaned_data
         if not (self.errors or data["text"].strip() or data["recording"]):
             if data["keep_as"] == self.REPORT:
                 self.add_error("text", _("登记为诉求，请写一句是什么情况。"))
-            elif not data["photos"]:
+            elif not (data["photos"] or data["result"]):
                 self.add_error("text", _("请写几个字，或者拍一张照片。"))
         return data
 
@@ -127,6 +135,17 @@ class TagPeopleForm(forms.Form):
         ]
         homes = [(str(one.uuid), one.label or _("这一户")) for one in households]
         self.fields["household"].widget.choices = [*homes, ("", _("不关联"))]
+
+
+class VisitResultForm(forms.Form):
+    """A form for the result of the visit that a diary entry records."""
+
+    result = forms.ChoiceField(
+        label=_("走访结果"),
+        required=False,
+        choices=[*VisitResult.choices, ("", _("不是走访"))],
+        widget=forms.RadioSelect,
+    )
 
 
 class FollowUpDateForm(forms.Form):

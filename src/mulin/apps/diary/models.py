@@ -17,13 +17,24 @@ class Way(models.TextChoices):
     EXPLAINED = "explained", _("说明解释")
 
 
+class VisitResult(models.TextChoices):
+    """The result of the visit or call that a diary entry records."""
+
+    SEEN = "seen", _("见到了")
+    MISSED = "missed", _("没见到")
+    CALLED = "called", _("电话打通了")
+    UNANSWERED = "unanswered", _("电话没打通")
+    NEEDS_HELP = "help", _("急需帮助")
+
+
 class DiaryEntry(models.Model):
     """A worker's note of what residents said at one time and place; editable for a day, then only added to.
 
     `uuid` is generated on the phone, so that an entry sent twice is stored once. `door` is the address as
     typed; `place` is that door or building if known, else the community. `heard_at` and `written_at` come
     from the phone; `received_at` is when the entry arrived. `versions` are the writing times of the versions
-    that it contains or replaced, the current one last; they identify a version that is sent twice.
+    that it contains or replaced, the current one last; they identify a version that is sent twice. An entry with
+    a `visit_result` writes the contact record of the people it tags.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -39,6 +50,7 @@ class DiaryEntry(models.Model):
     received_at = models.DateTimeField()
     follow_on = models.DateField(null=True)
     followed_at = models.DateTimeField(null=True)
+    visit_result = models.CharField(max_length=10, choices=VisitResult.choices, blank=True, default="", db_default="")
 
     class Meta:
         db_table = "voice_diaryentry"

@@ -8,6 +8,7 @@ from typing import Any
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.diary import rules
+from mulin.apps.diary.actions.visit_contacts import update_entry_contacts
 from mulin.apps.diary.models import DiaryEntry
 from mulin.core import gate
 from mulin.core.records.day_corrections import (
@@ -18,10 +19,12 @@ from mulin.core.records.day_corrections import (
 from mulin.core.records.writing import RegisterWriter
 
 
-def _save_corrected_diary_entry_time(entry: DiaryEntry, _was: Mapping[str, Any], _writer: RegisterWriter) -> None:
+def _save_corrected_diary_entry_time(entry: DiaryEntry, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     # Compared with the entry's arrival, not with now: nothing is heard after it was written down.
     rules.validate_diary_entry_time(entry.heard_at, entry.received_at)
     entry.save(update_fields=["heard_at"])
+    if entry.visit_result:
+        update_entry_contacts(entry, writer.now)
 
 
 register(

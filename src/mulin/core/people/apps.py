@@ -14,6 +14,7 @@ class PeopleConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
         from mulin.core.people import (  # noqa: PLC0415
+            contact_data,
             entry_text,
             facts,
             life_event_checks,
@@ -40,6 +41,7 @@ class PeopleConfig(AppConfig):
         life_event_checks.register_checks()
         sensitive_data.register_sensitive_data()
         residence_data.register_residence_data()
+        contact_data.register_contact_record()
         retention.register_retention()
         tasks.register_tasks()
         own_history.register_history()

@@ -43,7 +43,11 @@ def get_home_url(place: Place) -> str:
     return reverse(name, args=[place.uuid]) if name else ""
 
 
-def build_record_visit_link(place: Place) -> Link:
-    """Return the link to record a visit (记走访), with the community and door filled in."""
-    where = {"community": get_community_path(place.path), "door": HomeAddressFormatter().format_address(place)}
-    return Link(_("记走访"), reverse("diary:note", query=where), "pencil-line")
+def build_record_visit_link(place: Place, person: Person | None = None) -> Link:
+    """Return the link to record a visit (记走访) to one resident or to all at a door, with the address filled in."""
+    query = {
+        "community": get_community_path(place.path),
+        "door": HomeAddressFormatter().format_address(place),
+        "visit": str(person.uuid) if person else "door",
+    }
+    return Link(_("记走访"), reverse("diary:note", query=query), "pencil-line")

@@ -12,6 +12,7 @@ from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.people.choices import HukouArea, HukouKind, Relation, Sex
+from mulin.core.people.contact_models import ContactRecord as ContactRecord  # noqa: PLC0414
 from mulin.core.people.residence_models import Dwelling as Dwelling  # noqa: PLC0414
 from mulin.core.people.residence_models import FormerValue as FormerValue  # noqa: PLC0414
 from mulin.core.people.residence_models import RecordReview as RecordReview  # noqa: PLC0414

@@ -87,6 +87,7 @@ def register_life_events() -> None:
         build_unchanged_link("people.DataRequest.delegate", "it says who came"),
         build_unchanged_link("people.IdentityNumber.person", "it finds her record if she returns", OnMerge.ONE),
         build_unchanged_link("people.Mark.person", "it says what held while she lived here", OnMerge.ONE),
+        build_unchanged_link("people.ContactRecord.person", "it says who looked after her", OnMerge.ONE),
         build_unchanged_link("people.HandoverSubject.person", "it says where her data went"),
         build_ending_link(
             "people.Delegation.delegate",

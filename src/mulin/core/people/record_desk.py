@@ -270,6 +270,7 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
             request,
             person,
             number=number,
+            key="" if request.POST.get("kind") else uuid4().hex,  # a relative's answer says nothing about her
             back=back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else "",
         )
     return redirect(url)

@@ -6,6 +6,7 @@ from django.urls import path
 
 from mulin.core.people import (
     building_desk,
+    call_desk,
     consent_desk,
     departure_desk,
     desk,
@@ -29,6 +30,8 @@ urlpatterns = [
     path("desk/people/alike/", merging_desk.list_duplicate_records, name="doubles"),
     path("desk/people/<uuid:uuid>/", record_desk.show_person, name="person"),
     path("desk/people/<uuid:uuid>/call/", record_desk.reveal_phone_number, name="call"),
+    path("desk/people/<uuid:uuid>/called/", call_desk.submit_call_result, name="called"),
+    path("desk/people/calls/<uuid:uuid>/", call_desk.undo_call_result, name="undo_call"),
     path("desk/people/<uuid:uuid>/edit/", desk.edit_resident, name="edit"),
     path("desk/people/<uuid:uuid>/particulars/", personal_details_desk.edit_personal_details, name="particulars"),
     path("desk/people/<uuid:uuid>/number/", personal_details_desk.edit_identity_number, name="number"),

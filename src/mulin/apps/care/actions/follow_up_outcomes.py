@@ -35,20 +35,22 @@ def report_resident_missing(*, row: FollowUp, escalate: bool, by: Viewer, now: d
     After the first try it stays with the same worker, unless escalated; every later try goes one level up.
     """
     with transaction.atomic():
-        tried = FollowUp.objects.filter(pair=row.pair_id, visit=row.visit_id, result=Result.MISSING).exists()
+        cause = {"pair": row.pair, "visit": row.visit, "contact": row.contact}
+        tried = FollowUp.objects.filter(**cause, result=Result.MISSING).exists()
         escalate = escalate or tried or row.kind == Kind.MISSING
         row = _close_urgent_follow_up(row, Result.ESCALATED if escalate else Result.MISSING, by, now)
+
+        successor = FollowUp(**cause, kind=Kind.NOT_MET if row.pair else Kind.UNREACHED, owner=row.owner, raised_at=now)
         if escalate:
-            return follow_ups.create_follow_up(
-                Kind.MISSING, row.pair, now, row.visit, follow_ups.find_escalation_recipient(row, by)
-            )
-        return follow_ups.create_follow_up(Kind.NOT_MET, row.pair, now, row.visit, row.owner)
+            successor.kind = Kind.MISSING
+            successor.owner = follow_ups.find_escalation_recipient(row, by)
+        return follow_ups.save_assigned_follow_up(successor)
 
 
 def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: datetime) -> None:
     """Close a follow-up because the resident is in hospital, and pause the visits, if there still are any."""
     with transaction.atomic():
-        person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now).pair.person
+        person = _close_urgent_follow_up(row, Result.HOSPITAL, by, now).person
         if person.left_on is None and Assessment.objects.filter(person=person, ended_at=None).exists():
             pause_visits(person=person, until=until, by=by, now=now)
 
@@ -56,7 +58,7 @@ def report_resident_in_hospital(*, row: FollowUp, until: date, by: Viewer, now: 
 def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime) -> None:
     """Close a follow-up because the resident has died, and register the death unless already done."""
     with transaction.atomic():
-        person = _close_urgent_follow_up(row, Result.DIED, by, now).pair.person
+        person = _close_urgent_follow_up(row, Result.DIED, by, now).person
         require(on <= to_local_date(now), _("去世日期不能在将来。"))
         if person.left_on is None:
             record_departure(person=person, on=on, died=True, by=by, now=now)

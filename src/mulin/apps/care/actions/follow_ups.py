@@ -21,6 +21,8 @@ from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.models import ContactRecord
+from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
@@ -34,7 +36,8 @@ def is_involved_in_follow_up(row: FollowUp, by: Viewer) -> bool:
     """Return whether a follow-up concerns the actor's own pair, or a denied visit that the actor vouched for."""
     visit = row.visit
     vouched = (visit.began_by, visit.recorder) if visit and row.kind == Kind.DENIED else ()
-    return is_actor_among_people(by, row.pair.person.uuid, row.pair.helper.person.uuid, *vouched)
+    helpers = (row.pair.helper.person.uuid,) if row.pair else ()
+    return is_actor_among_people(by, row.person.uuid, *helpers, *vouched)
 
 
 def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
@@ -42,7 +45,7 @@ def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
     today = to_local_date(row.raised_at)
     roles = [role.code for role in ROLES.values() if verb in role.verbs]
     grants = RoleGrant.objects.current(today).filter(
-        role__in=roles, place__path__in=list_path_prefixes(row.pair.person.place_path), login__is_active=True
+        role__in=roles, place__path__in=list_path_prefixes(row.person.place_path), login__is_active=True
     )
     logins = [grant.login for grant in grants.select_related("login").order_by("-place__path", "pk")]
     return [
@@ -50,15 +53,20 @@ def _list_uninvolved_workers(row: FollowUp, verb: str) -> list[Login]:
     ]
 
 
+def _list_preferred_assignees(row: FollowUp) -> list[str]:
+    """Return the references of whoever assessed a pair's household, or of the grid's worker and whoever knocked."""
+    if row.contact:
+        grid = GridMap().find_grid(row.person.place_path)
+        return [grid.worker if grid else "", row.contact.actor]
+
+    assessors = Assessment.objects.filter(person=row.person).order_by("pk").values_list("assessed_by", flat=True)
+    return [assessors.last() or ""]
+
+
 def _choose_follow_up_assignee(row: FollowUp) -> Login | None:
-    """Return the worker who assessed the household if still working there, else the nearest colleague."""
-    assessors = Assessment.objects.filter(person=row.pair.person).order_by("pk").values_list("assessed_by", flat=True)
-    assessor = assessors.last()
-    return min(
-        _list_uninvolved_workers(row, CARE_PERMISSION),
-        key=lambda login: f"login:{login.uuid}" != assessor,
-        default=None,
-    )
+    """Return the first preferred worker who still works there, else the nearest colleague."""
+    workers = {f"login:{login.uuid}": login for login in _list_uninvolved_workers(row, CARE_PERMISSION)}
+    return next((workers[ref] for ref in (*_list_preferred_assignees(row), *workers) if ref in workers), None)
 
 
 def find_escalation_recipient(row: FollowUp, by: Viewer) -> Login | None:
@@ -68,14 +76,21 @@ def find_escalation_recipient(row: FollowUp, by: Viewer) -> Login | None:
     return next(iter(heads[max(passed, default=-1) + 1 :]), heads[-1] if heads else row.owner)
 
 
-def create_follow_up(
-    kind: str, pair: Pair, now: datetime, visit: Visit | None = None, owner: Login | None = None
-) -> FollowUp:
-    """Create a follow-up and assign it to a worker, in the caller's transaction."""
-    row = FollowUp(kind=kind, pair=pair, visit=visit, raised_at=now)
-    row.owner = owner or _choose_follow_up_assignee(row)
+def save_assigned_follow_up(row: FollowUp) -> FollowUp:
+    """Save a new follow-up in the name of its owner or of a chosen worker, in the caller's transaction."""
+    row.owner = row.owner or _choose_follow_up_assignee(row)
     row.save()
     return row
+
+
+def create_follow_up(kind: str, pair: Pair, now: datetime, visit: Visit | None = None) -> FollowUp:
+    """Create a follow-up on a pair and assign it to a worker."""
+    return save_assigned_follow_up(FollowUp(kind=kind, pair=pair, visit=visit, raised_at=now))
+
+
+def create_contact_follow_up(kind: str, contact: ContactRecord, now: datetime) -> FollowUp:
+    """Create a follow-up on a worker's visit or call and assign it to a worker."""
+    return save_assigned_follow_up(FollowUp(kind=kind, contact=contact, raised_at=now))
 
 
 def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
@@ -90,7 +105,7 @@ def close_obsolete_follow_ups(rows: QuerySet[FollowUp], now: datetime) -> int:
 
 
 def _lock_open_follow_up(row: FollowUp, by: Viewer) -> FollowUp:
-    held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "visit", pk=row.pk)
+    held = lock_row_or_404(FollowUp, "pair__person", "pair__helper__person", "contact__person", "visit", pk=row.pk)
     gate.require_permission(by, CARE_PERMISSION, held)
     require(held.done_at is None, _("这件事已经有人办完了。"))
     require(not is_involved_in_follow_up(held, by), _("这件事是您记的，或者和您有关，要请另一位同事来定。"))
@@ -127,7 +142,7 @@ def record_follow_up_result(*, row: FollowUp, result: str, by: Viewer, now: date
         row = _lock_open_follow_up(row, by)
         require(result in Result.values and result not in CONSEQUENTIAL, _("请选择处理结果。"))
         row = close_follow_up(row, result, by, now)
-        if row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
+        if row.pair and row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE:
             notices.record_pair_notified_in_person(row.pair, by, now)
         elif row.visit is not None and row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}:
             notices.notify_follow_up_done(row.visit, now)

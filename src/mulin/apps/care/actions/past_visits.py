@@ -13,9 +13,10 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.single_visits import create_single_visit_pair
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import MAX_VISIT_LENGTH, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Helper, Pair, Visit
-from mulin.apps.care.rules.codes import NOT_MET, OUTCOMES
+from mulin.apps.care.rules.codes import DANGER, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import events
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
@@ -106,6 +107,7 @@ def _record_helper_visit(visit: PastVisit, visitor: Person, by: Viewer, now: dat
     notices.withdraw_pending_notices([row], now)
     update_next_visit_due(pair, now)
     follow_ups.create_follow_up_for_outcome(row, now)
+    update_visit_contacts([row], now)
 
 
 def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
@@ -127,5 +129,7 @@ def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
                 visited_at=visit.began_at,
                 by=by.ref,
                 at=now,
+                met=visit.outcome != NOT_MET,
+                in_danger=visit.outcome == DANGER,
             )
         )

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_may_act_for_side
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
@@ -137,6 +138,7 @@ def _record_visit_end(row: Visit, outcome: str, left_at: datetime, by: Viewer, n
     update_next_visit_due(row.pair, now)
     follow_ups.close_obsolete_follow_ups(row.follow_ups.filter(kind=FollowUp.Kind.LEFT_OPEN), now)
     follow_ups.create_follow_up_for_outcome(row, now)
+    update_visit_contacts([row], now)
 
 
 def update_next_visit_due(pair: Pair, now: datetime) -> None:
@@ -223,6 +225,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
             row.confirmer = get_actor_uuid(by)
             row.confirmed_at = now
         row.save(update_fields=["state", "confirmer", "confirmed_at"])
+        update_visit_contacts([row], now)
         if happened:
             # A visit entered without its length earns no hours.
             given = () if row.unbooked and not row.minutes else (build_help_given_event(row),)
@@ -251,6 +254,7 @@ def undo_visit_denial(*, visit: Visit, by: Viewer, now: datetime) -> None:
         follow_ups.record_follow_up_result(row=denial, result=FollowUp.Result.MOOT, by=by, now=now)
         require_no_overlapping_visit(row, row.pair.helper_id, row.began_at, row.ended_at)
         Visit.objects.filter(pk=row.pk).update(state=State.ENDED, confirmer="", confirmed_at=None)
+        update_visit_contacts([row], now)
         update_next_visit_due(row.pair, now)
 
 
@@ -269,6 +273,7 @@ def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
         if row.confirmer in {row.recorder, row.began_by}:
             found = State.ENDED
     Visit.objects.filter(pk=row.pk).update(state=found)
+    update_visit_contacts([row], event.at)
 
 
 def build_help_given_event(row: Visit) -> HelpGiven:

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, PLANNING_HORIZON, build_help_given_event
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
@@ -131,6 +132,7 @@ def record_paper_visit_reports(*, slips: Sequence[VisitSlip], by: Viewer, now: d
         for day in set(due.values()):
             pairs = [key for key, its_day in due.items() if its_day == day]
             Pair.objects.filter(pk__in=pairs, state=Pair.State.ACTIVE).update(next_due=day)
+        update_visit_contacts([row for row, _slip in fresh], now)
         counting = [build_help_given_event(row) for row, _slip in fresh if row.state == State.CONFIRMED]
         publish_event(HelpConfirmed(tuple(counting), now))
     return len(counting)

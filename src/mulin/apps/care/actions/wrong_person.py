@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.single_visits import create_single_visit_pair
+from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Assessment, Ban, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
@@ -118,5 +119,6 @@ def _reassign_past_visit(row: Visit, right: Pair, recorder: str, now: datetime) 
         follow_ups.close_obsolete_follow_ups(row.follow_ups.all(), now)
         follow_ups.create_follow_up_for_outcome(row, now)
     row.save()
+    update_visit_contacts([row], now)
     for pair in Pair.objects.filter(person__in=[was.person_id, right.person_id], state=Pair.State.ACTIVE):
         update_next_visit_due(pair, now)

@@ -29,10 +29,30 @@ from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.core import gate
 from mulin.core.access.person_lookup import resolve_person_field
 from mulin.core.dates import to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.people import mark_kinds
+from mulin.core.people.history import Topic, list_person_history
+from mulin.core.people.marks import read_column_values
+from mulin.core.people.models import Person
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 
 Result = FollowUp.Result
+RECENT_CONTACTS = 6
+
+
+def _build_parent_link(row: FollowUp) -> Link:
+    """Return the link to a follow-up's pair, or without one to its resident."""
+    if row.pair:
+        return Link(format_pair_title(row.pair), reverse("care:pair", args=[row.pair.uuid]))
+    return Link(row.person.name, reverse("people:person", args=[row.person.uuid]))
+
+
+def _find_emergency_contact(person: Person, viewer: Viewer, now: datetime) -> dict[str, str]:
+    """Return the name and telephone of a resident's emergency contact, as far as they are recorded."""
+    kinds = [mark_kinds.BUILTIN_COLUMNS[code] for code in (mark_kinds.CONTACT, mark_kinds.CONTACT_PHONE)]
+    values = read_column_values([person], kinds, viewer=viewer, now=now)[person.pk]
+    return {"name": values.get(mark_kinds.CONTACT, ""), "phone": values.get(mark_kinds.CONTACT_PHONE, "")}
 
 
 def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
@@ -52,7 +72,7 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
         return reverse("care:follow_up", args=[again.uuid])
     follow_ups.record_follow_up_result(row=row, result=result, by=by, now=now)
     messages.success(request, _("已保存。"))
-    return reverse("care:pair", args=[row.pair.uuid])
+    return _build_parent_link(row).href
 
 
 def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> dict[str, Action]:
@@ -61,15 +81,15 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
     visit = row.visit
     free = not follow_ups.is_involved_in_follow_up(row, by)
     is_open = free and row.done_at is None
-    pair_url = reverse("care:pair", args=[row.pair.uuid])
+    parent_url = _build_parent_link(row).href
 
     def report_hospital_stay(form: PauseVisitsForm) -> str:
         follow_up_outcomes.report_resident_in_hospital(row=row, by=by, now=now, **form.cleaned_data)
-        return pair_url
+        return parent_url
 
     def report_death(form: DeathForm) -> str:
         follow_up_outcomes.report_resident_death(row=row, by=by, now=now, **form.cleaned_data)
-        return reverse("people:person", args=[row.pair.person.uuid])
+        return reverse("people:person", args=[row.person.uuid])
 
     actions = {
         "finish": Action(
@@ -98,29 +118,33 @@ def _build_follow_up_actions(request: Request, row: FollowUp, now: datetime) -> 
             report_hospital_stay,
             partial(PauseVisitsForm, initial={"until": today + timedelta(days=7)}),
             offered=is_open,
-            note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。"),
-            success=_("已登记住院，走访暂停。"),
+            note=_("走访暂停，已安排的取消。帮扶人只得知本人不在家。到期会提醒询问是否恢复走访。")
+            if row.pair
+            else _("有帮扶人的，走访暂停，到期会提醒询问是否恢复。"),
+            success=_("已登记住院，走访暂停。") if row.pair else _("已登记住院。"),
         )
         actions["died"] = Action(
             _("登记去世"),
             report_death,
-            partial(DeathForm, initial={"on": row.pair.person.left_on or today}),
+            partial(DeathForm, initial={"on": row.person.left_on or today}),
             offered=is_open,
             note=_(
                 "请先向家属或派出所核实。居民档案会登记为迁出或去世，结对和报名随之结束。登记错了，可以在居民档案撤回。"
             ),
-            success=_("已登记去世。请亲口告诉帮扶人，并作废邻里卡、注销爱心储蓄卡。"),
+            success=_("已登记去世。请亲口告诉帮扶人，并作废邻里卡、注销爱心储蓄卡。")
+            if row.pair
+            else _("已登记去世。"),
         )
     if visit is None:
         return actions
 
     def end_visit(form: LateCheckOutForm) -> str:
         visits.end_visit_retroactively(visit=visit, by=by, now=now, **form.cleaned_data)
-        return pair_url
+        return parent_url
 
     def undo_denial(_form: object) -> str:
         visits.undo_visit_denial(visit=visit, by=by, now=now)
-        return pair_url
+        return parent_url
 
     return actions | {
         "left": Action(
@@ -144,25 +168,31 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     """Show a follow-up: its cause, its assignee, whom to telephone, and what was done."""
     viewer = request.viewer
     now = timezone.now()
-    rows = FollowUp.objects.select_related("pair__person__place", "pair__helper__person__place", "visit", "owner")
+    rows = FollowUp.objects.select_related(
+        "pair__person__place", "pair__helper__person__place", "contact__person__place", "visit", "owner"
+    )
     row = gate.get_visible_or_404(rows, viewer, "read", uuid=uuid)
     pair = row.pair
+    person = row.person
 
     def build_context() -> dict[str, Any]:
-        log_care_access([pair.person, pair.helper.person], viewer, "phone")
-        related = pair.follow_ups.filter(visit=row.visit).select_related("owner").order_by("-pk")
+        log_care_access([person, pair.helper.person] if pair else [person], viewer, "phone")
+        related = FollowUp.objects.filter(pair=pair, visit=row.visit, contact=row.contact)
         return {
             "row": row,
             "pair": pair,
+            "person": person,
+            "relative": _find_emergency_contact(person, viewer, now),
             "urgent": row.kind in URGENT,
             "involved": follow_ups.is_involved_in_follow_up(row, viewer),
-            "history": list(list_follow_up_history(related)),
+            "history": list(list_follow_up_history(related.select_related("owner").order_by("-pk"))),
+            "contacts": [] if pair else list_person_history(person, viewer, RECENT_CONTACTS, Topic.VISITS),
         }
 
     record = Record(
-        title=_("%(act)s：%(subject)s") % {"act": pair.person.name, "subject": row.get_kind_display()},
+        title=_("%(act)s：%(subject)s") % {"act": person.name, "subject": row.get_kind_display()},
         url=request.path,
-        parent=Link(format_pair_title(pair), reverse("care:pair", args=[pair.uuid])),
+        parent=_build_parent_link(row),
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
         context=build_context,

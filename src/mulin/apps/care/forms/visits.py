@@ -8,7 +8,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import URGENT, FollowUp
-from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
+from mulin.apps.care.models.follow_ups import CONSEQUENTIAL, SEARCHES
 from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, split_codes
 from mulin.core.forms.fields import DayField, MomentField
 
@@ -47,7 +47,7 @@ class FollowUpResultForm(forms.Form):
         results = [done.SPOKE, done.WENT, done.FAMILY, done.RESCUE, done.ARRANGED]
         if kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
             results = [done.SPOKE, done.ARRANGED]
-        if kind in {FollowUp.Kind.NOT_MET, FollowUp.Kind.MISSING}:  # it stays urgent until somebody knows where she is
+        if kind in SEARCHES:  # it stays urgent until somebody knows where she is
             results = [done.WENT, done.FAMILY, done.RESCUE]
         if kind in URGENT:
             results += [one for one in CONSEQUENTIAL if (one, kind) != (done.MISSING, FollowUp.Kind.MISSING)]

@@ -3,19 +3,26 @@
 from __future__ import annotations
 
 import uuid
+from datetime import datetime
+from typing import cast
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.care.rules.codes import NOT_MET
+from mulin.core.people.models import ContactRecord, Person
+
 
 class FollowUp(models.Model):
-    """An issue with a pair or one of its visits that needs a worker, due on the day it was raised."""
+    """An issue that needs a worker on the day it was raised; it comes from a pair or from a contact record."""
 
     class Kind(models.TextChoices):
         """The cause of a follow-up."""
 
         DANGER = "danger", _("走访时发现有危险")
         NOT_MET = "nobody", _("上门没有见到人")
+        UNREACHED = "unreached", _("没联系上")
+        HELP = "help", _("需要帮助")
         MISSING = "missing", _("查找未果，已上报")
         LEFT_OPEN = "open", _("帮扶人到达后一直未签退")
         DENIED = "denied", _("本人说没有人来过")
@@ -35,11 +42,13 @@ class FollowUp(models.Model):
         ESCALATED = "escalated", _("没有找到人，上报")
         HOSPITAL = "hospital", _("住院了，暂停走访")
         DIED = "died", _("已去世")
+        REACHED = "reached", _("后来联系上了")
         MOOT = "moot", _("记录改过来了，不用再办")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=Kind.choices)
-    pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, related_name="follow_ups")
+    pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, null=True, blank=True, related_name="follow_ups")
+    contact = models.ForeignKey(ContactRecord, on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     visit = models.ForeignKey("care.Visit", on_delete=models.CASCADE, null=True, blank=True, related_name="follow_ups")
     owner = models.ForeignKey("access.Login", on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     raised_at = models.DateTimeField()
@@ -47,7 +56,22 @@ class FollowUp(models.Model):
     done_by = models.CharField(max_length=60, blank=True)
     result = models.CharField(max_length=10, choices=Result.choices, blank=True)
 
+    @property
+    def person(self) -> Person:
+        """The resident whom the follow-up is about."""
+        return self.pair.person if self.pair else cast("ContactRecord", self.contact).person
 
-URGENT = (FollowUp.Kind.DANGER, FollowUp.Kind.NOT_MET, FollowUp.Kind.MISSING, FollowUp.Kind.LEFT_OPEN)
+    @property
+    def missed_at(self) -> datetime:
+        """The time at which a resident who is searched for was not found."""
+        if self.contact and self.contact.finding == ContactRecord.Finding.MISSED:
+            return self.contact.at
+        if self.visit and self.visit.began_at and self.visit.outcome == NOT_MET:
+            return self.visit.began_at
+        return self.raised_at
+
+
+SEARCHES = (FollowUp.Kind.NOT_MET, FollowUp.Kind.UNREACHED, FollowUp.Kind.MISSING)  # nobody knows where she is
+URGENT = (*SEARCHES, FollowUp.Kind.DANGER, FollowUp.Kind.HELP, FollowUp.Kind.LEFT_OPEN)
 # Results from which something follows; `actions.follow_up_outcomes` records them.
 CONSEQUENTIAL = (FollowUp.Result.MISSING, FollowUp.Result.ESCALATED, FollowUp.Result.HOSPITAL, FollowUp.Result.DIED)

@@ -13,6 +13,8 @@ _CALL_AT_ONCE = gettext_lazy("马上给两边打电话，打不通就上门。�
 _ADVICE = {
     "danger": _CALL_AT_ONCE,
     "nobody": _CALL_AT_ONCE,
+    "unreached": gettext_lazy("再打电话或上门，问问家属和邻居。怀疑人在屋里，马上打 110。"),
+    "help": gettext_lazy("今天就问清需要什么，安排好。人有危险，先打 120、119 或 110。"),
     "missing": gettext_lazy("联系家属、邻居、物业和附近医院。仍无下落，或者怀疑人在屋里，马上打 110。"),
     "open": gettext_lazy("打电话问两位是不是平安。只是忘了扫码的，请补记签退。"),
     "denied": gettext_lazy("两边分开问一问。真的没有去，就尽快约一次，再问本人要不要换人。"),

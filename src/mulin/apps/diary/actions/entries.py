@@ -19,7 +19,17 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.diary import rules
 from mulin.apps.diary.actions.recordings import store_diary_recording
-from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto, DiaryRecording, DiaryThing, DiaryVoice, Way
+from mulin.apps.diary.actions.visit_contacts import tag_visited_people, update_entry_contacts
+from mulin.apps.diary.models import (
+    DiaryAddition,
+    DiaryEntry,
+    DiaryPhoto,
+    DiaryRecording,
+    DiaryThing,
+    DiaryVoice,
+    VisitResult,
+    Way,
+)
 from mulin.apps.diary.search import DIARY
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
@@ -40,7 +50,7 @@ from mulin.core.records import attachments, idempotency, search
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.records.locking import lock_row_or_404
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 
 @dataclass(frozen=True)
@@ -55,7 +65,10 @@ class Resolution:
 
 @dataclass(frozen=True)
 class DiaryInput:
-    """The submitted content of a diary entry; `replaces` lists the earlier versions that its writer had seen."""
+    """The submitted content of a diary entry; `replaces` lists the earlier versions that its writer had seen.
+
+    A visit (`is_visit`) is to `visited`, or else to those at its door; its result may still be open.
+    """
 
     text: str
     community: Place
@@ -68,6 +81,9 @@ class DiaryInput:
     uuid: UUID = field(default_factory=uuid4)
     photos: tuple[bytes, ...] = ()
     recording: ValidatedRecording | None = None
+    is_visit: bool = False
+    visit_result: str = ""
+    visited: Person | None = None
 
 
 def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEntry:
@@ -100,6 +116,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
                     versions=" ".join(_list_diary_entry_version_ids(note)),
                     received_at=now,
                     follow_on=note.follow_on,
+                    visit_result=note.visit_result,
                 )
         # The uuid has arrived before; the inner savepoint keeps the outer transaction usable.
         except IntegrityError:
@@ -109,6 +126,9 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
             store_diary_recording(entry, note.recording, now)
         if note.settled:
             _create_diary_issue_resolution(entry, note.settled, now)
+        if note.is_visit:
+            tag_visited_people(entry, note.visited)
+            update_entry_contacts(entry, now)
         search.refresh_search_index(DIARY, [entry.pk])
     return entry
 
@@ -196,6 +216,7 @@ def update_diary_entry(
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("这条刚才在另一台设备上改过，没有存。请打开这一条看看，再改。"))
         before = entry.written_at
+        former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
             record_date_correction(entry, gettext_noop("时间"), entry.heard_at, heard_at, ref=by.ref, now=now)
         entry.text = kept
@@ -206,7 +227,31 @@ def update_diary_entry(
         )
         entry.door, entry.place = _resolve_diary_entry_address(community, door, kept)
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
+        if entry.visit_result:
+            _follow_changed_door(entry, former_place)
+            update_entry_contacts(entry, now)
         search.refresh_search_index(DIARY, [entry.pk])
+
+
+def _follow_changed_door(entry: DiaryEntry, former_place: Place) -> None:
+    """Give a visit that was written for the wrong door to those who live at the right one."""
+    if entry.place != former_place:
+        entry.people.remove(*entry.people.filter(place=former_place))
+        tag_visited_people(entry, None)
+
+
+def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> None:
+    """Mark a diary entry as a visit with this result, or with an empty one as no visit. Writes no register entry."""
+    with transaction.atomic():
+        entry = lock_own_diary_entry(uuid, by=by)
+        require(result in {"", *VisitResult.values}, _("请选择结果。"))
+        entry.visit_result = result
+        entry.save(update_fields=["visit_result"])
+
+        if result and not entry.people.exists():
+            tag_visited_people(entry, None)
+            require(entry.people.exists(), _("看不出走访的是哪位居民。请先写对门牌，或者关联居民。"))
+        update_entry_contacts(entry, now)
 
 
 def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -219,7 +264,7 @@ def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, k
             search.refresh_search_index(DIARY, [entry.pk])
 
 
-def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:  # noqa: ARG001
+def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Viewer, now: datetime) -> None:
     """Link a diary entry to the people and household it is about, if visible. Writes no register entry."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
@@ -232,6 +277,8 @@ def tag_diary_entry(*, uuid: UUID, people: Iterable[str], household: str, by: Vi
             gate.get_visible_or_404(Household.objects.all(), by, "read", uuid=household) if household else None
         )
         entry.save(update_fields=["household"])
+        if entry.visit_result:
+            update_entry_contacts(entry, now)
 
 
 def record_diary_issue_resolution(*, uuid: UUID, settled: Resolution, by: Viewer, now: datetime, key: str = "") -> None:

@@ -7,7 +7,7 @@ from uuid import UUID, uuid5
 from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
-from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.core import events
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
@@ -17,6 +17,12 @@ from mulin.core.places.queries import find_community_of_path
 from mulin.core.refusals import require
 
 NAMESPACE = UUID("6f1d2a0e-7c5b-4d0a-9b53-2e8f4c1a7d36")
+
+
+def _get_visit_result(event: events.HomeVisitNoted) -> str:
+    if not event.met:
+        return VisitResult.MISSED
+    return VisitResult.NEEDS_HELP if event.in_danger else VisitResult.SEEN
 
 
 def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
@@ -34,6 +40,9 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
         written_at=event.at,
         follow_on=to_local_date(event.at) if event.needs_follow_up else None,
         uuid=entry_uuid,
+        is_visit=True,
+        visit_result=_get_visit_result(event),
+        visited=person,
     )
     worker = Viewer(ref=event.by, grants=(Grant("voice.record", community.path),))
     entry = save_diary_entry(note=note, by=worker, now=event.at)
@@ -41,4 +50,3 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
     # The door is known exactly here, so it is not read again from a typed address.
     if has_door:
         DiaryEntry.objects.filter(pk=entry.pk).update(place=person.place, door=person.place.name[:60])
-    entry.people.add(person)

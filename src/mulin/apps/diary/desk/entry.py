@@ -25,6 +25,7 @@ from mulin.apps.diary.forms import (
     FollowUpDateForm,
     ResolutionForm,
     TagPeopleForm,
+    VisitResultForm,
     VoiceFromEntryForm,
 )
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
@@ -150,6 +151,16 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             offered=bool(people or households),
             note=_("居民查得到日记里提到过自己，看不到内容。"),
             icon="user-round",
+            edits=True,
+        ),
+        "visit": Action(
+            _("登记走访结果"),
+            lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **own),
+            partial(VisitResultForm, initial={"result": entry.visit_result}),
+            note=_("同事看得到日期和结果，看不到您写的内容。"),
+            button=_("保存"),
+            icon="door-open",
+            frequent=True,
             edits=True,
         ),
         "change": Action(

@@ -18,9 +18,14 @@ from mulin.apps.diary.actions.entries import DiaryInput
 from mulin.apps.diary.desk.entries import get_default_community_path
 from mulin.apps.diary.desk.offline_sync import build_form_error_response, get_offline_draft_owner_id
 from mulin.apps.diary.forms import QuickNoteForm
+from mulin.apps.diary.models import DiaryEntry, VisitResult
+from mulin.apps.diary.visit_results import infer_visit_result
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger, find_current_danger_advice
+from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.parsing import parse_uuid
+from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
@@ -41,19 +46,48 @@ SHELL = offline.OfflineShell(
 )
 
 
+def _find_visited_person(visit: str, viewer: Viewer) -> Person | None:
+    """Return the resident from whose page a visit note was begun; her record may have been merged since."""
+    uuid = parse_uuid(visit)
+    record = Person.records.filter(uuid=uuid).first() if uuid else None
+    if record is None:
+        return None
+    return gate.filter_visible(Person.objects.filter(pk=record.merged_into_id or record.pk), viewer, "read").first()
+
+
+def _describe_saved_visit(entry: DiaryEntry, *, was_inferred: bool) -> str:
+    """Say what a visit note has put into the contact record, or why it has put nothing there."""
+    names = _("、").join(person.name for person in entry.people.all())
+    if not names:
+        return _("没有找到这个门牌的居民，还没有算作走访。")
+    if not entry.visit_result:
+        return _("看不出见到本人没有，还没有算作走访。请打开这一条，登记走访结果。")
+
+    values = {"names": names, "result": entry.get_visit_result_display()}
+    if was_inferred:
+        return _("按您写的记为：%(names)s，%(result)s。不对请改走访结果。") % values
+    return _("走访记为：%(names)s，%(result)s。") % values
+
+
 def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, str]:
     """Save a valid note form; return the message to show and the URL of the entry or voice created."""
     # A note that waited on the phone cannot be given another time, so a clock that runs fast must not refuse it.
     heard_at = min(data["heard_at"] or now, now)
+    is_visit = bool(data["visit"] or data["result"])
+    result = data["result"] or (infer_visit_result(data["text"]) if is_visit else "")
+    is_wordless = data["result"] and not data["text"].strip() and not data["recording"]
     note = DiaryInput(
         uuid=data["uuid"],
-        text=data["text"],
+        text=str(VisitResult(result).label) if is_wordless else data["text"],
         community=data["community"],
         door=data["door"],
         heard_at=heard_at,
         written_at=data["heard_at"] or now,
         photos=tuple(photo.read() for photo in data["photos"]),
         recording=data["recording"],
+        is_visit=is_visit,
+        visit_result=result,
+        visited=_find_visited_person(data["visit"], by),
     )
     if data["keep_as"] == QuickNoteForm.REPORT:
         voice = actions.save_note_as_voice(note=note, by=by, now=now)
@@ -64,7 +98,8 @@ def _save_note(data: dict[str, Any], by: Viewer, now: datetime) -> tuple[str, st
         return message, reverse("voice:voice_desk", args=[number])
     entry = actions.save_diary_entry(note=note, by=by, now=now)
     warning = describe_unreported_danger(entry.text, entry.place.path)
-    return _("已存入日记，只有您自己看得到。") + warning, reverse("diary:entry", args=[entry.uuid])
+    visit = _describe_saved_visit(entry, was_inferred=not data["result"]) if is_visit else ""
+    return _("已存入日记，只有您自己看得到。") + visit + warning, reverse("diary:entry", args=[entry.uuid])
 
 
 @declare_page_access(verb="voice.record", post=True)
@@ -72,7 +107,7 @@ def take_quick_note(request: Request) -> HttpResponse:
     """Serve the quick-note form; its script stores a note on the phone first, else the form posts here."""
     viewer = request.viewer
     now = timezone.now()
-    asked = {name: request.GET[name] for name in ("door", "community") if name in request.GET}
+    asked = {name: request.GET[name] for name in ("door", "community", "visit") if name in request.GET}
     initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), **asked}
     form = QuickNoteForm(
         request.POST or None,

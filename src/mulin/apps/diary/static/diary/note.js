@@ -5,7 +5,7 @@
   const outbox = document.querySelector("[data-outbox]"), form = document.querySelector("form[data-note]");
   if (!outbox) return;
   const store = window.kept, say = outbox.dataset, BOX = say.page, MOST = 3, THUMB = 144;
-  const NAMES = ["text", "door", "community", "keep_as"];
+  const NAMES = ["text", "door", "community", "keep_as", "visit", "result"];
   const node = (tag, more) => Object.assign(document.createElement(tag), more);
   const warn = (lack) => { if (form) document.querySelector(`[data-lacks="${lack}"]`).hidden = false; };
   const [count, standing] = outbox.querySelectorAll("p");
@@ -43,7 +43,7 @@
     rests: (draft) => draft.error, // photos are too large to send again and again
     post(draft) {
       const body = new FormData();
-      for (const name of NAMES) body.append(name, draft.values[name]);
+      for (const name of NAMES) body.append(name, draft.values[name] || "");
       for (const name of ["uuid", "owner", "heard_at"]) body.append(name, draft[name]);
       draft.photos.forEach((photo) => body.append("photos", asBlob(photo), "photo"));
       if (draft.recording) body.append("recording", asBlob(draft.recording), "recording");
@@ -69,7 +69,7 @@
     let photos = [], recording = null, reading = Promise.resolve(), saving = false, wait;
     const complain = (text) => { error.textContent = text; error.hidden = !text; };
     const values = () => Object.fromEntries(NAMES.map((name) => [name, fields[name].value]));
-    const isBlank = () => !fields.text.value.trim() && !photos.length && !recording;
+    const isBlank = () => !fields.text.value.trim() && !photos.length && !recording && !fields.result.value;
     const remember = () => store.note(typing, isBlank() && !fields.door.value ? undefined : { values: values(), photos, recording }).catch(() => {});
     function button(more, act) {
       const made = node("button", { type: "button", ...more });
@@ -90,7 +90,9 @@
       }));
     }
     function fill(from) {
+      for (const choice of fields.result) choice.checked = false;
       for (const name of NAMES) if (from.values[name] !== undefined) fields[name].value = from.values[name];
+      form.querySelector("[data-visit]").hidden = !fields.visit.value;
       photos = from.photos;
       recording = from.recording || null;
       recorder.set(recording && asBlob(recording));
@@ -113,7 +115,7 @@
       clearTimeout(wait);
       const at = new Date().toISOString();
       try { await store.put({ uuid: store.uuid(), box: BOX, owner, heard_at: at, written_at: at, values: values(), photos, recording }); } catch { sendAsForm(); return; }
-      fill({ values: { text: "", door: "", keep_as: "diary" }, photos: [] });
+      fill({ values: { text: "", door: "", keep_as: "diary", visit: "" }, photos: [] });
       await remember();
       if (navigator.storage && navigator.storage.persist) navigator.storage.persist();
       await show();
@@ -148,6 +150,8 @@
       fields.community.replaceChildren(...who.communities.map(([value, textContent]) => node("option", { value, textContent })));
       if (who.communities.some(([value]) => value === who.community)) fields.community.value = who.community;
       form.querySelector("[data-community]").hidden = who.communities.length < 2;
+      const asked = new URLSearchParams(location.search); // 记走访, pressed just as the connection went
+      if (asked.has("visit")) fill({ values: { door: asked.get("door") || "", visit: asked.get("visit") }, photos: [] });
     }
     const unfinished = await store.noted(typing);
     if (unfinished && isBlank() && (unfinished.values.text || unfinished.photos.length || unfinished.recording || !fields.door.value)) fill(unfinished);

@@ -1,0 +1,33 @@
+"""Keeping the contact record in step with helpers' visits."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import datetime
+
+from mulin.apps.care.models import Visit
+from mulin.apps.care.rules.codes import DANGER, NOT_MET
+from mulin.core.people.contacts import Channel, Finding, replace_contacts
+from mulin.core.people.models import ContactRecord
+
+FINDINGS = {NOT_MET: Finding.MISSED, DANGER: Finding.NEEDS_HELP}
+
+
+def update_visit_contacts(visits: Collection[Visit], now: datetime) -> None:
+    """Write the contacts of these visits as they are stored now; only one that has ended and is not denied has any."""
+    made = Visit.objects.filter(pk__in=[visit.pk for visit in visits]).exclude(outcome="")
+    columns = ("uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid")
+    records = [
+        ContactRecord(
+            person_id=person_id,
+            at=began_at,
+            channel=Channel.HELPER,
+            finding=FINDINGS.get(outcome, Finding.REACHED),
+            actor=str(helper),
+            source="care",
+            source_uuid=uuid,
+        )
+        for uuid, began_at, outcome, person_id, helper in made.exclude(state=Visit.State.DENIED).values_list(*columns)
+        if began_at
+    ]
+    replace_contacts([visit.uuid for visit in visits], records, now)

@@ -1,0 +1,55 @@
+"""Keeping the contact record in step with the diary entries that their author has marked as visits."""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from mulin.apps.diary.models import DiaryEntry, VisitResult
+from mulin.core.people.contacts import Channel, Finding, replace_contacts
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.queries import list_current_residents
+from mulin.core.places.models import Kind
+
+CONTACTS: dict[str, tuple[str, str]] = {
+    VisitResult.SEEN: (Channel.VISIT, Finding.REACHED),
+    VisitResult.NEEDS_HELP: (Channel.VISIT, Finding.NEEDS_HELP),
+    VisitResult.MISSED: (Channel.VISIT, Finding.MISSED),
+    VisitResult.CALLED: (Channel.CALL, Finding.REACHED),
+    VisitResult.UNANSWERED: (Channel.CALL, Finding.MISSED),
+}
+
+
+def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
+    """Tag a new visit with the resident from whose page it was begun, or else with those at its door.
+
+    If the words name some who live there, only they are tagged.
+    """
+    is_at_door = entry.place.kind == Kind.DOOR
+    if person and (person.place_id == entry.place_id or not is_at_door):
+        entry.people.add(person)
+    elif is_at_door:
+        residents = list(list_current_residents().filter(place=entry.place))
+        named = [resident for resident in residents if resident.name in entry.text]
+        entry.people.add(*(named or residents))
+
+
+def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
+    """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words."""
+    records = []
+    if entry.visit_result:
+        channel, finding = CONTACTS[entry.visit_result]
+        for person in entry.people.order_by("birth_year", "pk"):
+            records.append(
+                ContactRecord(
+                    person=person,
+                    at=entry.heard_at,
+                    channel=channel,
+                    finding=finding,
+                    actor=entry.author,
+                    source="diary",
+                    source_uuid=entry.uuid,
+                )
+            )
+            if finding == Finding.NEEDS_HELP:  # one alarm for a household
+                finding = Finding.REACHED
+    replace_contacts([entry.uuid], records, now)

@@ -1,0 +1,44 @@
+"""Actions that note a telephone call on a resident's record. They write no register entry (personal data)."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import uuid4
+
+from django.db import transaction
+from django.http import Http404
+
+from mulin.core.gate import Viewer
+from mulin.core.people.contacts import CALL_SOURCE, CONTACT_PERMISSION, Channel, Finding, replace_contacts
+from mulin.core.people.models import ContactRecord, Person
+from mulin.core.places.permission import require_permission_at
+from mulin.core.records import idempotency
+
+
+def record_call(*, person: Person, reached: bool, by: Viewer, now: datetime, key: str = "") -> None:
+    """Record that a worker rang a resident just now."""
+    require_permission_at(by, CONTACT_PERMISSION, person.place_path)
+    source_uuid = uuid4()
+    call = ContactRecord(
+        person=person,
+        at=now,
+        channel=Channel.CALL,
+        finding=Finding.REACHED if reached else Finding.MISSED,
+        actor=by.ref,
+        source=CALL_SOURCE,
+        source_uuid=source_uuid,
+    )
+
+    with transaction.atomic():
+        if idempotency.claim_form_token(key, now=now) is None:
+            replace_contacts([source_uuid], [call], now)
+
+
+def delete_call(*, call: ContactRecord, by: Viewer, now: datetime) -> None:
+    """Take back a call that was noted by mistake; any other contact is corrected where it was entered."""
+    require_permission_at(by, CONTACT_PERMISSION, call.person.place_path)
+    if call.source != CALL_SOURCE:
+        raise Http404
+
+    with transaction.atomic():
+        replace_contacts([call.source_uuid], [], now)

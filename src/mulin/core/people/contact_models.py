@@ -1,0 +1,46 @@
+"""The model of the contact record; `models` re-exports it."""
+
+from __future__ import annotations
+
+import uuid
+
+from django.db import models
+from django.utils.translation import gettext_lazy as _
+
+
+class ContactRecord(models.Model):
+    """One attempt to reach a resident: who, when, how, and whether she was reached. It holds no words.
+
+    `source` and `source_uuid` name the app and the row that it follows. `actor` is the reference of a login, or a
+    helper's uuid. With `checks_safety` the attempt was made to learn whether she is safe. A `private` record stands for
+    a diary note of an earlier version, and only its author sees it.
+    """
+
+    class Channel(models.TextChoices):
+        """The way in which a resident was contacted."""
+
+        VISIT = "visit", _("上门走访")
+        CALL = "call", _("电话联系")
+        HELPER = "helper", _("帮扶人走访")
+        MESSAGE = "message", _("本人填写")
+
+    class Finding(models.TextChoices):
+        """The result of an attempt to reach a resident."""
+
+        REACHED = "reached", _("联系上了")
+        MISSED = "missed", _("没联系上")
+        NEEDS_HELP = "help", _("需要帮助")
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
+    at = models.DateTimeField(db_index=True)
+    channel = models.CharField(max_length=8, choices=Channel.choices)
+    finding = models.CharField(max_length=8, choices=Finding.choices)
+    actor = models.CharField(max_length=60, blank=True)
+    source = models.CharField(max_length=20)
+    source_uuid = models.UUIDField()
+    checks_safety = models.BooleanField(default=False)
+    private = models.BooleanField(default=False)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["source_uuid", "person"], name="one_contact_of_a_source")]

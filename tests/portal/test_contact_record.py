@@ -1,0 +1,162 @@
+"""Visits, calls and helpers write one contact record, from which the last visit and the alarm follow."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from mulin.apps.care.models import FollowUp
+from mulin.apps.diary.visit_results import infer_visit_result
+from mulin.core.people.models import ContactRecord, Person
+from tests.browsing import Page
+from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
+from tests.new_street import NewStreet, street
+from tests.roll_pages import get_person, open_door, open_record
+
+__all__ = ["street"]
+
+
+def note_visit(street: NewStreet, name: str, **typed: str) -> Page:
+    return open_record(street, name).follow("记走访").submit(**typed)
+
+
+def ring(street: NewStreet, name: str, button: str) -> Page:
+    return open_record(street, name).press("拨打").press(button)
+
+
+def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> None:
+    saved = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
+
+    assert "按您写的记为：高立群，见到了" in saved.text
+    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary", "office")] == ["今天"] * 3
+    record = open_record(street, "高立群", role="secretary").text
+    assert "联系上了 · 王芳" in record
+    assert "女儿春节" not in record
+
+
+def test_a_note_that_is_no_visit_tells_nobody_anything(street: NewStreet) -> None:
+    entry = street.open("/desk/diary/note/", "worker").submit(text="楼上说这家半夜很吵", door="3-101")
+    assert [read_last_visit(street, "高立群", role) for role in ("worker", "secretary")] == ["无走访记录"] * 2
+
+    entry.follow("登记走访结果").submit(result="seen")
+    assert read_last_visit(street, "高立群") == "今天"
+
+    entry.follow("登记走访结果").submit(result="")
+    assert read_last_visit(street, "高立群") == "无走访记录"
+
+
+@pytest.mark.parametrize(
+    ("text", "result"),
+    [
+        ("一切都好", "seen"),
+        ("水管漏了，已联系物业", "seen"),
+        ("没有人来看她，陪她聊了半小时", "seen"),
+        ("敲门没人应", "missed"),
+        ("家里没人", "missed"),
+        ("无人在家，留了字条", "missed"),
+        ("不在家", "missed"),
+        ("上门未遇", "missed"),
+        ("打电话不接，敲门也没动静", "missed"),
+        ("电话打不通", "unanswered"),
+        ("手机关机", "unanswered"),
+        ("电话联系，说都好", "called"),
+        ("敲门没人应，后来在楼下见到", ""),
+        ("邻居说去女儿家了", ""),
+    ],
+)
+def test_the_words_of_a_visit_are_read_or_left_open(text: str, result: str) -> None:
+    assert infer_visit_result(text) == result
+
+
+def test_unclear_words_are_asked_about_and_a_chosen_result_needs_no_words(street: NewStreet) -> None:
+    assert "看不出见到本人没有" in note_visit(street, "贺敏", text="邻居说去女儿家了").text
+    assert read_last_visit(street, "贺敏") == "无走访记录"
+
+    assert "走访记为：贺敏，见到了" in note_visit(street, "贺敏", result="seen").text
+    assert read_last_visit(street, "贺敏") == "今天"
+
+
+def test_a_visit_belongs_to_the_person_and_not_to_the_flat(street: NewStreet) -> None:
+    add_resident(street, "高小明", "101", 1980)
+    note_visit(street, "高立群", result="seen")
+    assert read_last_visit(street, "高小明") == "无走访记录"
+
+    Person.objects.filter(name="高立群").update(place=get_person("贺敏").place, place_path="BG/GH/3/102/")
+    add_resident(street, "新住户", "101", 1990)
+    assert [read_last_visit(street, name) for name in ("高立群", "新住户", "贺敏")] == [
+        "今天",
+        "无走访记录",
+        "无走访记录",
+    ]
+
+    open_door(street, "101").follow("记走访").submit(text="两位都在，挺好")
+    assert [read_last_visit(street, name) for name in ("高小明", "新住户")] == ["今天", "今天"]
+
+
+def test_a_visit_written_for_the_wrong_door_moves_to_the_right_one(street: NewStreet) -> None:
+    note_visit(street, "高立群", result="seen").open("?do=change").submit(door="3-102")
+
+    assert [read_last_visit(street, name) for name in ("高立群", "贺敏")] == ["无走访记录", "今天"]
+
+
+def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: NewStreet) -> None:
+    mark_as_alone("钱美芳")
+    note_visit(street, "孙国平", text="敲门没人应")
+    note_visit(street, "钱美芳", text="敲门没人应")
+    note_visit(street, "钱美芳", text="还是没人")
+    assert list_urgent_tasks(street) == [("钱美芳", "没联系上")]
+    assert read_last_visit(street, "钱美芳") == "无走访记录"
+
+    seen = note_visit(street, "钱美芳", result="seen")
+    assert list_urgent_tasks(street) == []
+
+    seen.follow("登记走访结果").submit(result="")
+    assert list_urgent_tasks(street) == [("钱美芳", "没联系上")]
+
+
+def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
+    add_resident(street, "祁望山", "101", 1943, phone="13900007001")
+    ring(street, "祁望山", "没打通")
+    assert list_urgent_tasks(street) == []
+
+    note_visit(street, "祁望山", result="missed")
+    assert list_urgent_tasks(street) == [("祁望山", "没联系上")]
+
+    ring(street, "祁望山", "打通了")
+    assert list_urgent_tasks(street) == []
+    assert read_last_visit(street, "祁望山") == "无走访记录"
+
+
+def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
+    add_resident(street, "祁望山", "501", 1943, phone="13900007001")
+    record = ring(street, "祁望山", "没打通")
+    assert list_urgent_tasks(street) == [("祁望山", "没联系上")]
+
+    record.follow("电话联系").submit()
+    assert list_urgent_tasks(street) == []
+    assert not ContactRecord.objects.exists()
+
+
+def test_a_search_goes_up_to_the_secretary_and_may_end_in_a_death(street: NewStreet) -> None:
+    mark_as_alone("钱美芳")
+    note_visit(street, "钱美芳", result="missed")
+    first = FollowUp.objects.get()
+    assert first.owner == street.logins["worker"]
+
+    page = street.open(f"/desk/care/follow-ups/{first.uuid}/", "worker")
+    assert re.search("没联系上.*上门走访 · 王芳", page.text)
+    page = page.follow_main_button().submit(result="missing").follow_main_button().submit(result="missing")
+    assert "请马上打电话告诉桂明月" in page.text
+    assert list_urgent_tasks(street) == [("钱美芳", "查找未果，已上报")]
+
+    page.follow_main_button().submit(result="died").submit()
+    assert get_person("钱美芳").died
+    assert list_urgent_tasks(street) == []
+
+
+def test_a_call_for_help_is_urgent_for_anybody_and_a_later_visit_does_not_end_it(street: NewStreet) -> None:
+    note_visit(street, "孙国平", result="help", text="摔了一跤")
+    note_visit(street, "孙国平", result="seen")
+
+    assert list_urgent_tasks(street) == [("孙国平", "需要帮助")]
