@@ -20,7 +20,6 @@ from mulin.apps.press.queries.working_methods import list_statistics_with_caveat
 from mulin.apps.press.rules.blocks import LiveFigure
 from mulin.apps.surveys.actions import answers, editing, lifecycle, sampling, yearly
 from mulin.apps.surveys.actions.answers import FilledForm
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions import intake
 from mulin.core import jobs
 from mulin.core.dates import shift_month, start_of_day, to_local_date
@@ -32,6 +31,7 @@ from mulin.core.people import participation, search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.publications import news
+from mulin.core.questions import Question
 from mulin.core.records import appendonly, checks, figures, indicator_definitions
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.indicator_definitions import Aggregation, Observation

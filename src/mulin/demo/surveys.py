@@ -15,12 +15,13 @@ from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.apps.surveys.models import CountingUnit, Invitation, SurveyAnswer
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
+from mulin.core import questions as question_types
 from mulin.core.dates import start_of_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Place
+from mulin.core.questions import SHARES, TICKS, Question
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
@@ -45,7 +46,7 @@ NEEDS_QUESTIONS = (
         costs=(30_000, 20_000, 15_000, 25_000, 12_000, 10_000),
         money=80_000,
         unit="m²",
-        rule=rules.SHARES,
+        rule=SHARES,
     ),
     Question(
         "",
@@ -67,7 +68,7 @@ CANTEEN_QUESTIONS = (
         options=("带扶手的椅子", "保温送餐箱", "消毒柜", "空调"),
         costs=(360_000, 120_000, 280_000, 550_000),
         money=900_000,
-        rule=rules.TICKS,
+        rule=TICKS,
     ),
     Question("", "agree", "这几句话，您同意吗？", options=("菜要少油少盐", "周末也要开")),
 )
@@ -130,18 +131,18 @@ def _generate_answers(questions: Sequence[Question], chance: random.Random, tick
     for number, one in enumerate(questions, 1):
         key = f"q{number}"
         match one.kind:
-            case rules.TEXT:
+            case question_types.TEXT:
                 if chance.random() < 0.12:
                     words[key] = chance.choice(FREE_TEXT_ANSWERS)
-            case rules.MANY:
+            case question_types.MANY:
                 values[key] = sorted(chance.sample(range(1, one.top + 1), chance.randint(1, one.most)))
-            case rules.BUDGET:
+            case question_types.BUDGET:
                 values[key] = [n for n in range(1, one.top + 1) if ticking.randrange(100) < TICKED[old][n - 1]]
-            case rules.AGREE:
+            case question_types.AGREE:
                 values[key] = [ticking.choices((1, 2, 3), odds)[0] for odds in AGREED[: one.top]]
-            case rules.RANK:
+            case question_types.RANK:
                 values[key] = chance.sample(range(1, one.top + 1), one.top)
-            case rules.NUMBER:
+            case question_types.NUMBER:
                 values[key] = [chance.randint(2, 21)]
             case _:
                 values[key] = chance.choices(range(1, one.top + 1), [*leaning, 1, 1][: one.top])

@@ -15,10 +15,10 @@ from mulin.apps.nearby.actions import siting
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.study import build_siting_study_context, is_stored_siting_study_verified
 from mulin.apps.nearby.rules.room_plans import FIRST, LEFT_OUT, MAY, ROOMS, SLOTS, WANTED, RoomPlanQuestion
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Household, Person
 from mulin.core.places import walking_network
+from mulin.core.questions import Question
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import street_map

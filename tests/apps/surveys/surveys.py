@@ -11,11 +11,11 @@ from mulin.apps.surveys.actions.lifecycle import SurveyPlan
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.queries.surveys import get_invitation_code
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Household
 from mulin.core.places.models import Kind, Place
+from mulin.core.questions import Question
 from mulin.core.records.days import record_daily_checksum
 from tests.world import NOON, World, later
 

@@ -8,8 +8,8 @@ from functools import partial
 
 from mulin.apps.surveys.actions import answers, editing, lifecycle, population, sampling, yearly
 from mulin.apps.surveys.models import SurveyWords
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.actions.intake import ANONYMOUS
+from mulin.core.questions import Question
 from tests.actions.scenarios import Scene, who_may
 
 RUNNER = "survey.run"

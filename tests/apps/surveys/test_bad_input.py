@@ -13,9 +13,9 @@ from mulin.apps.surveys.actions import answers
 from mulin.apps.surveys.actions.answers import FilledForm
 from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as survey_queries
-from mulin.apps.surveys.rules import questions as rules
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
+from mulin.core.questions import AGREE, MANY, Question, parse_question_answer
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
@@ -47,7 +47,7 @@ FILLED = FilledForm("60-74", {"q1": [1]})
     ],
 )
 def test_what_people_write_is_understood(kind: str, typed: str, read: list[int]) -> None:
-    assert rules.parse_question_answer(QUESTIONS[kind], typed) == read
+    assert parse_question_answer(QUESTIONS[kind], typed) == read
 
 
 @pytest.mark.parametrize(
@@ -70,7 +70,7 @@ def test_what_people_write_is_understood(kind: str, typed: str, read: list[int])
 )
 def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        rules.parse_question_answer(QUESTIONS[kind], typed)
+        parse_question_answer(QUESTIONS[kind], typed)
 
 
 @pytest.mark.parametrize(
@@ -78,20 +78,20 @@ def test_what_cannot_be_meant_is_said_kindly(kind: str, typed: str, said: str) -
     [("13", [1, 3]), ("1 2", [1, 2]), ("12.", [12]), ("12。", [12]), ("十二", [12]), (["12"], [12]), ("11", [11])],
 )
 def test_ticks_in_one_go_where_some_options_have_two_digits(typed: str | list[str], read: list[int]) -> None:
-    asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
-    assert rules.parse_question_answer(asked, typed) == read
+    asked = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    assert parse_question_answer(asked, typed) == read
 
 
 def test_ticks_that_may_be_one_option_or_two_are_asked_about() -> None:
-    asked = rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
+    asked = Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊己庚辛壬癸子丑"))
     with pytest.raises(Refusal, match="“12”分不清是 1 2 还是 12"):
-        rules.parse_question_answer(asked, "12")
+        parse_question_answer(asked, "12")
 
 
 @pytest.mark.parametrize("typed", ["1-3", "１－３", "1 - 3", "1—3", "1~3", "一到三", "5、1-3"])
 def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
     with pytest.raises(Refusal, match="1 3，或者 1 2 3。"):
-        rules.parse_question_answer(rules.Question("q1", rules.MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
+        parse_question_answer(Question("q1", MANY, "家里最需要什么", tuple("甲乙丙丁戊")), typed)
 
 
 @pytest.mark.parametrize(
@@ -99,7 +99,7 @@ def test_ticks_that_may_be_a_range_are_asked_about(typed: str) -> None:
 )
 def test_what_is_wrong_with_the_marks_of_statements_is_named(typed: str, said: str) -> None:
     with pytest.raises(Refusal, match=said):
-        rules.parse_question_answer(rules.Question("q1", rules.AGREE, "同意不同意", tuple("甲乙丙")), typed)
+        parse_question_answer(Question("q1", AGREE, "同意不同意", tuple("甲乙丙")), typed)
 
 
 @pytest.fixture

@@ -14,10 +14,10 @@ from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.queries.surveys import list_survey_questions
 from mulin.apps.surveys.rules import budget_results, results
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.gate import ANONYMOUS
 from mulin.core.people.models import Household
 from mulin.core.publications import priorities
+from mulin.core.questions import Question
 from mulin.core.refusals import Refusal
 from tests.apps.surveys.surveys import LONG, asked_of, codes, homes, prepared
 from tests.browsers import signed_in

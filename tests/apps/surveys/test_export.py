@@ -14,8 +14,8 @@ from scipy.optimize import linprog
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import export
 from mulin.apps.surveys.rules import results
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE, CountedAnswer
+from mulin.core.questions import Question
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
 from tests.world import World

@@ -11,17 +11,17 @@ from mulin.apps.surveys.answer_form import AnswerForm
 from mulin.apps.surveys.forms import QuestionForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries.surveys import list_localized_questions
-from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import yearly
+from mulin.core.questions import Question, parse_stored_question, require_valid_question
 from mulin.core.refusals import Refusal
 
 
-def scale(low: str, high: str) -> rules.Question:
+def scale(low: str, high: str) -> Question:
     form = QuestionForm({"kind": "scale", "label": "价钱合适吗？", "low": low, "high": high}, before=[])
     assert form.is_valid()
     asked = form.build_question()
-    rules.require_valid_question(asked, [])
-    return rules.parse_stored_question(json.loads(json.dumps(asked.to_stored_dict())))
+    require_valid_question(asked, [])
+    return parse_stored_question(json.loads(json.dumps(asked.to_stored_dict())))
 
 
 @pytest.mark.parametrize("typed", [False, True])

@@ -14,8 +14,8 @@ from mulin.apps.surveys.models import Survey, SurveyAnswer
 from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries.surveys import list_population_figures, weight_sample_answers
 from mulin.apps.surveys.rules import results as survey_results
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import CountedAnswer
+from mulin.core.questions import Question
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys

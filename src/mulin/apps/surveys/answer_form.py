@@ -15,9 +15,20 @@ from mulin.apps.surveys.forms import describe_question_conditions
 from mulin.apps.surveys.models import CountingUnit, Survey, SurveyAnswer
 from mulin.apps.surveys.rules import agreement
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.voice.forms.fields import NameField, WordsField
 from mulin.core.forms.fields import TokenForm
+from mulin.core.questions import (
+    AGREE,
+    MULTI_SELECT_KINDS,
+    NUMBER,
+    ONE,
+    RANK,
+    SCALE,
+    TEXT,
+    Question,
+    parse_natural_number,
+    parse_question_answer,
+)
 from mulin.core.web.submit import refusal_as_form_error
 
 MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options there are
@@ -25,13 +36,13 @@ MAX_RANKS_SHOWN = 5  # places one is asked for on a screen, however many options
 
 def _build_question_hint(asked: Question, before: Sequence[Question]) -> str:
     parts = describe_question_conditions(asked, before)
-    if asked.kind == rules.NUMBER:
+    if asked.kind == NUMBER:
         parts.append(
             gettext("填一个整数，单位：%(unit)s") % {"unit": asked.unit} if asked.unit else gettext("填一个整数")
         )
-    if asked.kind == rules.AGREE:
+    if asked.kind == AGREE:
         parts.append(gettext("%(n)s 句，每句一个数连着打：1 同意，2 不同意，3 说不好，空着的打 0") % {"n": asked.top})
-    if asked.kind == rules.RANK:
+    if asked.kind == RANK:
         parts.append(gettext("最要紧的放在最前面"))
     return " · ".join(parts)
 
@@ -65,21 +76,21 @@ class RankField(forms.MultiValueField):
 
 def _build_question_field(asked: Question, label: str, hint: str, *, typed: bool) -> forms.Field:
     choices = [(str(number), option) for number, option in enumerate(asked.offered, 1)]
-    if asked.kind == rules.TEXT:
+    if asked.kind == TEXT:
         area = forms.Textarea(attrs={"rows": 3}) if not typed else forms.TextInput()
         return WordsField(label=label, help_text=hint, required=False, widget=area, fit=rules.clean_free_text)
     if typed:
-        shown = " · ".join(f"{number} {option}" for number, option in choices if asked.kind != rules.AGREE)
-        if asked.kind == rules.SCALE:
+        shown = " · ".join(f"{number} {option}" for number, option in choices if asked.kind != AGREE)
+        if asked.kind == SCALE:
             shown = " · ".join(filter(None, (hint, asked.span)))
         box = forms.TextInput(attrs={"autocomplete": "off", "inputmode": "numeric"})
         return forms.CharField(label=label, help_text=shown or hint, required=False, widget=box, max_length=100)
-    if asked.kind in rules.MULTI_SELECT_KINDS:
+    if asked.kind in MULTI_SELECT_KINDS:
         boxes = forms.CheckboxSelectMultiple
         return forms.MultipleChoiceField(label=label, help_text=hint, required=False, choices=choices, widget=boxes)
-    if asked.kind == rules.RANK:
+    if asked.kind == RANK:
         return RankField(choices, label=label, help_text=hint)
-    if asked.kind in {rules.ONE, rules.SCALE}:
+    if asked.kind in {ONE, SCALE}:
         steps = [(str(step), words) for step, words in enumerate(asked.steps, 1)]
         return forms.ChoiceField(
             label=label, help_text=hint, required=False, choices=choices or steps, widget=forms.RadioSelect
@@ -91,7 +102,7 @@ def _build_question_field(asked: Question, label: str, hint: str, *, typed: bool
 def _build_question_fields(asked: Question, before: Sequence[Question], *, typed: bool) -> dict[str, forms.Field]:
     """Build a question's form field, or one field per statement for an on-screen agreement question."""
     number = len(before) + 1
-    if asked.kind == rules.AGREE and not typed:
+    if asked.kind == AGREE and not typed:
         return {
             f"{asked.key}_{place}": forms.ChoiceField(
                 label=f"{number}.{place} {text}",
@@ -166,7 +177,7 @@ class AnswerForm(TokenForm):
             self.fields["name"] = NameField(label=_("怎么称呼您"), required=False, max_length=120)
         for number, asked in enumerate(questions, 1):
             self.fields |= _build_question_fields(asked, questions[: number - 1], typed=typed)
-        if any(one.kind == rules.TEXT for one in questions):
+        if any(one.kind == TEXT for one in questions):
             label = (
                 _("纸上勾了：自己写的话要答复") if typed else _("我写的话，请给我答复（给您编号和回执，当一件事来办）")
             )
@@ -185,13 +196,13 @@ class AnswerForm(TokenForm):
         """Parse each answer according to its question, reporting errors on the answer's own field."""
         data: dict[str, Any] = super().clean() or {}
         if self.typed and "age" in data:
-            age = rules.parse_natural_number(re.sub(r"\s", "", data["age"]))
+            age = parse_natural_number(re.sub(r"\s", "", data["age"]))
             if age is None or not 1 <= age <= len(self.groups):
                 self.add_error("age", gettext("年纪写 1 到 %(n)s。") % {"n": len(self.groups)})
             else:
                 data["age"] = str(age)
         if "adults" in data:
-            adults = rules.parse_natural_number(
+            adults = parse_natural_number(
                 data["adults"].strip().removesuffix("位").removesuffix("人").removesuffix("个")
             )
             if adults is None or not 1 <= adults <= MOST_ADULTS:
@@ -199,18 +210,18 @@ class AnswerForm(TokenForm):
             else:
                 data["adults"] = adults
         for asked in self.questions:
-            if asked.kind == rules.AGREE and not self.typed:
+            if asked.kind == AGREE and not self.typed:
                 data[asked.key] = [data.get(f"{asked.key}_{place}") or "0" for place in range(1, asked.top + 1)]
-            if asked.key not in data or asked.kind == rules.TEXT:
+            if asked.key not in data or asked.kind == TEXT:
                 continue
             with refusal_as_form_error(self, asked.key):
-                data[asked.key] = rules.parse_question_answer(asked, data[asked.key])
+                data[asked.key] = parse_question_answer(asked, data[asked.key])
         return data
 
     def to_filled_form(self) -> FilledForm:
         """Return the cleaned data as a `FilledForm` for recording."""
         data = self.cleaned_data
-        texts = {one.key for one in self.questions if one.kind == rules.TEXT}
+        texts = {one.key for one in self.questions if one.kind == TEXT}
         return FilledForm(
             age=self.groups[int(data["age"]) - 1],
             values={one.key: data[one.key] for one in self.questions if one.key not in texts},

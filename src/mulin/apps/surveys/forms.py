@@ -13,29 +13,46 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import budget_results
-from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.forms.fields import DayField, IntegerInput, TokenForm, WholeNumberField
 from mulin.core.parsing import amounts
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
+from mulin.core.questions import (
+    AGREE,
+    BUDGET,
+    LONGEST_END,
+    LONGEST_LABEL,
+    MANY,
+    MOST_OPTIONS,
+    MULTI_SELECT_KINDS,
+    NUMBER,
+    ONE,
+    RANK,
+    SCALE,
+    SHARES,
+    TEXT,
+    TICKS,
+    Question,
+    format_condition_options,
+    parse_question_answer,
+)
 from mulin.core.refusals import require
 
 SQUARE_METRES = "m²"
 AREA = re.compile(r"(?:平方米|平米|平方|㎡|m²|m2)[。；;]?(?=[ \t\r]*$)", re.MULTILINE)
 KIND_CHOICES = (
-    (rules.ONE, _("单选")),
-    (rules.MANY, _("多选")),
-    (rules.SCALE, _("打分，1 到 5")),
-    (rules.NUMBER, _("填数")),
-    (rules.RANK, _("排序")),
-    (rules.TEXT, _("开放题")),
-    (rules.BUDGET, _("钱或地方不够，勾先办哪几样")),
-    (rules.AGREE, _("几句话，同意不同意")),
+    (ONE, _("单选")),
+    (MANY, _("多选")),
+    (SCALE, _("打分，1 到 5")),
+    (NUMBER, _("填数")),
+    (RANK, _("排序")),
+    (TEXT, _("开放题")),
+    (BUDGET, _("钱或地方不够，勾先办哪几样")),
+    (AGREE, _("几句话，同意不同意")),
 )
 RULE_CHOICES = (
-    (rules.TICKS, _("勾多的先办：好懂，人多的一边可能全拿")),
-    (rules.SHARES, _("人人一份：人少的一边也分得到")),
+    (TICKS, _("勾多的先办：好懂，人多的一边可能全拿")),
+    (SHARES, _("人人一份：人少的一边也分得到")),
 )
 
 
@@ -78,7 +95,7 @@ class QuestionForm(forms.Form):
     """The form that adds a question to a survey."""
 
     kind = forms.ChoiceField(label=_("题型"), choices=KIND_CHOICES)
-    label = forms.CharField(label=_("题目"), max_length=rules.LONGEST_LABEL)
+    label = forms.CharField(label=_("题目"), max_length=LONGEST_LABEL)
     options = forms.CharField(
         label=_("选项，一行一个"),
         widget=forms.Textarea(attrs={"rows": 5} | _show_field_for_question_kinds("one many rank budget agree")),
@@ -103,7 +120,7 @@ class QuestionForm(forms.Form):
         label=_("最多选几个"),
         required=False,
         min_value=1,
-        max_value=rules.MOST_OPTIONS,
+        max_value=MOST_OPTIONS,
         widget=IntegerInput(_show_field_for_question_kinds("many budget")),
         help_text=_("空着就不限"),
     )
@@ -117,14 +134,14 @@ class QuestionForm(forms.Form):
     low = forms.CharField(
         label=_("1 分是什么意思"),
         required=False,
-        max_length=rules.LONGEST_END,
+        max_length=LONGEST_END,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
         help_text=_("像“很不方便”。两头都空着，就是“很不好”到“很好”"),
     )
     high = forms.CharField(
         label=_("5 分是什么意思"),
         required=False,
-        max_length=rules.LONGEST_END,
+        max_length=LONGEST_END,
         widget=forms.TextInput(attrs=_show_field_for_question_kinds("scale")),
         help_text=_("像“很方便”"),
     )
@@ -145,14 +162,12 @@ class QuestionForm(forms.Form):
         """Return the cleaned data as a question; its key is assigned when it is added."""
         data = self.cleaned_data
         options = tuple(line.strip() for line in data["options"].splitlines() if line.strip())
-        if data["kind"] == rules.AGREE:  # statements are pasted from a numbered list, and the form numbers them again
+        if data["kind"] == AGREE:  # statements are pasted from a numbered list, and the form numbers them again
             options = tuple(amounts.strip_line_numbers(options))
-        chosen = data["kind"] in {rules.ONE, rules.MANY, rules.RANK, rules.AGREE}
+        chosen = data["kind"] in {ONE, MANY, RANK, AGREE}
         earlier = self.before.get(data["when"])
         among = (
-            rules.parse_question_answer(Question("", rules.MANY, "", options=("",) * earlier.top), data["among"])
-            if earlier
-            else []
+            parse_question_answer(Question("", MANY, "", options=("",) * earlier.top), data["among"]) if earlier else []
         )
         ends = data["low"], data["high"]
         asked = Question(
@@ -160,13 +175,13 @@ class QuestionForm(forms.Form):
             kind=data["kind"],
             label=data["label"].strip(),
             options=options if chosen else (),
-            most=data["most"] or 0 if data["kind"] in rules.MULTI_SELECT_KINDS else 0,
-            unit=data["unit"].strip() if data["kind"] == rules.NUMBER else "",
+            most=data["most"] or 0 if data["kind"] in MULTI_SELECT_KINDS else 0,
+            unit=data["unit"].strip() if data["kind"] == NUMBER else "",
             when=data["when"],
             among=tuple(among),
-            ends=ends if data["kind"] == rules.SCALE and any(ends) else (),
+            ends=ends if data["kind"] == SCALE and any(ends) else (),
         )
-        return self._add_budget_and_costs(asked) if asked.kind == rules.BUDGET else asked
+        return self._add_budget_and_costs(asked) if asked.kind == BUDGET else asked
 
     def _add_budget_and_costs(self, asked: Question) -> Question:
         """Add the budget and the options' costs to a question; a total in square metres makes them all areas."""
@@ -188,7 +203,7 @@ class TypoCorrectionForm(forms.Form):
         self.asked = asked
         for number, text in enumerate(asked.texts):
             label = gettext("第 %(n)s 项") % {"n": number} if number else gettext("题目")
-            field = forms.CharField(label=label, initial=text, max_length=rules.LONGEST_LABEL)
+            field = forms.CharField(label=label, initial=text, max_length=LONGEST_LABEL)
             self.fields[f"text{number}"] = field
 
     def get_corrected_texts(self) -> list[str]:
@@ -203,11 +218,11 @@ def describe_question_conditions(asked: Question, before: Sequence[Question]) ->
     if earlier:
         parts.append(
             gettext("第 %(n)s 题选了%(among)s才答")
-            % {"n": earlier, "among": rules.format_condition_options(before[earlier - 1], asked.among)}
+            % {"n": earlier, "among": format_condition_options(before[earlier - 1], asked.among)}
         )
-    if asked.kind in rules.MULTI_SELECT_KINDS and asked.most:
+    if asked.kind in MULTI_SELECT_KINDS and asked.most:
         parts.append(gettext("最多选 %(n)s 个") % {"n": asked.most})
-    if asked.kind == rules.BUDGET:
+    if asked.kind == BUDGET:
         parts.append(budget_results.describe_budget_rule(asked))
     return parts
 
@@ -217,7 +232,7 @@ def describe_survey_questions(questions: Sequence[Question]) -> list[tuple[Quest
     kinds = dict(KIND_CHOICES)
     found = []
     for place, one in enumerate(questions):
-        measure = one.span if one.kind == rules.SCALE else one.unit
+        measure = one.span if one.kind == SCALE else one.unit
         parts = [kinds[one.kind], measure, *describe_question_conditions(one, questions[:place])]
         found.append((one, " · ".join(map(str, filter(None, parts)))))
     return found

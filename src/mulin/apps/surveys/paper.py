@@ -16,12 +16,12 @@ from mulin.apps.surveys.queries.sampling_frame import build_household_disclosure
 from mulin.apps.surveys.queries.surveys import get_invitation_code, list_survey_questions
 from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
+from mulin.core.questions import AGREE, BUDGET, MULTI_SELECT_KINDS, NUMBER, ONE, RANK, SCALE, TEXT, Question
 from mulin.engines import typeset
 
 QR_LINK_PATTERN = re.compile(r"/survey/([^/]{1,24})/answer/#([0-9A-Z]{4}-[0-9A-Z]{4})$")
@@ -40,17 +40,17 @@ def _build_printed_question_field(
     label = f"{number}. {asked.label}"
     if asked.when:
         before, kind = earlier[asked.when]
-        among = [chr(CIRCLED + n) if kind != rules.SCALE else str(n) for n in asked.among]
+        among = [chr(CIRCLED + n) if kind != SCALE else str(n) for n in asked.among]
         label += _("（第 %(q)s 题选了 %(n)s 才答）") % {"q": before, "n": "/".join(among)}
-    if asked.kind in rules.MULTI_SELECT_KINDS and asked.most:
+    if asked.kind in MULTI_SELECT_KINDS and asked.most:
         label += _("（最多选 %(n)s 个）") % {"n": asked.most}
-    if asked.kind in {rules.ONE, *rules.MULTI_SELECT_KINDS}:
-        return typeset.Choice(label, _add_circled_numbers(asked.offered), many=asked.kind in rules.MULTI_SELECT_KINDS)
-    if asked.kind == rules.SCALE:
+    if asked.kind in {ONE, *MULTI_SELECT_KINDS}:
+        return typeset.Choice(label, _add_circled_numbers(asked.offered), many=asked.kind in MULTI_SELECT_KINDS)
+    if asked.kind == SCALE:
         return typeset.Choice(label, asked.steps)
-    if asked.kind == rules.RANK:
+    if asked.kind == RANK:
         return typeset.Blank(label, hint=_("按先后写号码：") + " · ".join(_add_circled_numbers(asked.options)))
-    if asked.kind == rules.NUMBER:
+    if asked.kind == NUMBER:
         return typeset.Blank(label, hint=asked.unit)
     return typeset.Blank(label, lines=3)
 
@@ -77,10 +77,10 @@ def _build_printed_questionnaire_fields(survey: Survey) -> list[typeset.Blank | 
     for number, one in enumerate(asked, 1):
         first += (
             _build_agree_disagree_fields(one, number)
-            if one.kind == rules.AGREE
+            if one.kind == AGREE
             else [_build_printed_question_field(one, number, earlier)]
         )
-    return [*first, *(last if any(one.kind == rules.TEXT for one in asked) else [])]
+    return [*first, *(last if any(one.kind == TEXT for one in asked) else [])]
 
 
 def _build_intro_paragraphs(survey: Survey) -> list[str]:
@@ -93,9 +93,9 @@ def _build_intro_paragraphs(survey: Survey) -> list[str]:
     )
     about = [
         _("第 %(n)s 题：%(text)s")
-        % {"n": n, "text": budget_results.describe_budget_rule(one) if one.kind == rules.BUDGET else one.label}
+        % {"n": n, "text": budget_results.describe_budget_rule(one) if one.kind == BUDGET else one.label}
         for n, one in enumerate(list_survey_questions(survey), 1)
-        if one.kind in {rules.BUDGET, rules.AGREE}
+        if one.kind in {BUDGET, AGREE}
     ]
     return [survey.purpose, *who, once, private, *about]
 

@@ -19,7 +19,6 @@ from mulin.apps.surveys.paper import render_results_poster
 from mulin.apps.surveys.queries import results as result_queries
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import budget_results
-from mulin.apps.surveys.rules.questions import BUDGET
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
 from mulin.core import gate
@@ -27,6 +26,7 @@ from mulin.core.access import rate_limits
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Person
 from mulin.core.places.queries import list_communities
+from mulin.core.questions import BUDGET
 from mulin.core.records import idempotency
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error

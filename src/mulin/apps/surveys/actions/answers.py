@@ -32,6 +32,7 @@ from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
+from mulin.core.questions import TEXT, Values, is_question_asked
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
@@ -72,18 +73,18 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
         raise Refusal(_("这份问卷已经收齐了，谢谢您。想说的话可以到“有事找社区”，一样有人听。"))
 
 
-def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[rules.Values, dict[str, str]]:
+def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[Values, dict[str, str]]:
     """Validate a completed form and return only the answers to questions that were actually shown."""
     if filled.age not in rules.list_age_groups(survey.youngest, survey.oldest):
         raise Refusal(_("请选答的人多大年纪。"))
     if not 1 <= filled.adults <= MOST_ADULTS:
         raise Refusal(_("家里有几位，请写 1 到 %(n)s。") % {"n": MOST_ADULTS})
-    values: rules.Values = {}
+    values: Values = {}
     words: dict[str, str] = {}
     for asked in survey_queries.list_survey_questions(survey):
-        if not rules.is_question_asked(asked, values):
+        if not is_question_asked(asked, values):
             continue
-        if asked.kind == rules.TEXT:
+        if asked.kind == TEXT:
             text = rules.clean_free_text(filled.words.get(asked.key, ""))
             if text:
                 words[asked.key] = text

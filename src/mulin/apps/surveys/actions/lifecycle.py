@@ -20,10 +20,10 @@ from mulin import canon
 from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAnswer
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
+from mulin.core.questions import BUDGET, Question, require_valid_question
 from mulin.core.records import idempotency, undo_window
 from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -133,7 +133,7 @@ def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
         require_survey_state(survey, Survey.State.DRAFT)
         require_editable_questions(survey)
         before = survey_queries.list_survey_questions(survey)
-        rules.require_valid_question(asked, before)
+        require_valid_question(asked, before)
         last = max((int(one.key[1:]) for one in before), default=0)
         save_survey_questions(survey, [*before, replace(asked, key=f"q{last + 1}")])
     return survey
@@ -165,7 +165,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         if not questions:
             raise Refusal(_("还没有题目。"))
         require(survey.frame_counts or not survey.yearly, _("一年一问只问抽到的户，请先抽样。"))
-        if not survey.frame_counts and any(one.kind == rules.BUDGET for one in questions):
+        if not survey.frame_counts and any(one.kind == BUDGET for one in questions):
             raise Refusal(_("有“先办哪几样”的题，只算抽到的户，请先抽样。要问所有的户，在“抽样”里选“调查全部住户”。"))
         if survey.closes_on < to_local_date(now):
             raise Refusal(_("截止的日子已经过了，请先改日子。"))

@@ -16,6 +16,7 @@ from mulin.apps.surveys.models import CountingUnit, PopulationFigure
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_communities
+from mulin.core.questions import parse_natural_number
 from mulin.core.refusals import Refusal
 
 FIELDS_PER_LINE = 3
@@ -40,7 +41,7 @@ def set_population_figures(
         parts = line.replace("\t", " ").replace(",", " ").replace("，", " ").split()
         if not parts:
             continue
-        count = rules.parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
+        count = parse_natural_number(parts[2]) if len(parts) == FIELDS_PER_LINE else None
         if count is None or parts[0].upper() not in paths or parts[1] not in {*ages, HOUSEHOLDS}:
             raise Refusal(_("第 %(n)s 行看不懂：%(line)s") % {"n": number, "line": line.strip()[:40]})
         path = paths[parts[0].upper()]

@@ -13,8 +13,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries.surveys import list_survey_questions
-from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
+from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, TEXT, format_condition_options
 
 CSV_HEADERS = ("part", "question", "by", "group", "answered", "option", "chose", "permille", "low", "high")
 HIDDEN = ""
@@ -65,22 +65,22 @@ def format_results_codebook(survey: Survey) -> str:
         "",
     ]
     kinds = {
-        rules.ONE: _("选一个"),
-        rules.MANY: _("选几个"),
-        rules.SCALE: _("打分，1 到 5"),
-        rules.NUMBER: _("填一个数"),
-        rules.RANK: _("排先后"),
-        rules.TEXT: _("自己写"),
-        rules.BUDGET: _("钱或地方不够，勾先办哪几样（不算轻重）"),
-        rules.AGREE: _("几句话，同意不同意（点后面是第几句；yes 同意，no 不同意，pass 说不好）"),
+        ONE: _("选一个"),
+        MANY: _("选几个"),
+        SCALE: _("打分，1 到 5"),
+        NUMBER: _("填一个数"),
+        RANK: _("排先后"),
+        TEXT: _("自己写"),
+        BUDGET: _("钱或地方不够，勾先办哪几样（不算轻重）"),
+        AGREE: _("几句话，同意不同意（点后面是第几句；yes 同意，no 不同意，pass 说不好）"),
     }
     asked = {one.key: one for one in list_survey_questions(survey)}
     for one in asked.values():
-        among = rules.format_condition_options(asked[one.when], one.among) if one.when else ""
+        among = format_condition_options(asked[one.when], one.among) if one.when else ""
         condition = _("%(question)s 选了%(among)s才答") % {"question": one.when, "among": among} if among else ""
         lines.append(f"## {one.key} {one.label}")
         lines.append(
-            " · ".join(filter(None, [kinds[one.kind], one.span if one.kind == rules.SCALE else one.unit, condition]))
+            " · ".join(filter(None, [kinds[one.kind], one.span if one.kind == SCALE else one.unit, condition]))
         )
         lines += [f"- {number} = {option}" for number, option in enumerate(one.offered, 1)]
         lines.append("")

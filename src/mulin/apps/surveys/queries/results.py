@@ -18,6 +18,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.publications import priorities
 from mulin.core.publications.priorities import BudgetResult
+from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, RANK, SCALE, Question
 
 WEIGHT_ERROR_THRESHOLD = 10  # thousandths the weights may miss a known figure by without a word
 
@@ -107,23 +108,23 @@ def format_number_band(label: str, unit: str) -> str:
     return (said % {"n": label.lstrip("≤≥"), "unit": unit}).strip()
 
 
-def _format_option_label(label: str, asked: rules.Question) -> str:
+def _format_option_label(label: str, asked: Question) -> str:
     """Format a result row's label: a number range with its unit, a scale step with its words, or an option."""
-    if asked.kind == rules.SCALE:
+    if asked.kind == SCALE:
         return asked.steps[int(label) - 1]
-    if asked.kind == rules.NUMBER:
+    if asked.kind == NUMBER:
         return format_number_band(label, asked.unit)
     return label if label in asked.options else _(label)  # the yearly survey's options are translated
 
 
-def _build_option_result(row: dict[str, Any], asked: rules.Question) -> OptionResult:
+def _build_option_result(row: dict[str, Any], asked: Question) -> OptionResult:
     label = _format_option_label(row["label"], asked)
     if row["count"] < 0:
         return OptionResult(label, None, _("人太少，不显示"))
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
-def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: rules.Question) -> list[CrossTable]:
+def _build_cross_tables(plain: dict[str, Any], places: dict[str, str], asked: Question) -> list[CrossTable]:
     names = {"age": _("按年纪"), "place": _("按社区")}
     found = []
     for key, table in sorted(plain.get("by", {}).items()):
@@ -163,7 +164,7 @@ def _format_agreement_percentages(plain: dict[str, Any]) -> str:
 
 
 def _group_statements_by_agreement_level(
-    plain: dict[str, Any], asked: rules.Question
+    plain: dict[str, Any], asked: Question
 ) -> list[tuple[str, list[tuple[str, str]]]]:
     statements = list(zip(asked.options, plain.get("statements", ()), strict=False))
     found = [
@@ -173,7 +174,7 @@ def _group_statements_by_agreement_level(
     return [(heading, those) for heading, those in found if those]
 
 
-def _build_budget_priorities(plain: dict[str, Any], asked: rules.Question) -> BudgetResult:
+def _build_budget_priorities(plain: dict[str, Any], asked: Question) -> BudgetResult:
     return priorities.build_budget_result(
         asked.label, asked.options, budget_results.parse_budget_outcome(asked, plain["budget"]), asked.unit
     )
@@ -191,10 +192,10 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
     places = {place.path: place.title for place in crossed}
     asked = {one.key: (number, one) for number, one in enumerate(list_localized_questions(survey), 1)}
     notes = {
-        rules.MANY: _("可以选几个，所以加起来不止 100%"),
-        rules.BUDGET: _("可以选几个，所以加起来不止 100%"),
-        rules.AGREE: _("“几乎都”是八成以上；“分成两边”是同意、不同意的都有三成以上。人太少的数不显示"),
-        rules.RANK: _("排在最前面的"),
+        MANY: _("可以选几个，所以加起来不止 100%"),
+        BUDGET: _("可以选几个，所以加起来不止 100%"),
+        AGREE: _("“几乎都”是八成以上；“分成两边”是同意、不同意的都有三成以上。人太少的数不显示"),
+        RANK: _("排在最前面的"),
     }
     found = []
     for plain in survey.published_results.get(part, []):
@@ -214,7 +215,7 @@ def list_question_results(survey: Survey, part: str = "questions") -> list[Quest
                 )
             )
             continue
-        note = one.span if one.kind == rules.SCALE else notes.get(one.kind, "")
+        note = one.span if one.kind == SCALE else notes.get(one.kind, "")
         crosses = _build_cross_tables(plain, places, one)
         found.append(
             QuestionResult(

@@ -18,10 +18,10 @@ from mulin.apps.surveys.models import CountingUnit, Invitation, PopulationFigure
 from mulin.apps.surveys.rules import codes
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules import results as survey_results
-from mulin.apps.surveys.rules.questions import Question
 from mulin.apps.surveys.rules.results import CountedAnswer, PopulationTotals
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.questions import TEXT, Question, parse_stored_question
 from mulin.core.records import undo_window
 from mulin.core.refusals import Refusal
 
@@ -42,7 +42,7 @@ def _build_state_ordering(order: Mapping[str, int]) -> Any:
 
 def list_survey_questions(survey: Survey) -> list[Question]:
     """Return a survey's questions, in order."""
-    return [rules.parse_stored_question(plain) for plain in json.loads(survey.questions)]
+    return [parse_stored_question(plain) for plain in json.loads(survey.questions)]
 
 
 def list_localized_questions(survey: Survey) -> list[Question]:
@@ -186,7 +186,7 @@ def compute_survey_results(survey: Survey) -> dict[str, Any]:
         raise Refusal(
             _("收到的不到 %(n)s 份，公布了就看得出是谁答的，所以不算也不公布。") % {"n": survey_results.MIN_CELL_SIZE}
         )
-    asked = [one for one in list_survey_questions(survey) if one.kind != rules.TEXT]
+    asked = [one for one in list_survey_questions(survey) if one.kind != TEXT]
     groups = {"age": lambda one: one.age, "place": lambda one: one.place}
     tally = count_survey_responses(survey)
     sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})

@@ -8,9 +8,9 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.surveys.rules.questions import SHARES, Question
 from mulin.core.parsing import amounts
 from mulin.core.publications.priorities import HIDDEN
+from mulin.core.questions import SHARES, Question
 from mulin.engines import budget
 
 

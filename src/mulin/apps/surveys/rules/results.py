@@ -8,8 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from mulin.apps.surveys.rules import agreement, budget_results
-from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.questions import Question
+from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, Question
 from mulin.engines import sample
 
 MIN_CELL_SIZE = 10  # fewer people than this are not shown apart
@@ -123,14 +122,14 @@ Option = tuple[str, Callable[[Sequence[int]], bool]]
 
 def list_counted_options(asked: Question, answers: Sequence[Sequence[int]]) -> list[Option]:
     """Return the categories counted for a question, each with a test of whether an answer falls in it."""
-    if asked.kind == rules.NUMBER:
+    if asked.kind == NUMBER:
         return [
             (label, _make_answer_in_range_predicate(low, high))
             for label, low, high in group_numbers_into_bands([row[0] for row in answers])
         ]
-    if asked.kind == rules.SCALE:
+    if asked.kind == SCALE:
         return [(str(step), _make_option_chosen_predicate(step)) for step in range(1, asked.top + 1)]
-    first = asked.kind == rules.RANK
+    first = asked.kind == RANK
     return [
         (text, _make_option_ranked_first_predicate(n) if first else _make_option_chosen_predicate(n))
         for n, text in enumerate(asked.options, 1)
@@ -228,19 +227,19 @@ def tabulate_question(
     }
     if len(rows) < MIN_CELL_SIZE:
         return plain
-    if asked.kind == rules.AGREE:
+    if asked.kind == AGREE:
         return plain | {
             "statements": [
                 _tabulate_agree_disagree_statement(asked, place, rows, weighted=weighted) for place in range(asked.top)
             ]
         }
-    if asked.kind == rules.BUDGET:
+    if asked.kind == BUDGET:
         return _tabulate_budget_question(asked, rows, deciding=weighted)
     counted = [
         (label, [picks(one.values[asked.key]) for one in rows])
         for label, picks in list_counted_options(asked, [one.values[asked.key] for one in rows])
     ]
-    if asked.kind == rules.MANY:
+    if asked.kind == MANY:
         off = [not _is_count_safe_to_publish(sum(chosen), len(rows)) for _label, chosen in counted]
     else:
         off = sample.cover_list([sum(chosen) for _label, chosen in counted], MIN_CELL_SIZE)
@@ -265,7 +264,7 @@ def _tabulate_agree_disagree_statement(
     """Tabulate one agree/disagree statement as a question of its own, never broken down by group."""
     key = f"{asked.key}.{place + 1}"
     said = [replace(one, values={key: [answer]}) for one in given if (answer := one.values[asked.key][place])]
-    plain = tabulate_question(Question(key, rules.ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
+    plain = tabulate_question(Question(key, ONE, "", agreement.ANSWERS), said, {}, weighted=weighted)
     found = agreement.classify_agreement(
         [one.values[key][0] for one in said], [one.weight if weighted else 1 for one in said]
     )
@@ -274,7 +273,7 @@ def _tabulate_agree_disagree_statement(
 
 def _tabulate_budget_question(asked: Question, given: Sequence[CountedAnswer], *, deciding: bool) -> dict[str, Any]:
     """Tabulate a budget question's ticks as unweighted votes; answers outside the sample decide nothing."""
-    plain = tabulate_question(replace(asked, kind=rules.MANY), given, {}, weighted=False) | {"kind": asked.kind}
+    plain = tabulate_question(replace(asked, kind=MANY), given, {}, weighted=False) | {"kind": asked.kind}
     if deciding:
         hidden = {number for number, row in enumerate(plain["rows"], 1) if row["count"] < 0}
         plain["budget"] = budget_results.allocate_survey_budget(asked, [one.values[asked.key] for one in given], hidden)
@@ -302,7 +301,7 @@ def _tabulate_by_group(
     members = [[place for place, its in enumerate(merged) if its == name] for name in names]
     table = [[sum(chosen[place] for place in mine) for mine in members] for _label, chosen in lines]
     sizes = [len(mine) for mine in members]
-    if asked.kind == rules.MANY:
+    if asked.kind == MANY:
         hidden: list[list[bool]] | None = [_mask_multi_select_cells(line, sizes) for line in table]
     else:
         rest = [size - sum(line[c] for line in table) for c, size in enumerate(sizes)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from django.utils.translation import gettext_noop
 
-from mulin.apps.surveys.rules.questions import ONE, Question
+from mulin.core.questions import ONE, Question
 
 EDITION = 1  # other words are another edition, and another version of the figures
 TITLE = gettext_noop("一年一问：住在这里怎么样")

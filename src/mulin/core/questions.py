@@ -1,0 +1,277 @@
+"""The questions of surveys and rounds, and the parsing of their answers, the same for phone, paper and counter."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Mapping, Sequence
+from dataclasses import asdict, dataclass
+from typing import Any
+
+from django.utils.translation import gettext as _
+
+from mulin.core import parsing
+from mulin.core.parsing import amounts
+from mulin.core.refusals import Refusal, require
+
+ONE = "one"
+MANY = "many"
+SCALE = "scale"
+NUMBER = "number"
+RANK = "rank"
+TEXT = "text"
+BUDGET = "budget"
+AGREE = "agree"
+KINDS = (ONE, MANY, SCALE, NUMBER, RANK, TEXT, BUDGET, AGREE)
+MULTI_SELECT_KINDS = frozenset({MANY, BUDGET})  # any number of options is ticked
+TICKS = "ticks"
+SHARES = "shares"
+SCALE_TOP = 5
+LONGEST_END = 20
+MOST_QUESTIONS = 40
+MOST_OPTIONS = 20
+LONGEST_LABEL = 200
+MAX_LONG_QUESTIONS = 5  # budgets and lists of statements; each takes much of a page
+MAX_NUMBER_ANSWER = 1_000_000
+MOST_DIGITS = 20  # typed in one go; longer ones are no ticks
+
+Values = dict[str, list[int]]
+
+
+@dataclass(frozen=True)
+class Question:
+    """A question, with any limit on ticks and any earlier answer on which asking it depends.
+
+    Options are numbered from 1, on the screen, on paper and in the stored answer. A budget has the `costs` of its
+    options and the `money` in hundredths of its `unit` (none: yuan), and the `rule` that decides. A scale has the
+    words of its two `ends`; without them it runs from very bad to very good.
+    """
+
+    key: str
+    kind: str
+    label: str
+    options: tuple[str, ...] = ()
+    most: int = 0
+    unit: str = ""
+    when: str = ""
+    among: tuple[int, ...] = ()
+    costs: tuple[int, ...] = ()
+    money: int = 0
+    rule: str = ""
+    ends: tuple[str, ...] = ()
+
+    @property
+    def offered(self) -> list[str]:
+        """Return the options as respondents read them, those of a budget with their costs."""
+        if self.kind != BUDGET:
+            return list(self.options)
+        return [
+            _("%(name)s（%(title)s）") % {"name": name, "title": amounts.format_amount(cost, self.unit)}
+            for name, cost in zip(self.options, self.costs, strict=True)
+        ]
+
+    @property
+    def steps(self) -> list[str]:
+        """Return a scale's step labels, with both ends in words so that nobody takes 1 for the best."""
+        low, high = self.ends or (_("很不好"), _("很好"))
+        return [f"1 {low}", *map(str, range(2, SCALE_TOP)), f"{SCALE_TOP} {high}"]
+
+    @property
+    def span(self) -> str:
+        """Return a scale's two ends as text, such as 1 很不方便 … 5 很方便."""
+        return f"{self.steps[0]} … {self.steps[-1]}"
+
+    @property
+    def texts(self) -> tuple[str, ...]:
+        """Return the question's text, followed by its options or the ends of its scale."""
+        return (self.label, *(self.ends or self.options))
+
+    @property
+    def top(self) -> int:
+        """Return the highest option or scale step that can be answered."""
+        return SCALE_TOP if self.kind == SCALE else len(self.options)
+
+    def to_stored_dict(self) -> dict[str, Any]:
+        """Return the question as the dictionary that is stored."""
+        unused = () if self.kind == BUDGET else ("costs", "money", "rule")
+        facts = {name: value for name, value in asdict(self).items() if name not in unused}
+        if not self.ends:  # the register holds the digest of questions that were stored without them
+            del facts["ends"]
+        return {name: list(value) if isinstance(value, tuple) else value for name, value in facts.items()}
+
+
+def parse_stored_question(plain: Mapping[str, Any]) -> Question:
+    """Build a question from its stored dictionary."""
+    facts: dict[str, Any] = {name: tuple(value) if isinstance(value, list) else value for name, value in plain.items()}
+    return Question(**facts)
+
+
+def require_valid_question(asked: Question, before: Sequence[Question]) -> None:
+    """Refuse a question that is invalid in itself or cannot follow the questions before it."""
+    if asked.kind not in KINDS or not asked.label.strip():
+        raise Refusal(_("请写下要问什么。"))
+    if len(asked.label) > LONGEST_LABEL or any(len(option) > LONGEST_LABEL for option in asked.options):
+        raise Refusal(_("问题和选项每条最多 %(n)s 个字。") % {"n": LONGEST_LABEL})
+    if len(before) >= MOST_QUESTIONS:
+        raise Refusal(_("一张问卷最多 %(n)s 个问题，再多没有人愿意答。") % {"n": MOST_QUESTIONS})
+    if asked.kind in {ONE, MANY, RANK, AGREE}:
+        if not 2 <= len(asked.options) <= MOST_OPTIONS:
+            raise Refusal(_("选项要有 2 到 %(n)s 个，一行一个。") % {"n": MOST_OPTIONS})
+        if len(set(asked.options)) != len(asked.options):
+            raise Refusal(_("有两个选项是一样的。"))
+    both = asked.kind == SCALE and len(asked.ends) == len({*asked.ends} - {""}) == 2
+    require(both or not asked.ends, _("1 分和 5 分是什么意思，两头都要写，不能一样。"))
+    if asked.kind == BUDGET:
+        require(asked.rule in {TICKS, SHARES}, _("请选按哪种办法定。"))
+        amounts.validate_costed_options(list(zip(asked.options, asked.costs, strict=True)), asked.money, asked.unit)
+    if asked.kind in {BUDGET, AGREE}:
+        long = sum(one.kind in {BUDGET, AGREE} for one in before)
+        require(
+            long < MAX_LONG_QUESTIONS,
+            _("“先办哪几样”和“同意不同意”的题，合起来最多 %(n)s 道。") % {"n": MAX_LONG_QUESTIONS},
+        )
+    require(not (asked.when and asked.kind in {BUDGET, AGREE}), _("这种题每个人都要问，不能看前面怎么答。"))
+    if asked.most > len(asked.options):
+        raise Refusal(_("最多选几个，不能比选项还多。"))
+    _require_valid_question_dependency(asked, before)
+
+
+def _require_valid_question_dependency(asked: Question, before: Sequence[Question]) -> None:
+    if asked.when:
+        earlier = next((one for one in before if one.key == asked.when), None)
+        if earlier is None or earlier.kind not in {ONE, MANY, SCALE}:
+            raise Refusal(_("只能看前面一道选择题怎么答，来定这道要不要问。"))
+        if not asked.among or not set(asked.among) <= set(range(1, earlier.top + 1)):
+            raise Refusal(_("请写明前面那道题选了第几项才问这道。"))
+
+
+def format_condition_options(earlier: Question, among: Sequence[int]) -> str:
+    """Format the earlier answers that a question depends on: options in quotes, scale steps as numbers."""
+    named = (
+        [_("“%(option)s”") % {"option": earlier.options[number - 1]} for number in among] if earlier.options else among
+    )
+    return _("、").join(map(str, named))
+
+
+def is_question_asked(asked: Question, values: Mapping[str, Sequence[int]]) -> bool:
+    """Return whether a conditional question applies, given the earlier answers."""
+    return not asked.when or bool(set(asked.among) & set(values.get(asked.when, ())))
+
+
+def parse_natural_number(text: str) -> int | None:
+    """Parse a non-negative integer in digits or Chinese; return None if invalid or vague (七八: 7 or 8).
+
+    >>> parse_natural_number("１２")
+    12
+    >>> parse_natural_number("二十三")
+    23
+    >>> parse_natural_number("两百")
+    200
+    >>> parse_natural_number(" 7 ")
+    7
+    >>> parse_natural_number("二〇二六")
+    2026
+    >>> parse_natural_number("多") is None
+    True
+    >>> parse_natural_number("-3") is None
+    True
+    >>> parse_natural_number("七八") is None
+    True
+    >>> parse_natural_number("五六十") is None
+    True
+    >>> parse_natural_number("两三百") is None
+    True
+    """
+    try:
+        number = parsing.parse_int(text)
+    except Refusal:
+        return None
+    return None if number < 0 else number
+
+
+def _list_digit_splits(typed: str, top: int) -> list[list[str]]:
+    """Return every way to split a string of digits into distinct numbers up to `top`.
+
+    >>> _list_digit_splits("12", 12), _list_digit_splits("13", 12), _list_digit_splits("11", 12)
+    ([['1', '2'], ['12']], [['1', '3']], [['11']])
+    """
+    if not typed:
+        return [[]]
+    ends = [end for end in (1, 2) if end <= len(typed) and typed[0] != "0" and int(typed[:end]) <= top]
+    ways = [[typed[:end], *rest] for end in ends for rest in _list_digit_splits(typed[end:], top)]
+    return [way for way in ways if len(set(way)) == len(way)]
+
+
+def _split_unspaced_option_numbers(typed: str, top: int) -> list[str]:
+    """Split option numbers typed without spaces, refusing input that two-digit options make ambiguous."""
+    ways = _list_digit_splits(typed, top) if len(typed) <= MOST_DIGITS else []
+    if len(ways) > 1:
+        said = {"typed": typed, "one": " ".join(ways[0]), "other": " ".join(ways[-1])}
+        raise Refusal(
+            _("“%(typed)s”分不清是 %(one)s 还是 %(other)s。选几项的用空格分开，只选一项的在后面加一点。") % said
+        )
+    return ways[0] if ways else [typed]
+
+
+def _refuse_ambiguous_range(text: str, top: int) -> None:
+    """Refuse input like 1-3, which may mean 1 and 3 or 1 to 3; 1-2 and 1-3-5 are unambiguous."""
+    for piece in re.split(r"[\s,、.。;/+]+", re.sub(r"\s*[-~〜到至]+\s*", "-", text)):
+        ends = [parse_natural_number(one) or 0 for one in piece.strip("-").split("-")]
+        if len(ends) == 2 and 1 <= ends[0] < ends[1] - 1 < top:
+            first, last = ends
+            said = _("分不清是 %(first)s 和 %(last)s，还是 %(first)s 到 %(last)s。请打 %(two)s，或者 %(all)s。")
+            every = " ".join(map(str, range(first, last + 1)))
+            raise Refusal(said % {"first": first, "last": last, "two": f"{first} {last}", "all": every})
+
+
+def _parse_option_numbers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+    """Parse chosen or typed option numbers, with any separator or, where unambiguous, with none."""
+    parts = [raw] if isinstance(raw, str) else list(raw)
+    text = unicodedata.normalize("NFKC", " ".join(parts)).translate(str.maketrans("①②③④⑤⑥⑦⑧⑨", "123456789"))
+    if asked.kind in {*MULTI_SELECT_KINDS, RANK}:
+        _refuse_ambiguous_range(parsing.normalize_input(text), asked.top)
+    pieces = [piece for piece in re.split(r"[\s,、.。;/+-]+", text) if piece]
+    if len(pieces) == 1 and pieces[0].isdecimal() and len(pieces[0]) > 1 and asked.top <= 9:
+        pieces = list(pieces[0])
+    elif isinstance(raw, str) and asked.kind in {*MULTI_SELECT_KINDS, RANK} and re.fullmatch(r"\d{2,}", text.strip()):
+        pieces = _split_unspaced_option_numbers(text.strip(), asked.top)
+    found = [parse_natural_number(piece) for piece in pieces]
+    for piece, number in zip(pieces, found, strict=True):
+        if number is None or not 1 <= number <= asked.top:
+            raise Refusal(_("“%(typed)s”不是选项的号码，请写 1 到 %(top)s。") % {"typed": piece[:20], "top": asked.top})
+    numbers = [number for number in found if number is not None]
+    if len(set(numbers)) != len(numbers):
+        raise Refusal(_("同一个号码写了两次。"))
+    return numbers
+
+
+def _parse_agree_disagree_answers(asked: Question, raw: str | Sequence[str]) -> list[int]:
+    """Parse one digit per statement, refusing a wrong count because a missing digit would shift the rest."""
+    text = re.sub(r"[\s,、.;/]", "", parsing.normalize_input("".join(raw)))
+    if wrong := re.search("[^0-3]", text):
+        why = _("第 %(n)s 个字打的是“%(typed)s”。只能打这四个数：1 同意，2 不同意，3 说不好，空着的打 0。")
+        raise Refusal(why % {"n": wrong.start() + 1, "typed": wrong[0]})
+    if text and len(text) != asked.top:
+        why = _("有 %(n)s 句，现在写了 %(typed)s 个字。每句写一个数：1 同意，2 不同意，3 说不好，空着的写 0。")
+        raise Refusal(why % {"n": asked.top, "typed": len(text)})
+    return [int(digit) for digit in text] if text.strip("0") else []
+
+
+def parse_question_answer(asked: Question, raw: str | Sequence[str]) -> list[int]:
+    """Parse the answer to a question that is answered in numbers; empty if it was skipped."""
+    if asked.kind == AGREE:
+        return _parse_agree_disagree_answers(asked, raw)
+    if asked.kind == NUMBER:
+        text = raw if isinstance(raw, str) else " ".join(raw)
+        if not text.strip():
+            return []
+        number = parse_natural_number(text.strip().removesuffix(asked.unit) if asked.unit else text)
+        if number is None or number > MAX_NUMBER_ANSWER:
+            raise Refusal(_("“%(typed)s”看不出是多少，请写一个整数，比如 3。") % {"typed": text.strip()[:20]})
+        return [number]
+    numbers = _parse_option_numbers(asked, raw)
+    if asked.kind in {ONE, SCALE} and len(numbers) > 1:
+        raise Refusal(_("这道题只选一个，现在写了 %(n)s 个。") % {"n": len(numbers)})
+    if asked.kind in MULTI_SELECT_KINDS and asked.most and len(numbers) > asked.most:
+        raise Refusal(_("这道题最多选 %(most)s 个，现在选了 %(n)s 个。") % {"most": asked.most, "n": len(numbers)})
+    return sorted(numbers) if asked.kind in MULTI_SELECT_KINDS else numbers
